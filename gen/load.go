@@ -157,7 +157,7 @@ func (l *Load) attempt(o job) measure.Outcome {
 	l.recorder.Record(s)
 	if l.history != nil {
 		l.history.Record(&history.Call{
-			Sample: s, Session: l.firstSession + o.session, At: l.cfg.Targets[o.target].Name, Body: body.Bytes(),
+			Sample: s, Session: l.firstSession + o.session, Target: l.cfg.Targets[o.target].Name, Body: body.Bytes(),
 		})
 	}
 	return measure.OutcomeOf(o.op.Kind, s.Answer.Status, s.Err)

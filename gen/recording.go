@@ -82,7 +82,7 @@ func newHeader(cfg Config) (h history.Header, err error) {
 		defer c.Close()
 		regions = append(regions, history.Region{Name: r.Name, Client: c})
 	}
-	if err := history.LeaveMark(regions, h.Prefix, h.Run); err != nil {
+	if err := history.WriteRunMarker(regions, h.Prefix, h.Run); err != nil {
 		return h, err
 	}
 	for _, r := range regions {

@@ -70,7 +70,7 @@ func TestRecord_SameSeedSameHistory(t *testing.T) {
 		}
 		for _, r := range h.Records { // what is of the operation, not of its response
 			lines[i] = append(lines[i], history.Record{
-				Index: r.Index, Session: r.Session, At: r.At, Class: r.Class, Key: r.Key, Kind: r.Kind, Arg: r.Arg,
+				Index: r.Index, Session: r.Session, Target: r.Target, Class: r.Class, Key: r.Key, Kind: r.Kind, Arg: r.Arg,
 			})
 		}
 		slices.SortFunc(lines[i], func(a, b history.Record) int { return cmp.Compare(a.Index, b.Index) })

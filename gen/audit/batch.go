@@ -67,7 +67,7 @@ func (j *judgement) judgeLook(c *batchGroup, look *multiOp) {
 		}
 	}
 	if f := c.judge(shown, j.state.SkipHandles); f != nil {
-		j.batches.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.By, f.text), append([]*operation{look.request}, f.proof...)...)
+		j.batches.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.ServedBy, f.text), append([]*operation{look.request}, f.proof...)...)
 	}
 }
 

@@ -77,7 +77,7 @@ func (j *judgement) lostLogsAtRecovery() crdt.Vector {
 	}
 	for _, o := range j.ops {
 		for log, end := range ended {
-			if o.By != log.Region && o.End < end {
+			if o.ServedBy != log.Region && o.End < end {
 				absent[log] = max(absent[log], o.seen[log])
 			}
 		}
@@ -124,7 +124,7 @@ func discardRolledBack(ops []*operation, state *State) {
 func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.End, b.End) }) {
-		if o.By != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // the response for a handle carries its owner's vector
+		if o.ServedBy != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // the response for a handle carries its owner's vector
 			ends, seqs = append(ends, o.End), append(seqs, o.seen[log])
 		}
 	}
@@ -151,7 +151,7 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 	o.seen[log] = lastKept
 	if sent := o.minVector(); sent[log] > lastKept { // the client's minimum vector covered the removed entries too
 		sent[log] = lastKept
-		o.Min = sent.String()
+		o.MinVector = sent.String()
 	}
 	if o.mayHaveWritten() && cmp.Or(o.Ack, "local") == "local" {
 		o.Outcome = measure.Unanswered
@@ -174,7 +174,7 @@ func (j *judgement) judgeGone() {
 				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.logHead.origin] - o.End)})
 			}
 		default:
-			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.Ack, o.By), o)
+			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.Ack, o.ServedBy), o)
 		}
 	}
 }

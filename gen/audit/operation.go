@@ -78,12 +78,12 @@ func (o *operation) parse() error {
 		return err
 	}
 	for origin, seq := range o.seen { // a log that was begun without a write may have a later epoch
-		if origin.Region == o.By && origin.Epoch >= o.logHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
+		if origin.Region == o.ServedBy && origin.Epoch >= o.logHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
 			o.logHead = entryID{origin, seq}
 		}
 	}
 	if o.mayHaveWritten() && o.logHead.seq == 0 && o.producesEvent() && o.Expires == "" { // a delayed write with an expiry produces no entry
-		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.By, o.body.Vector)
+		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.ServedBy, o.body.Vector)
 	}
 	return nil
 }

@@ -54,7 +54,7 @@ func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State
 	for i := range s.Answers {
 		shown := &s.Answers[i]
 		records := writes[cellID{shown.Class, shown.Key, ""}]
-		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.By) })
+		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.ServedBy) })
 		unanswered := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unanswered })
 		mortal := slices.ContainsFunc(records, deletesOrExpires)
 		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || mortal || p.arg(&shown.body) == "" || violates(records, s) {
@@ -70,7 +70,7 @@ func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State
 
 // asRecord returns the planted write as a history record that follows, and has observed, all other operations.
 func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Vector) history.Record {
-	log := crdt.Origin{Region: other.By, Epoch: 1}
+	log := crdt.Origin{Region: other.ServedBy, Epoch: 1}
 	for o := range seen {
 		if o.Region == log.Region {
 			log.Epoch = max(log.Epoch, o.Epoch)

@@ -138,7 +138,7 @@ func (a *stateReader) commonVector() (crdt.Vector, error) {
 func (a *stateReader) checkRunMarker() error {
 	want := a.History.Run
 	for _, r := range a.regions {
-		got, err := history.ReadMark(r, a.History.Prefix)
+		got, err := history.ReadRunMarker(r, a.History.Prefix)
 		switch {
 		case err != nil:
 			return err

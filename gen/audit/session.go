@@ -54,14 +54,14 @@ func (j *judgement) judgeSessions() {
 // response. While cut off, such a region serves the data that it has, possibly in the same epoch. The minimum vector
 // that a client sends must still be honoured.
 func (j *judgement) forget(s *session, o *operation) {
-	last, known := s.logs[o.By]
+	last, known := s.logs[o.ServedBy]
 	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
 	if _, lost := j.lost[last.origin]; !known || same || !lost {
 		return
 	}
-	delete(s.shown, o.By)
+	delete(s.shown, o.ServedBy)
 	for _, by := range s.wrote {
-		delete(by, o.By)
+		delete(by, o.ServedBy)
 	}
 }
 
@@ -73,8 +73,8 @@ func (m sessionEvent) rank() int {
 }
 
 func (s *session) recordResponse(o *operation) {
-	join(s.shown, o.By, o.seen)
-	s.logs[o.By] = o.logHead
+	join(s.shown, o.ServedBy, o.seen)
+	s.logs[o.ServedBy] = o.logHead
 	if o.isRead() {
 		return
 	}
@@ -82,7 +82,7 @@ func (s *session) recordResponse(o *operation) {
 	if s.wrote[key] == nil {
 		s.wrote[key] = map[string]crdt.Vector{}
 	}
-	join(s.wrote[key], o.By, o.seen)
+	join(s.wrote[key], o.ServedBy, o.seen)
 }
 
 func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
@@ -101,7 +101,7 @@ func (j *judgement) judgeOwn(s *session, o *operation) {
 	promised := crdt.Vector{}
 	sent := o.minVector()
 	for region, v := range s.wrote[cellID{o.Class, o.Key, ""}] {
-		if region == o.By || sent.Covers(v) {
+		if region == o.ServedBy || sent.Covers(v) {
 			promised.Join(v)
 		}
 	}
@@ -117,7 +117,7 @@ func (j *judgement) judgeOwn(s *session, o *operation) {
 // request's minimum vector.
 func (j *judgement) judgeBack(s *session, o *operation) {
 	promised := o.minVector()
-	promised.Join(s.shown[o.By])
+	promised.Join(s.shown[o.ServedBy])
 	promised = clampVector(promised, j.lostAtRecovery)
 	if len(promised) == 0 {
 		return
@@ -141,7 +141,7 @@ func (j *judgement) judgePromise(p *Property, o *operation, promised crdt.Vector
 
 // minVector returns the X-Min-Version-Vector of the request. The result is never nil.
 func (o *operation) minVector() crdt.Vector {
-	v, err := crdt.ParseVector(o.Min)
+	v, err := crdt.ParseVector(o.MinVector)
 	if err != nil {
 		return crdt.Vector{}
 	}

@@ -57,7 +57,7 @@ func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
 
 // A region that lost its disks may begin a log, and go on with one that it had begun before.
 func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
-	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, By: "us", Answer: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
+	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, ServedBy: "us", Answer: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
 	ops, err := parseHistory(&history.History{Records: records})
 	if want := (entryID{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].logHead != want {
 		t.Errorf("the write is at %v, %v", ops, err)

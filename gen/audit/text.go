@@ -8,7 +8,7 @@ import (
 
 func splitEdit(all *cells, o *operation) {
 	all.cellFor(o, o.arg.Insert).append(&write{operation: o, sets: true})
-	for _, word := range workload.Words(o.Taken) {
+	for _, word := range workload.Words(o.DeletedText) {
 		all.cellFor(o, word).append(&write{operation: o, observedTarget: true})
 	}
 }

@@ -110,7 +110,7 @@ const exampleEnd = 1000
 func (sc *fixture) addOperation(words []string, answer string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
-		Index: uint64(n), Session: int(words[0][0]), By: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unanswered,
+		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unanswered,
 	}
 	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), parseKindAndHeaders(&r, words[3])); err != nil {
 		return err
@@ -121,12 +121,12 @@ func (sc *fixture) addOperation(words []string, answer string) error {
 	if words[2] == workload.Tags.String() && strings.HasPrefix(words[4], "[") {
 		r.Lines = parseLines(r.Kind, words[4])
 	} else if r.Kind == workload.Read {
-		r.Min = words[4]
+		r.MinVector = words[4]
 	} else {
 		r.Arg = json.RawMessage(words[4])
 		var edit struct{ Taken string }
 		_ = json.Unmarshal(r.Arg, &edit) // only text edits have this member; a profile need not be an object
-		r.Taken = edit.Taken
+		r.DeletedText = edit.Taken
 	}
 	if answer != "" {
 		if err := sc.tell(&r, answer); err != nil {
@@ -192,12 +192,12 @@ func (sc *fixture) tell(r *history.Record, text string) error {
 	}
 	r.Status = statusOf(r.Answer)
 	r.Outcome = measure.OutcomeOf(r.Kind, r.Status, nil)
-	if r.Kind == workload.Read || r.Outcome != measure.OK || seen[crdt.Origin{Region: r.By, Epoch: 1}] == 0 {
+	if r.Kind == workload.Read || r.Outcome != measure.OK || seen[crdt.Origin{Region: r.ServedBy, Epoch: 1}] == 0 {
 		return nil
 	}
 	parts, err := r.Split()
 	for _, p := range parts {
-		sc.state.Ledgers[r.By] = append(sc.state.Ledgers[r.By], region.LedgerRow{Class: p.Class.String(), Origin: r.By, Committed: 1, Live: 1})
+		sc.state.Ledgers[r.ServedBy] = append(sc.state.Ledgers[r.ServedBy], region.LedgerRow{Class: p.Class.String(), Origin: r.ServedBy, Committed: 1, Live: 1})
 	}
 	return err
 }

@@ -46,7 +46,7 @@ func call(i uint64, body string) *Call {
 			Op:  workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", By: 3, Request: request.Add("g7-1", 3)},
 			Due: at(i), Sent: at(i + 1), Done: at(i + 3), Answer: client.Answer{Status: 200, ServedBy: "us"},
 		},
-		Session: 4, At: "eu", Body: []byte(body),
+		Session: 4, Target: "eu", Body: []byte(body),
 	}
 	c.Op.Request.MinVector, c.Op.Request.Ack = "us=2", "peer"
 	return c
@@ -82,17 +82,17 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	}
 	const ms = int64(time.Millisecond)
 	one := Record{
-		Index: 1, Session: 4, At: "eu", Class: workload.Counter, Key: "g7-1", Kind: workload.Incr, Arg: json.RawMessage(`{"by":3}`), Min: "us=2", Ack: "peer",
-		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, By: "us", Status: 200, Answer: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
+		Index: 1, Session: 4, Target: "eu", Class: workload.Counter, Key: "g7-1", Kind: workload.Incr, Arg: json.RawMessage(`{"by":3}`), MinVector: "us=2", Ack: "peer",
+		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200, Answer: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
 	}
 	two, three := one, one
 	two.Index, two.Start, two.End, two.Expires, two.IfMatch = 2, 3*ms, 5*ms, "never", true
-	two.Outcome, two.By, two.Status, two.Answer, two.Error = measure.Unanswered, "", 0, nil, `read "answer": timeout`
+	two.Outcome, two.ServedBy, two.Status, two.Answer, two.Error = measure.Unanswered, "", 0, nil, `read "answer": timeout`
 	three.Index, three.Start, three.End = 3, 4*ms, 6*ms
 	three.Outcome, three.Status, three.Answer = measure.Unanswered, 502, json.RawMessage(`"<html>\nno JSON"`)
 	four := Record{
-		Index: 4, Session: 4, At: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, Arg: json.RawMessage(`{"claimant":"user:1"}`),
-		Start: 5 * ms, End: 7 * ms, Outcome: measure.OK, By: "us", Status: 200,
+		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, Arg: json.RawMessage(`{"claimant":"user:1"}`),
+		Start: 5 * ms, End: 7 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200,
 	}
 	if diff := cmp.Diff([]Record{one, two, three, four}, got.Records); diff != "" {
 		t.Errorf("records (-want +got):\n%s", diff)

@@ -15,23 +15,23 @@ import (
 
 // The range, in nanoseconds, and the precision of the latency histograms.
 const (
-	shortest = int64(time.Microsecond)
-	longest  = int64(10 * time.Minute)
-	digits   = 3
+	minLatency        = int64(time.Microsecond)
+	maxLatency        = int64(10 * time.Minute)
+	significantDigits = 3
 )
 
 // latencies holds histograms of the successful operations since the last rotate. Each is tagged with the class, plus
 // "-read" for reads. Latency counts from an operation's scheduled time.
 type latencies struct {
-	since       time.Time
-	now, before interval
+	since             time.Time
+	current, previous interval
 }
 
 // interval holds the histograms of one logging interval, by tag.
 type interval map[string]*hdrhistogram.Histogram
 
 func newLatencies() *latencies {
-	return &latencies{since: time.Now(), now: interval{}, before: interval{}}
+	return &latencies{since: time.Now(), current: interval{}, previous: interval{}}
 }
 
 func tag(op *workload.Op) string {
@@ -50,33 +50,33 @@ func (l *latencies) add(c *Call) {
 		return
 	}
 	name := tag(&c.Op)
-	h := l.now[name]
+	h := l.current[name]
 	if h == nil {
-		h = hdrhistogram.New(shortest, longest, digits)
+		h = hdrhistogram.New(minLatency, maxLatency, significantDigits)
 		h.SetTag(name)
-		l.now[name] = h
+		l.current[name] = h
 	}
-	latency := min(max(c.Done.Sub(c.Due).Nanoseconds(), shortest), longest)
+	latency := min(max(c.Done.Sub(c.Due).Nanoseconds(), minLatency), maxLatency)
 	_ = h.RecordValue(latency) // fails only out of range
 }
 
 // rotate ends the current interval and returns its histograms. They are valid only until the next call, which reuses
 // them.
-func (l *latencies) take(now time.Time) interval {
-	for _, h := range l.now {
+func (l *latencies) rotate(now time.Time) interval {
+	for _, h := range l.current {
 		h.SetStartTimeMs(l.since.UnixMilli())
 		h.SetEndTimeMs(now.UnixMilli())
 	}
 	l.since = now
-	l.now, l.before = l.before, l.now
-	for _, h := range l.now {
+	l.current, l.previous = l.previous, l.current
+	for _, h := range l.current {
 		h.Reset()
 	}
-	return l.before
+	return l.previous
 }
 
-// beginLog writes the head of an HdrHistogram interval log.
-func beginLog(out io.Writer, h Header) error {
+// writeLogHeader writes the head of an HdrHistogram interval log.
+func writeLogHeader(out io.Writer, h Header) error {
 	log := hdrhistogram.NewHistogramLogWriter(out)
 	for _, write := range []func() error{
 		func() error {

@@ -21,18 +21,18 @@ type Region struct {
 }
 
 // runMarker is the value of the profile record that ties a history to the world in which it was recorded.
-type mark struct {
+type runMarker struct {
 	Run string `json:"run"`
 }
 
-func markKey(prefix string) string { return prefix + "history" }
+func markerKey(prefix string) string { return prefix + "history" }
 
 // WriteRunMarker stores the ID run under the key prefix. It fails if an earlier recorded run used the prefix, because
 // the checker could not distinguish the writes of the two runs. Unrecorded runs write no marker, so the caller must
 // avoid their prefixes.
-func LeaveMark(regions []Region, prefix, run string) error {
+func WriteRunMarker(regions []Region, prefix, run string) error {
 	for _, r := range regions {
-		found, err := ReadMark(r, prefix)
+		found, err := ReadRunMarker(r, prefix)
 		if err != nil {
 			return err
 		}
@@ -40,11 +40,11 @@ func LeaveMark(regions []Region, prefix, run string) error {
 			return fmt.Errorf("the keys %s… were written by a recorded run before: take another -seed or -prefix, or empty the stack with `pangea clean`", prefix)
 		}
 	}
-	body, err := json.Marshal(mark{run})
+	body, err := json.Marshal(runMarker{run})
 	if err != nil {
 		return err
 	}
-	if err := leave(regions[0], request.PutProfile(markKey(prefix), body)); err != nil {
+	if err := writeWithPeerAck(regions[0], request.PutProfile(markerKey(prefix), body)); err != nil {
 		return err
 	}
 	return openBooks(regions, prefix)
@@ -55,7 +55,7 @@ func LeaveMark(regions []Region, prefix, run string) error {
 const patience = 10 * time.Second
 
 // writeWithPeerAck sends write with X-Ack: peer, and retries after status 503.
-func leave(r Region, write request.Request) (err error) {
+func writeWithPeerAck(r Region, write request.Request) (err error) {
 	write.Ack = "peer"
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -73,7 +73,7 @@ func leave(r Region, write request.Request) (err error) {
 // primeLedgers writes once in every region, so that no ledger is empty and the checker can later detect a lost ledger.
 func openBooks(regions []Region, prefix string) error {
 	for _, r := range regions {
-		if err := leave(r, request.Add(markKey(prefix), 1)); err != nil {
+		if err := writeWithPeerAck(r, request.Add(markerKey(prefix), 1)); err != nil {
 			return err
 		}
 	}
@@ -81,15 +81,15 @@ func openBooks(regions []Region, prefix string) error {
 }
 
 // ReadRunMarker returns the run ID that r stores under the key prefix, or "" if there is none.
-func ReadMark(r Region, prefix string) (run string, err error) {
-	answer, err := r.Ask(request.Read("profile", markKey(prefix)))
+func ReadRunMarker(r Region, prefix string) (run string, err error) {
+	answer, err := r.Ask(request.Read("profile", markerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}
 	if err != nil {
 		return "", fmt.Errorf("read the mark of a run from %s: %w: look with `pangea status`", r.Name, err)
 	}
-	var found mark
+	var found runMarker
 	if err := json.Unmarshal(answer.Value, &found); err != nil || found.Run == "" {
 		return "", fmt.Errorf("read the mark of a run: %s shows %s", r.Name, answer.Value)
 	}

@@ -37,7 +37,7 @@ func Read(path string) (*History, error) {
 	return h, nil
 }
 
-var errCut = errors.New("is cut short: the run was killed, or its disk was full; record another one")
+var errTruncated = errors.New("is cut short: the run was killed, or its disk was full; record another one")
 
 func decode(in io.Reader) (*History, error) {
 	lines := bufio.NewReaderSize(in, 1<<20)
@@ -60,10 +60,10 @@ func decode(in io.Reader) (*History, error) {
 			return nil, err
 		}
 		if err != nil { // EOF before the trailer
-			return nil, errCut
+			return nil, errTruncated
 		}
 		if bytes.HasPrefix(line, []byte(`{"operations":`)) {
-			return h, h.end(line)
+			return h, h.checkTrailer(line)
 		}
 		var r Record
 		if err := json.Unmarshal(line, &r); err != nil {
@@ -77,10 +77,10 @@ func decode(in io.Reader) (*History, error) {
 }
 
 // checkTrailer verifies that the count in the trailer line matches the number of records read.
-func (h *History) end(line []byte) error {
+func (h *History) checkTrailer(line []byte) error {
 	var t trailer
 	if err := json.Unmarshal(line, &t); err != nil || t.Operations == nil || *t.Operations != uint64(len(h.Records)) {
-		return errCut
+		return errTruncated
 	}
 	return nil
 }

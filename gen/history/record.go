@@ -15,30 +15,30 @@ import (
 type Call struct {
 	measure.Sample
 	Session int
-	At      string // name of the endpoint that received the request
+	Target  string // name of the endpoint that received the request
 	Body    []byte // response body
 }
 
 // Record is one line of a history: an operation's request, timing and response.
 type Record struct {
-	Index   uint64          `json:"i"`
-	Session int             `json:"session"`
-	At      string          `json:"at"` // name of the endpoint that received the request
-	Class   workload.Class  `json:"class"`
-	Key     string          `json:"key"`
-	Kind    workload.Kind   `json:"op"`
-	Arg     json.RawMessage `json:"arg,omitempty"`     // request body or, for the release of a handle, the claimant
-	Lines   []workload.Line `json:"lines,omitempty"`   // lines of an atomic batch or a multi-record read; see Split
-	Taken   string          `json:"taken,omitempty"`   // words that a text edit deleted
-	Min     string          `json:"min,omitempty"`     // X-Min-Version-Vector header
-	Ack     string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
-	Expires string          `json:"expires,omitempty"` // X-Expires header
-	IfMatch bool            `json:"if_match,omitempty"`
+	Index       uint64          `json:"i"`
+	Session     int             `json:"session"`
+	Target      string          `json:"at"` // name of the endpoint that received the request
+	Class       workload.Class  `json:"class"`
+	Key         string          `json:"key"`
+	Kind        workload.Kind   `json:"op"`
+	Arg         json.RawMessage `json:"arg,omitempty"`     // request body or, for the release of a handle, the claimant
+	Lines       []workload.Line `json:"lines,omitempty"`   // lines of an atomic batch or a multi-record read; see Split
+	DeletedText string          `json:"taken,omitempty"`   // words that a text edit deleted
+	MinVector   string          `json:"min,omitempty"`     // X-Min-Version-Vector header
+	Ack         string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
+	Expires     string          `json:"expires,omitempty"` // X-Expires header
+	IfMatch     bool            `json:"if_match,omitempty"`
 
 	Start    int64           `json:"start"` // send time, in ns from the start of the run
 	End      int64           `json:"end"`
 	Outcome  measure.Outcome `json:"outcome"`
-	By       string          `json:"by,omitempty"` // region that served the request
+	ServedBy string          `json:"by,omitempty"` // region that served the request
 	Status   int             `json:"status,omitempty"`
 	Repeated bool            `json:"repeated,omitempty"` // whether a router had already tried another region
 	Answer   json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
@@ -50,7 +50,7 @@ type Record struct {
 func appendCall(b []byte, c *Call, start, end int64) []byte {
 	b = strconv.AppendUint(append(b, `{"i":`...), c.Op.Index, 10)
 	b = strconv.AppendInt(append(b, `,"session":`...), int64(c.Session), 10)
-	b = appendText(append(b, `,"at":`...), c.At)
+	b = appendText(append(b, `,"at":`...), c.Target)
 	b = appendText(append(b, `,"class":`...), c.Op.Class.String())
 	b = appendText(append(b, `,"key":`...), c.Op.Key)
 	b = appendText(append(b, `,"op":`...), c.Op.Kind.String())

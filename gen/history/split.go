@@ -27,7 +27,7 @@ func (r *Record) Split() ([]Record, error) {
 			return nil, fmt.Errorf("its line %d: %w", i+1, err)
 		}
 		if answers != nil {
-			p.read(answers[i])
+			p.setReadResponse(answers[i])
 		}
 	}
 	return parts, nil
@@ -46,7 +46,7 @@ func (r *Record) answers() ([]json.RawMessage, error) {
 }
 
 // setReadResponse sets the response, status and outcome of r from one line of a multi-record read.
-func (r *Record) read(line json.RawMessage) {
+func (r *Record) setReadResponse(line json.RawMessage) {
 	said := struct{ Status int }{r.Status}
 	_ = json.Unmarshal(line, &said) // the checker reports a malformed line later
 	r.Answer, r.Status, r.Outcome = line, said.Status, measure.OutcomeOf(r.Kind, said.Status, nil)

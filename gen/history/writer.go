@@ -18,8 +18,8 @@ const (
 )
 
 const (
-	chunkBytes = 256 << 10 // size at which a chunk is queued for writing
-	chunks     = 16        // Record blocks when this many chunks await the disk
+	chunkBytes      = 256 << 10 // size at which a chunk is queued for writing
+	maxQueuedChunks = 16        // Record blocks when this many chunks await the disk
 )
 
 // Writer writes the history of a run. Its method Record is safe for concurrent use.
@@ -32,11 +32,11 @@ type Writer struct {
 	count     uint64
 	latencies *latencies
 
-	full    chan []byte // chunks to write
-	empty   chan []byte // chunks to fill again
-	failed  chan struct{}
-	err     error // first write error; valid once failed is closed
-	written sync.WaitGroup
+	fullChunks chan []byte // chunks to write
+	freeChunks chan []byte // chunks to fill again
+	failed     chan struct{}
+	err        error // first write error; valid once failed is closed
+	written    sync.WaitGroup
 }
 
 // Create creates the files of a history in dir, which must not contain one, and writes the header h. The caller must
@@ -47,7 +47,7 @@ func Create(dir string, h Header) (w *Writer, err error) {
 	}
 	w = &Writer{
 		start: h.Started, latencies: newLatencies(),
-		full: make(chan []byte, chunks), empty: make(chan []byte, chunks), failed: make(chan struct{}),
+		fullChunks: make(chan []byte, maxQueuedChunks), freeChunks: make(chan []byte, maxQueuedChunks), failed: make(chan struct{}),
 	}
 	if w.file, err = create(dir, HistoryFile); err != nil {
 		return nil, err
@@ -55,10 +55,10 @@ func Create(dir string, h Header) (w *Writer, err error) {
 	if w.log, err = create(dir, LatencyFile); err != nil {
 		return nil, errors.Join(err, w.file.Close())
 	}
-	if err := w.begin(h); err != nil {
+	if err := w.writeHeaders(h); err != nil {
 		return nil, errors.Join(err, w.file.Close(), w.log.Close())
 	}
-	w.written.Go(w.write)
+	w.written.Go(w.writeLoop)
 	return w, nil
 }
 
@@ -74,7 +74,7 @@ func create(dir, name string) (*os.File, error) {
 	return f, nil
 }
 
-func (w *Writer) begin(h Header) error {
+func (w *Writer) writeHeaders(h Header) error {
 	h.Format = Format
 	line, err := json.Marshal(h)
 	if err != nil {
@@ -83,13 +83,13 @@ func (w *Writer) begin(h Header) error {
 	if err := writeTo(w.file, append(line, '\n')); err != nil {
 		return err
 	}
-	return beginLog(w.log, h)
+	return writeLogHeader(w.log, h)
 }
 
 // Record appends one operation to the history, and does not retain c. It blocks if the disk falls behind.
 func (w *Writer) Record(c *Call) {
 	if full := w.add(c); full != nil {
-		w.full <- full
+		w.fullChunks <- full
 	}
 }
 
@@ -105,7 +105,7 @@ func (w *Writer) add(c *Call) (full []byte) {
 	}
 	full = w.chunk
 	select {
-	case w.chunk = <-w.empty:
+	case w.chunk = <-w.freeChunks:
 	default:
 		w.chunk = make([]byte, 0, chunkBytes+chunkBytes/8)
 	}
@@ -114,35 +114,35 @@ func (w *Writer) add(c *Call) (full []byte) {
 
 // writeLoop writes queued chunks until the queue is closed, and logs latencies once a second. After an error it keeps
 // draining the queue, so that Record does not block.
-func (w *Writer) write() {
+func (w *Writer) writeLoop() {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
 	for {
 		select {
-		case chunk, more := <-w.full:
+		case chunk, more := <-w.fullChunks:
 			if !more {
 				return
 			}
-			w.try(func() error { return writeTo(w.file, chunk) })
+			w.runUnlessFailed(func() error { return writeTo(w.file, chunk) })
 			select {
-			case w.empty <- chunk[:0]:
+			case w.freeChunks <- chunk[:0]:
 			default:
 			}
 		case <-second.C:
-			w.try(w.logLatencies)
+			w.runUnlessFailed(w.logLatencies)
 		}
 	}
 }
 
 func (w *Writer) logLatencies() error {
 	w.mu.Lock()
-	interval := w.latencies.take(time.Now())
+	interval := w.latencies.rotate(time.Now())
 	w.mu.Unlock()
 	return interval.write(w.log)
 }
 
 // runUnlessFailed calls do unless an earlier call failed, and records the first error.
-func (w *Writer) try(do func() error) {
+func (w *Writer) runUnlessFailed(do func() error) {
 	if w.err != nil {
 		return
 	}
@@ -164,16 +164,16 @@ func (w *Writer) Failed() <-chan struct{} { return w.failed }
 // Close flushes the remaining operations and writes the trailer. An error means that the history is incomplete. Record
 // must not be called afterwards.
 func (w *Writer) Close() error {
-	w.full <- w.chunk
-	close(w.full)
+	w.fullChunks <- w.chunk
+	close(w.fullChunks)
 	w.written.Wait()
-	w.try(w.logLatencies)
-	w.try(w.finish)
+	w.runUnlessFailed(w.logLatencies)
+	w.runUnlessFailed(w.writeTrailer)
 	return errors.Join(w.err, w.file.Close(), w.log.Close())
 }
 
 // writeTrailer syncs all operations to disk, and only then writes the trailer.
-func (w *Writer) finish() error {
+func (w *Writer) writeTrailer() error {
 	if err := w.file.Sync(); err != nil {
 		return fmt.Errorf("sync the history: %w", err)
 	}

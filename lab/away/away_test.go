@@ -31,9 +31,9 @@ func TestAbsence_Silence(t *testing.T) {
 		outcome measure.Outcome
 	}{{1, "eu", measure.OK}, {13, "eu", measure.OK}, {14, "us", measure.OK}, {15, "eu", measure.Unavailable}, {17, "eu", measure.OK}, {30, "eu", measure.OK}} {
 		end := int64(r.end) * int64(time.Second)
-		h.Records = append(h.Records, history.Record{Start: end - int64(r.end), End: end, At: r.at, Outcome: r.outcome})
+		h.Records = append(h.Records, history.Record{Start: end - int64(r.end), End: end, Target: r.at, Outcome: r.outcome})
 	}
-	eu := func(r *history.Record) bool { return r.At == "eu" }
+	eu := func(r *history.Record) bool { return r.Target == "eu" }
 	for _, c := range []struct{ started, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
 		a := Outage{LoadStart: h.Started.Add(c.started * time.Second), LoadEnd: h.Started.Add(c.end * time.Second)}
 		if silent, waited := a.longestGap(h, eu); silent != c.want*time.Second || waited > 17 {

@@ -68,7 +68,7 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 	add := func(at int, place, by string, kind workload.Kind, outcome measure.Outcome, value int, vector string) {
 		end := int64(60+at) * int64(time.Second)
 		h.Records = append(h.Records, history.Record{
-			Start: end - 1, End: end, At: place, By: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
+			Start: end - 1, End: end, Target: place, ServedBy: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
 			Arg: []byte(`{"by":1}`), Answer: fmt.Appendf(nil, `{"value":%d,"version_vector":%q}`, value, vector),
 		})
 	}

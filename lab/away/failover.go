@@ -103,7 +103,7 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 // analyseHistory computes each round's gap and counts the outcomes of the operations in h.
 func (f *FailoverResult) analyseHistory(h *history.History) {
 	for i := range f.Rounds {
-		f.Rounds[i].Gap, _ = f.Rounds[i].longestGap(h, func(r *history.Record) bool { return r.At == victim })
+		f.Rounds[i].Gap, _ = f.Rounds[i].longestGap(h, func(r *history.Record) bool { return r.Target == victim })
 	}
 	for i := range h.Records {
 		r := &h.Records[i]

@@ -97,7 +97,7 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.Violated(), len(report.LostWrites))
 	}
 	for _, g := range report.LostWrites {
-		if g.By != "eu" || g.Age < 0 || g.Age > 2*time.Second {
+		if g.ServedBy != "eu" || g.Age < 0 || g.Age > 2*time.Second {
 			t.Errorf("gone is %+v", g)
 		}
 	}

@@ -62,7 +62,7 @@ func TestLosses_Count(t *testing.T) {
 		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
 	of := func(seconds int, by, ack string) history.Record {
-		return history.Record{End: int64(seconds) * 1e9, By: by, Ack: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
+		return history.Record{End: int64(seconds) * 1e9, ServedBy: by, Ack: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
 	}
 	f.countAcks(&history.History{
 		Header:  history.Header{Started: begun, Ledgers: history.Ledgers{"us": nil, "eu": nil}},

@@ -55,18 +55,18 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 		}
 		return &r.DuringCatchUp
 	}
-	reader := func(x *history.Record) bool { return x.At == directEndpoint || x.At == routerEndpoint }
+	reader := func(x *history.Record) bool { return x.Target == directEndpoint || x.Target == routerEndpoint }
 	for i := range h.Records {
 		x := &h.Records[i]
 		if !reader(x) {
 			continue
 		}
 		switch good := x.Outcome == measure.OK; {
-		case x.By == victim && good:
+		case x.ServedBy == victim && good:
 			if at(x).Served++; r.TimeToFirstRead == 0 || since(x) < r.TimeToFirstRead {
 				r.TimeToFirstRead = since(x)
 			}
-		case x.By == victim:
+		case x.ServedBy == victim:
 			at(x).Refused++
 		case good:
 			at(x).ServedElsewhere++
@@ -74,7 +74,7 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 			at(x).Unanswered++
 		}
 	}
-	stale, err := audit.Stale(h, f.target, func(x *history.Record) bool { return reader(x) && x.By == victim })
+	stale, err := audit.Stale(h, f.target, func(x *history.Record) bool { return reader(x) && x.ServedBy == victim })
 	for _, x := range stale {
 		at(x).Stale++
 		r.Stale[x.Class]++

@@ -78,7 +78,7 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 		}
 		round := f.addAcks(h, r, Acks{Total: 1})
 		if kindOf(r).Ack == ackPeer {
-			all[kept{round, r.Class, r.By}] = true
+			all[kept{round, r.Class, r.ServedBy}] = true
 		}
 	}
 	for _, g := range gone {
@@ -94,7 +94,7 @@ func (f *LossResult) addAcks(h *history.History, r *history.Record, a Acks) (rou
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
 		round--
 	}
-	if x := &f.Rounds[round]; r.By == x.Region && !at.After(x.InjectedAt) {
+	if x := &f.Rounds[round]; r.ServedBy == x.Region && !at.After(x.InjectedAt) {
 		x.Acks, f.Acks[kindOf(r)] = x.Acks.plus(a), f.Acks[kindOf(r)].plus(a)
 	}
 	return round

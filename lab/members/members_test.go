@@ -22,7 +22,7 @@ func TestRound_Look(t *testing.T) {
 	h := &history.History{Header: history.Header{Started: begun}}
 	add := func(sent int, took time.Duration, at, by string, class workload.Class, kind workload.Kind, outcome measure.Outcome) {
 		start := int64(second(sent).Sub(begun))
-		h.Records = append(h.Records, history.Record{Start: start, End: start + int64(took), At: at, By: by, Class: class, Kind: kind, Outcome: outcome})
+		h.Records = append(h.Records, history.Record{Start: start, End: start + int64(took), Target: at, ServedBy: by, Class: class, Kind: kind, Outcome: outcome})
 	}
 	add(1, 5*time.Millisecond, "us", "us", workload.Counter, workload.Incr, measure.OK)
 	add(2, 0, "us", "us", workload.Handle, workload.Claim, measure.OK)

@@ -74,7 +74,7 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	for i := range h.Records {
 		o := &h.Records[i]
 		sent, answered := h.Started.Add(time.Duration(o.Start)), h.Started.Add(time.Duration(o.End))
-		switch near := slices.Contains(stay, o.At); {
+		switch near := slices.Contains(stay, o.Target); {
 		case o.Kind == workload.Read:
 			continue
 		case near && o.Class != workload.Handle:
@@ -82,11 +82,11 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 		case near && o.Outcome == measure.OK:
 			claims = append(claims, answered)
 		}
-		if o.Outcome == measure.OK && o.By == r.LostRegion {
+		if o.Outcome == measure.OK && o.ServedBy == r.LostRegion {
 			r.LostRegionAcks++
 		}
-		if _, ok := r.FinalStageWrites[o.By]; ok && o.Outcome == measure.OK && !sent.Before(last.Begin) {
-			r.FinalStageWrites[o.By]++
+		if _, ok := r.FinalStageWrites[o.ServedBy]; ok && o.Outcome == measure.OK && !sent.Before(last.Begin) {
+			r.FinalStageWrites[o.ServedBy]++
 		}
 	}
 	r.findClaimGaps(claims)

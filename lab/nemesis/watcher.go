@@ -34,7 +34,7 @@ func (w write) String() string {
 // entries. It skips regions for which mayRollBack is true, because they may have reused a sequence number.
 func certainWrites(h *history.History, applied crdt.Vector, forgetful func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
-		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || forgetful(r.By) || slices.ContainsFunc(r.Lines, workload.Line.Names) {
+		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || forgetful(r.ServedBy) || slices.ContainsFunc(r.Lines, workload.Line.Names) {
 			continue
 		}
 		lines, err := r.Split()
@@ -74,7 +74,7 @@ func entryOf(r history.Record) (at region.Position) {
 	_ = json.Unmarshal(r.Answer, &answer) // gen/audit has already validated the body and its vector
 	v, _ := crdt.ParseVector(answer.Vector)
 	for log, seq := range v {
-		if log.Region == r.By && seq > 0 && log.Epoch > at.Origin.Epoch {
+		if log.Region == r.ServedBy && seq > 0 && log.Epoch > at.Origin.Epoch {
 			at = region.Position{Origin: log, Seq: seq}
 		}
 	}

@@ -161,7 +161,7 @@ func (w *world) decided(t *testing.T, h *history.History) {
 	for _, r := range h.Records {
 		end = max(end, r.End)
 		if r.Kind == workload.Claim && (r.Outcome == measure.OK || r.Status == http.StatusConflict) {
-			pair := r.By + " by " + w.Topology().Handles.Owner(r.Key)
+			pair := r.ServedBy + " by " + w.Topology().Handles.Owner(r.Key)
 			longest[pair] = max(longest[pair], r.End-last[pair])
 			last[pair] = max(last[pair], r.End)
 		}

@@ -49,7 +49,7 @@ func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 	w.withLock(func() { regions = w.regions() })
 	q.setMultiOp(again)
 	q.patience = patience
-	w.send(c, regions[(slices.Index(regions, r.At)+1)%len(regions)], q)
+	w.send(c, regions[(slices.Index(regions, r.Target)+1)%len(regions)], q)
 }
 
 // hasHandles reports whether r is a batch that claims or releases handles.

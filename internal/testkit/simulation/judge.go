@@ -115,7 +115,7 @@ func (w *World) judge() error {
 // logOf returns the log that the serving region was writing when it responded to r.
 func logOf(r *history.Record) (log crdt.Origin) {
 	for origin, seq := range vectorOf(r.Answer) {
-		if origin.Region == r.By && seq > 0 && origin.Epoch > log.Epoch {
+		if origin.Region == r.ServedBy && seq > 0 && origin.Epoch > log.Epoch {
 			log = origin
 		}
 	}
