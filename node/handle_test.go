@@ -90,7 +90,7 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 	op.Return = int64(time.Since(h.begin))
 	op.Output = linear.Answer{Status: a.Status, Holder: a.Field("claimant")}
 	if err != nil || a.Status == 504 {
-		op.Output, op.Return = linear.Answer{}, linear.Never
+		op.Output, op.Return = linear.Answer{}, linear.NeverReturns
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()

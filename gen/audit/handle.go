@@ -67,7 +67,7 @@ func (j *judgement) modelOperation(o *operation) (porcupine.Operation, bool) {
 		}
 		return op, j.appliedBatches[o.parent]
 	case alone:
-		op.Output, op.Return = linear.Answer{}, linear.Never // treat the outcome as unknown
+		op.Output, op.Return = linear.Answer{}, linear.NeverReturns // treat the outcome as unknown
 		return op, !o.isRead() && o.Status != http.StatusConflict
 	}
 	return op, true
@@ -89,7 +89,7 @@ func (j *judgement) dependsOnLostEntry(o *operation) bool {
 }
 
 // finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
-const finalReadTime = linear.Never / 2
+const finalReadTime = linear.NeverReturns / 2
 
 func modelKind(k workload.Kind) linear.Kind {
 	switch k {
@@ -107,7 +107,7 @@ func (o *operation) linearOperation() porcupine.Operation {
 		Call: o.Start, Return: o.End,
 	}
 	if o.outcomeUnknown() {
-		op.Output, op.Return = linear.Answer{}, linear.Never
+		op.Output, op.Return = linear.Answer{}, linear.NeverReturns
 	}
 	return op
 }

@@ -31,7 +31,7 @@ type Answer struct {
 
 // NeverReturns is the return time of a pending operation: one that got no response, and may take effect at any later
 // time.
-const Never = math.MaxInt64 / 2
+const NeverReturns = math.MaxInt64 / 2
 
 // Model is the sequential specification of one handle. Its state is the holder, or "" if the handle is free.
 var Model = porcupine.Model{

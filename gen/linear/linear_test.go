@@ -29,10 +29,10 @@ func TestModel_TellsHistoriesApart(t *testing.T) {
 			op(0, 3, Claim, "a", 201, "a"), op(1, 2, Read, "", 404, ""),
 		}},
 		"a claim without a response is seen": {true, []porcupine.Operation{
-			op(0, Never, Claim, "a", 0, ""), op(1, 2, Read, "", 404, ""), op(3, 4, Read, "", 200, "a"),
+			op(0, NeverReturns, Claim, "a", 0, ""), op(1, 2, Read, "", 404, ""), op(3, 4, Read, "", 200, "a"),
 		}},
 		"a claim without a response is seen and undone": {false, []porcupine.Operation{
-			op(0, Never, Claim, "a", 0, ""), op(1, 2, Read, "", 200, "a"), op(3, 4, Claim, "b", 201, "b"),
+			op(0, NeverReturns, Claim, "a", 0, ""), op(1, 2, Read, "", 200, "a"), op(3, 4, Claim, "b", 201, "b"),
 		}},
 		"a response names the wrong holder": {false, []porcupine.Operation{
 			op(0, 1, Claim, "a", 201, "a"), op(2, 3, Claim, "b", 409, "c"),

@@ -13,17 +13,17 @@ import (
 // Check reports whether history is linearizable. Porcupine tries all orders, and may time out if hundreds of requests
 // are pending (got no response). Check then falls back to a sweep over the orders in which few pending requests take
 // effect. Each of the two searches gets the full timeout.
-func Check(history []porcupine.Operation, within time.Duration) porcupine.CheckResult {
-	result := porcupine.CheckOperationsTimeout(Model, history, within)
-	if result == porcupine.Unknown && findOrder(history, time.Now().Add(within)) {
+func Check(history []porcupine.Operation, timeout time.Duration) porcupine.CheckResult {
+	result := porcupine.CheckOperationsTimeout(Model, history, timeout)
+	if result == porcupine.Unknown && findOrder(history, time.Now().Add(timeout)) {
 		return porcupine.Ok
 	}
 	return result
 }
 
 const (
-	slack        = 2      // pending requests that an order may use beyond the best order: one release and one claim
-	maxPositions = 10_000 // how many positions a sweep considers when an operation returns
+	maxExtraPending = 2      // pending requests that an order may use beyond the best order: one release and one claim
+	maxPositions    = 10_000 // how many positions a sweep considers when an operation returns
 )
 
 // A sweep is a beam search for a linearization. It processes a history in time order, and keeps some of the orders that
@@ -56,7 +56,7 @@ func findOrder(history []porcupine.Operation, deadline time.Time) bool {
 		case e.op.Return < e.op.Call:
 			return false
 		case e.returns:
-			s.finish(slices.Index(s.running[:], e.op), deadline)
+			s.handleReturn(slices.Index(s.running[:], e.op), deadline)
 		case unanswered(e.op):
 			s.unanswered[e.op.Input.(Question)]++
 		case free < 0:
@@ -69,7 +69,7 @@ func findOrder(history []porcupine.Operation, deadline time.Time) bool {
 }
 
 func unanswered(op *porcupine.Operation) bool {
-	return op.Output.(Answer).Status == 0 && op.Return == Never
+	return op.Output.(Answer).Status == 0 && op.Return == NeverReturns
 }
 
 type event struct {
@@ -94,22 +94,22 @@ func events(history []porcupine.Operation) []event {
 
 // handleReturn extends each order until it includes the running operation i. Orders not processed by the deadline are
 // dropped.
-func (s *sweep) finish(i int, deadline time.Time) {
-	done, seen, least := orders{}, s.orders, math.MaxInt-slack
+func (s *sweep) handleReturn(i int, deadline time.Time) {
+	done, seen, least := orders{}, s.orders, math.MaxInt-maxExtraPending
 	for todo := slices.SortedFunc(maps.Keys(seen), position.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
-		p, used := s.settle(todo[0]), seen[todo[0]]
+		p, used := s.placeNoOps(todo[0]), seen[todo[0]]
 		if p.placed&(1<<i) != 0 {
 			done.add(position{p.holder, p.placed &^ (1 << i)}, used)
 			least = min(least, len(used))
 			continue
 		}
 		for j := range s.running {
-			if next, more, ok := s.place(j, p, used); ok && len(more) <= least+slack && len(seen) < maxPositions && seen.add(next, more) {
+			if next, more, ok := s.place(j, p, used); ok && len(more) <= least+maxExtraPending && len(seen) < maxPositions && seen.add(next, more) {
 				todo = append(todo, next)
 			}
 		}
 	}
-	maps.DeleteFunc(done, func(_ position, used []Question) bool { return len(used) > least+slack })
+	maps.DeleteFunc(done, func(_ position, used []Question) bool { return len(used) > least+maxExtraPending })
 	s.orders, s.running[i] = done, nil
 }
 
@@ -124,7 +124,7 @@ func (o orders) add(p position, used []Question) bool {
 
 // placeNoOps linearizes every running operation that is valid at p and does not change the holder. Doing so eagerly
 // excludes no valid order.
-func (s *sweep) settle(p position) position {
+func (s *sweep) placeNoOps(p position) position {
 	for i, op := range s.running {
 		if op == nil {
 			continue

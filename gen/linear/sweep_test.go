@@ -19,7 +19,7 @@ func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 			q.Claimant = ""
 		}
 		_, after := step(holder, q, Answer{})
-		op := porcupine.Operation{Input: q, Output: Answer{}, Call: at - chance.Int64N(8), Return: Never}
+		op := porcupine.Operation{Input: q, Output: Answer{}, Call: at - chance.Int64N(8), Return: NeverReturns}
 		if chance.IntN(lost) > 0 {
 			op.Output, op.Return = answerOf(holder, q, after), at+chance.Int64N(8)
 		} else if chance.IntN(4) > 0 {
@@ -44,7 +44,7 @@ func TestCheck_DecidesAHistoryWithManyUnansweredQuestions(t *testing.T) {
 	t.Parallel()
 	var history []porcupine.Operation
 	for i := range int64(40) {
-		history = append(history, porcupine.Operation{Input: Question{Claim, fmt.Sprint("user:", i)}, Output: Answer{}, Call: i, Return: Never})
+		history = append(history, porcupine.Operation{Input: Question{Claim, fmt.Sprint("user:", i)}, Output: Answer{}, Call: i, Return: NeverReturns})
 	}
 	history = append(history, porcupine.Operation{Input: Question{}, Output: Answer{200, "user:7"}, Call: 50, Return: 51})
 	if got := porcupine.CheckOperationsTimeout(Model, history, 500*time.Millisecond); got != porcupine.Unknown {
@@ -68,7 +68,7 @@ func alter(chance *rand.Rand, op *porcupine.Operation) {
 	_, after := step(other, q, Answer{})
 	switch chance.IntN(8) {
 	case 0: // as a batch whose effect is known only at the end
-		op.Output, op.Return = answerOf(other, q, after), Never/2
+		op.Output, op.Return = answerOf(other, q, after), NeverReturns/2
 	case 1:
 		op.Output = Answer{409, q.Claimant}
 	case 2:
