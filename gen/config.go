@@ -71,7 +71,7 @@ func (c Config) withDefaults() Config {
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
 	if w := &c.Workload; w.Deletions+w.Expiries+w.Atomic > 0 {
-		w.Generation = cmp.Or(w.Generation, uint64(c.Rate*keyRotationPeriod.Seconds()))
+		w.OpsPerKeyRotation = cmp.Or(w.OpsPerKeyRotation, uint64(c.Rate*keyRotationPeriod.Seconds()))
 	}
 	return c
 }

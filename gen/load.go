@@ -124,7 +124,7 @@ func (l *Load) send(o job) {
 	if l.attempt(o) != measure.Unanswered {
 		return
 	}
-	if again, is := o.op.Again(); is {
+	if again, is := o.op.RetryBatch(); is {
 		o.op, o.target = again, (o.target+1)%len(l.clients)
 		l.attempt(o)
 	}
@@ -132,10 +132,10 @@ func (l *Load) send(o job) {
 
 // attempt sends one operation and records its outcome.
 func (l *Load) attempt(o job) measure.Outcome {
-	if o.op.Revises() {
+	if o.op.NeedsCurrentText() {
 		l.prepareEdit(&o)
 	}
-	o.op.Stipulate(time.Now())
+	o.op.SetExpiryAndCondition(time.Now())
 	request := &o.op.Request
 	request.Ack = l.cfg.Ack
 	session := &l.sessions[o.session]

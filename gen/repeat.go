@@ -21,7 +21,7 @@ func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Answer, error)
 	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readViaRotatingRoute(o, body)
 	}
-	if l.cfg.RetryFor == 0 || o.op.Kind == workload.Read || o.op.Names() {
+	if l.cfg.RetryFor == 0 || o.op.Kind == workload.Read || o.op.UsesHandles() {
 		return l.sendOnce(&o, body)
 	}
 	o.op.Request.IdempotencyKey = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)

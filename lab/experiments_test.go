@@ -95,7 +95,7 @@ func TestLoss_OneRoundOnARealStack(t *testing.T) {
 		t.Errorf("got the command %q, want %q", record.Command, want)
 	}
 	for _, fault := range []string{"killed", "destroyed"} {
-		for _, class := range append(workload.Usual(), workload.Handle) {
+		for _, class := range append(workload.DefaultClasses(), workload.Handle) {
 			if rpo := fmt.Sprintf("%s: RPO of %s, `X-Ack: peer`", fault, class); !holds(record, rpo) {
 				t.Errorf("it does not hold, or is not claimed: %s", rpo)
 			}

@@ -43,7 +43,7 @@ func (c *Runner) PairAt(i int) Pair {
 // mark returns the recognisable content that the given side writes.
 func (p *Pair) mark(side int) workload.Mark {
 	s := p.Sides[side]
-	return workload.Mark{Token: s.Token, By: s.Increment, Field: [2]string{"first", "second"}[side]}
+	return workload.Mark{Token: s.Token, Increment: s.Increment, Field: [2]string{"first", "second"}[side]}
 }
 
 // content is the decoded value of a pair's key in one region.
@@ -62,12 +62,12 @@ func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
 	}
 	c, first, second := content{Text: a.Content()}, p.mark(0), p.mark(1)
 	switch {
-	case class.Holds(a):
-	case class.Holds(a, first):
+	case class.MatchesWrites(a):
+	case class.MatchesWrites(a, first):
 		c.Survived[0] = true
-	case class.Holds(a, second):
+	case class.MatchesWrites(a, second):
 		c.Survived[1] = true
-	case class.Holds(a, first, second), class.Holds(a, second, first):
+	case class.MatchesWrites(a, first, second), class.MatchesWrites(a, second, first):
 		c.Survived = [2]bool{true, true}
 	default:
 		_, one := class.Write(p.Key, first)

@@ -43,7 +43,7 @@ func call(i uint64, body string) *Call {
 	at := func(ms uint64) time.Time { return begun.Add(time.Duration(ms) * time.Millisecond) }
 	c := &Call{
 		Sample: measure.Sample{
-			Op:  workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", By: 3, Request: request.Add("g7-1", 3)},
+			Op:  workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", Amount: 3, Request: request.Add("g7-1", 3)},
 			Due: at(i), Sent: at(i + 1), Done: at(i + 3), Answer: client.Answer{Status: 200, ServedBy: "us"},
 		},
 		Session: 4, Target: "eu", Body: []byte(body),

@@ -63,8 +63,8 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 	case c.Op.Kind == workload.Release: // a release has no request body
 		b = append(appendText(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
 	}
-	if c.Op.Taken != "" {
-		b = appendText(append(b, `,"taken":`...), c.Op.Taken)
+	if c.Op.DeletedText != "" {
+		b = appendText(append(b, `,"taken":`...), c.Op.DeletedText)
 	}
 	b = appendHeaders(b, &c.Op)
 	b = strconv.AppendInt(append(b, `,"start":`...), start, 10)

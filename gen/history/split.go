@@ -23,7 +23,7 @@ func (r *Record) Split() ([]Record, error) {
 		p := &parts[i]
 		*p = *r
 		p.Lines, p.Key, p.IfMatch = nil, l.Key, l.IfMatch != ""
-		if p.Class, p.Kind, p.Arg, err = l.Single(); err != nil {
+		if p.Class, p.Kind, p.Arg, err = l.AsSingleOp(); err != nil {
 			return nil, fmt.Errorf("its line %d: %w", i+1, err)
 		}
 		if answers != nil {

@@ -62,7 +62,7 @@ func (r run) sample(op workload.Op, place int, due, latency time.Duration, statu
 	r.Record(s)
 }
 
-var incr = workload.Op{Class: workload.Counter, Kind: workload.Incr, Key: "a", By: 2}
+var incr = workload.Op{Class: workload.Counter, Kind: workload.Incr, Key: "a", Amount: 2}
 
 func TestOutcome_TextReadsBack(t *testing.T) {
 	for want := range outcomes {
@@ -144,7 +144,7 @@ func TestRecorder_LongestGapPerPlace(t *testing.T) {
 func TestRecorder_TalliesCountersByOutcome(t *testing.T) {
 	r := newRun()
 	decr := incr
-	decr.Kind, decr.By = workload.Decr, 1
+	decr.Kind, decr.Amount = workload.Decr, 1
 	r.sample(incr, 0, 0, 0, 200, nil)
 	r.sample(decr, 0, 0, 0, 200, nil)
 	r.sample(incr, 0, 0, 0, 503, nil)

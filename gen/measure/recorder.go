@@ -96,7 +96,7 @@ func (r *Recorder) row(op workload.Op) *row {
 
 // updateTally adds a counter write to the tally, which predicts the counters' final values (I9).
 func (r *Recorder) count(op workload.Op, outcome Outcome) {
-	by := op.By
+	by := op.Amount
 	switch {
 	case op.Mortal: // a sum cannot predict a counter that may be deleted
 		return

@@ -9,7 +9,7 @@ import (
 
 // Batches have every class, and up to three names. A look shows all that they write, and nothing else writes that, names aside.
 func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
-	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{1, 1, 1, 1, 1, 1}, Reads: 30, Atomic: 50, Generation: 1000})
+	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{1, 1, 1, 1, 1, 1}, Reads: 30, Atomic: 50, OpsPerKeyRotation: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,12 +23,12 @@ func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
 			continue
 		}
 		claims[bytes.Count(op.Request.Body, []byte("handle.put"))] = true
-		if bytes.Contains(op.Request.Body, []byte("handle.put")) && !op.deed.Orders {
+		if bytes.Contains(op.Request.Body, []byte("handle.put")) && !op.batch.ClaimsUniqueHandle {
 			t.Fatalf("a router may repeat %s after its names are released", op.Request.Body)
 		}
-		look := Circle(op.Key).Look().Lines
+		look := BatchGroup(op.Key).ReadAll().Lines
 		for _, l := range op.Lines {
-			class, _, _, err := l.Single()
+			class, _, _, err := l.AsSingleOp()
 			shown := slices.ContainsFunc(look, func(read Line) bool { return read.Class == class.String() && read.Key == l.Key })
 			order := l.Key == op.Key+"-"+l.Claimant
 			if ops[l.Op] = true; err != nil || !shown && !order && l.IfMatch == "" {
@@ -42,11 +42,11 @@ func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
 }
 
 func TestAgain_IsOfBatchesThatClaim(t *testing.T) {
-	closes, opens := Deed{Circle: "b", Receipt: "r", By: 1, Closes: "ab"}.Op(), Deed{Circle: "b", Receipt: "r", By: 1, Opens: "ab"}.Op()
-	if _, is := closes.Again(); is {
+	closes, opens := BatchSpec{Group: "b", Receipt: "r", Increment: 1, CloseUser: "ab"}.Op(), BatchSpec{Group: "b", Receipt: "r", Increment: 1, OpenUser: "ab"}.Op()
+	if _, is := closes.RetryBatch(); is {
 		t.Error("a batch that claims nothing is repeated")
 	}
-	again, _ := opens.Again()
+	again, _ := opens.RetryBatch()
 	if want := strings.NewReplacer(`"r"`, `"r-again"`).Replace(string(opens.Request.Body)); string(again.Request.Body) != want {
 		t.Errorf("the repeat is\n%swant\n%s", again.Request.Body, want)
 	}

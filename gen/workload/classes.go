@@ -25,7 +25,7 @@ const (
 	Prefs
 	Handle
 	Text
-	classes // number of classes
+	numClasses // number of classes
 )
 
 // Kind is what an operation does to its key.
@@ -53,34 +53,34 @@ func kindNames() []string {
 // rules holds the functions that differ between classes. mark and holds are nil for handles, which only their owner
 // writes.
 type rules struct {
-	of    region.Class
+	class region.Class
 	draw  func(*Workload, *Op)                             // completes an operation as a random write
 	mark  func(key string, m Mark) (Kind, request.Request) // see Class.Write
 	holds func(a request.Answer, marks []Mark) bool        // see Class.MatchesWrites
 }
 
 func (c Class) rules() rules {
-	return [classes]rules{
-		Counter: {region.Counter, (*Workload).counter, markCounter, counterHolds},
-		Profile: {region.Profile, (*Workload).profile, markProfile, profileHolds},
-		Tags:    {region.Tags, (*Workload).tags, markTags, tagsHold},
-		Prefs:   {region.Prefs, (*Workload).prefs, markPrefs, prefsHold},
-		Handle:  {region.Handle, (*Workload).handle, nil, nil},
-		Text:    {region.Text, (*Workload).splice, markText, textHolds},
+	return [numClasses]rules{
+		Counter: {region.Counter, (*Workload).drawCounter, markCounter, counterHolds},
+		Profile: {region.Profile, (*Workload).drawProfile, markProfile, profileHolds},
+		Tags:    {region.Tags, (*Workload).drawTags, markTags, tagsHold},
+		Prefs:   {region.Prefs, (*Workload).drawPrefs, markPrefs, prefsHold},
+		Handle:  {region.Handle, (*Workload).drawHandle, nil, nil},
+		Text:    {region.Text, (*Workload).drawSplice, markText, textHolds},
 	}[c]
 }
 
 const (
-	maxBy      = 10 // counters move by 1 to 10
-	vocabulary = 32 // number of distinct tags and of distinct prefs fields
-	claimants  = 100
-	releasers  = 3 // number of claimants if Config.Releases is set
+	maxIncrement          = 10 // counters move by 1 to 10
+	vocabularySize        = 32 // number of distinct tags and of distinct prefs fields
+	claimants             = 100
+	claimantsWithReleases = 3 // number of claimants if Config.Releases is set
 )
 
-func (w *Workload) handle(op *Op) {
+func (w *Workload) drawHandle(op *Op) {
 	among := claimants
 	if w.cfg.Releases {
-		among = releasers
+		among = claimantsWithReleases
 	}
 	op.Claimant = "user:" + strconv.Itoa(w.rand.IntN(among))
 	op.Kind, op.Request = Claim, request.Claim(op.Key, op.Claimant)
@@ -90,27 +90,29 @@ func (w *Workload) handle(op *Op) {
 }
 
 // drawCounter makes op an increment or, one time in five, a decrement.
-func (w *Workload) counter(op *Op) {
+func (w *Workload) drawCounter(op *Op) {
 	op.Kind = Incr
 	sign := int64(1)
 	if w.rand.IntN(5) == 0 {
 		op.Kind, sign = Decr, -1
 	}
-	op.By = 1 + w.rand.Int64N(maxBy)
-	op.Request = request.Add(op.Key, sign*op.By)
+	op.Amount = 1 + w.rand.Int64N(maxIncrement)
+	op.Request = request.Add(op.Key, sign*op.Amount)
 }
 
-func markCounter(key string, m Mark) (Kind, request.Request) { return Incr, request.Add(key, m.By) }
+func markCounter(key string, m Mark) (Kind, request.Request) {
+	return Incr, request.Add(key, m.Increment)
+}
 
 func counterHolds(a request.Answer, marks []Mark) bool {
 	var sum int64
 	for _, m := range marks {
-		sum += m.By
+		sum += m.Increment
 	}
 	return cmp.Or(string(a.Value), "0") == strconv.FormatInt(sum, 10)
 }
 
-func (w *Workload) profile(op *Op) {
+func (w *Workload) drawProfile(op *Op) {
 	op.Kind, op.Request = Put, request.PutProfile(op.Key, fmt.Appendf(nil, `{"name":"user %d","bio":"%016x%016x","revision":%d}`,
 		w.rand.IntN(1_000_000), w.rand.Uint64(), w.rand.Uint64(), op.Index))
 }
@@ -127,9 +129,9 @@ func profileHolds(a request.Answer, marks []Mark) bool {
 }
 
 // drawTags makes op add a tag or, one time in four, remove a tag, which is often absent.
-func (w *Workload) tags(op *Op) {
+func (w *Workload) drawTags(op *Op) {
 	remove := w.rand.IntN(4) == 0
-	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabulary))
+	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabularySize))
 	op.Kind, op.Request = Add, request.AddTag(op.Key, tag)
 	if remove {
 		op.Kind, op.Request = Remove, request.RemoveTag(op.Key, tag)
@@ -145,8 +147,8 @@ func tagsHold(a request.Answer, marks []Mark) bool {
 }
 
 // drawPrefs makes op set one field to a unique value or, one time in eight, remove the field.
-func (w *Workload) prefs(op *Op) {
-	field := w.rand.IntN(vocabulary)
+func (w *Workload) drawPrefs(op *Op) {
+	field := w.rand.IntN(vocabularySize)
 	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
 	if w.rand.IntN(8) == 0 {
 		patch = fmt.Appendf(patch[:0], `{"field-%d":null}`, field)

@@ -25,7 +25,7 @@ type Line struct {
 }
 
 // AsSingleOp returns the class, kind and request body of the standalone operation that is equivalent to l.
-func (l Line) Single() (class Class, kind Kind, arg []byte, err error) {
+func (l Line) AsSingleOp() (class Class, kind Kind, arg []byte, err error) {
 	if l.Op == "" {
 		err = class.UnmarshalText([]byte(l.Class))
 		return class, Read, nil, err
@@ -45,12 +45,12 @@ func (l Line) Single() (class Class, kind Kind, arg []byte, err error) {
 }
 
 // UsesHandle reports whether the line claims or releases a handle.
-func (l Line) Names() bool { return l.Claimant != "" }
+func (l Line) UsesHandle() bool { return l.Claimant != "" }
 
 func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
 
-// joint returns the operation that sends lines in one request, as a Batch or as a Read.
-func joint(kind Kind, c Circle, lines []Line) Op {
+// multiLineOp returns the operation that sends lines in one request, as a Batch or as a Read.
+func multiLineOp(kind Kind, c BatchGroup, lines []Line) Op {
 	var body bytes.Buffer
 	for _, l := range lines {
 		_ = json.NewEncoder(&body).Encode(l) // cannot fail: l.Value is valid JSON

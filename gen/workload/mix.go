@@ -8,14 +8,14 @@ import (
 )
 
 // Mix is the relative share of each class among the operations.
-type Mix [classes]int
+type Mix [numClasses]int
 
 // DefaultMix leaves handles out: a claim costs a round trip between regions by
 // design, so it says little about the write path the other classes share.
 const DefaultMix = "counter=50,profile=20,tags=15,prefs=15"
 
 // MixWithHandles is like DefaultMix, but includes handles. Every release supports all of its classes.
-const WholeMix = "counter=45,profile=20,tags=15,prefs=15,handle=5"
+const MixWithHandles = "counter=45,profile=20,tags=15,prefs=15,handle=5"
 
 // ParseMix reads shares such as "counter=50,profile=20". A class that is not
 // named has no share.
@@ -27,7 +27,7 @@ func ParseMix(text string) (Mix, error) {
 		share, err := strconv.ParseUint(number, 10, 31)
 		if class < 0 || err != nil {
 			return Mix{}, fmt.Errorf("mix: %q is not a share: write CLASS=NUMBER with a class of %s",
-				part, List(Classes()))
+				part, JoinNames(Classes()))
 		}
 		mix[class] = int(share)
 	}
@@ -76,5 +76,5 @@ func (m Mix) pick(n int) Class {
 		}
 		n -= share
 	}
-	return classes // unreachable: n is below the total
+	return numClasses // unreachable: n is below the total
 }

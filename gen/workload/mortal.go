@@ -9,57 +9,57 @@ import (
 )
 
 // keyFamily groups keys by whether their records are deleted or expire.
-type family uint8
+type keyFamily uint8
 
 const (
-	lasting  family = iota // records are only written
-	reborn                 // keys are deleted and rewritten throughout the run, even after their tombstones are purged
-	brief                  // records are deleted, and their keys are used for one rotation only
-	expiring               // like deletedAndRotated, and writes also carry expiries and If-Match
+	neverDeleted      keyFamily = iota // records are only written
+	deletedAndReused                   // keys are deleted and rewritten throughout the run, even after their tombstones are purged
+	deletedAndRotated                  // records are deleted, and their keys are used for one rotation only
+	expiring                           // like deletedAndRotated, and writes also carry expiries and If-Match
 )
 
 // noExpiry is the TTL of a write that clears a record's expiry.
-const forever time.Duration = math.MaxInt64
+const noExpiry time.Duration = math.MaxInt64
 
 // drawFamily returns a random key family. It consumes no random numbers in a run without deletions and expiries.
-func (w *Workload) family(class Class) family {
+func (w *Workload) drawFamily(class Class) keyFamily {
 	if w.cfg.Deletions+w.cfg.Expiries == 0 || class == Handle {
-		return lasting
+		return neverDeleted
 	}
 	switch n := w.rand.IntN(100); {
 	case n < w.cfg.Deletions:
-		return reborn + family(w.rand.IntN(2))
+		return deletedAndReused + keyFamily(w.rand.IntN(2))
 	case n < w.cfg.Deletions+w.cfg.Expiries:
 		return expiring
 	}
-	return lasting
+	return neverDeleted
 }
 
 // keyInfix returns the part of operation i's key that separates key families and rotations.
-func (w *Workload) infix(f family, i uint64) string {
+func (w *Workload) keyInfix(f keyFamily, i uint64) string {
 	switch f {
-	case lasting:
+	case neverDeleted:
 		return ""
-	case reborn:
+	case deletedAndReused:
 		return "d-"
-	case brief:
-		return fmt.Sprintf("d%d-", w.generation(i))
+	case deletedAndRotated:
+		return fmt.Sprintf("d%d-", w.keyRotation(i))
 	}
-	return fmt.Sprintf("e%d-", w.generation(i))
+	return fmt.Sprintf("e%d-", w.keyRotation(i))
 }
 
 // keyRotation returns how many times the keys have been rotated before operation i.
-func (w *Workload) generation(i uint64) uint64 {
-	if w.cfg.Generation == 0 {
+func (w *Workload) keyRotation(i uint64) uint64 {
+	if w.cfg.OpsPerKeyRotation == 0 {
 		return 0
 	}
-	return i / w.cfg.Generation
+	return i / w.cfg.OpsPerKeyRotation
 }
 
 // addDeletionOrExpiry randomly turns the write op into a deletion, or adds an expiry or If-Match, as far as family f
 // allows.
-func (w *Workload) endanger(f family, rank uint64, op *Op) {
-	if f == lasting {
+func (w *Workload) addDeletionOrExpiry(f keyFamily, rank uint64, op *Op) {
+	if f == neverDeleted {
 		return
 	}
 	n := w.rand.IntN(20)
@@ -67,13 +67,13 @@ func (w *Workload) endanger(f family, rank uint64, op *Op) {
 		*op = Op{Index: op.Index, Class: op.Class, Key: op.Key, Kind: Delete, Mortal: true, Request: request.Delete(op.Class.String(), op.Key)}
 		return
 	}
-	if w.cfg.Wide > 0 && op.Class == Prefs && rank == 1 && n >= 17 {
+	if w.cfg.MaxPrefsFields > 0 && op.Class == Prefs && rank == 1 && n >= 17 {
 		op.Request = request.PatchPrefs(op.Key, w.widePatch(op.Index))
 	}
 	if f != expiring {
 		return
 	}
-	if op.window = [4]time.Duration{2: time.Second, 3: 4 * time.Second}[rank%4]; op.window > 0 {
+	if op.expiryWindow = [4]time.Duration{2: time.Second, 3: 4 * time.Second}[rank%4]; op.expiryWindow > 0 {
 		return
 	}
 	op.ifMatch = w.rand.IntN(4) == 0
@@ -83,17 +83,17 @@ func (w *Workload) endanger(f family, rank uint64, op *Op) {
 	case n < 9:
 		op.lasts = 365 * 24 * time.Hour
 	case n < 11:
-		op.lasts = forever
+		op.lasts = noExpiry
 	}
 }
 
-// patchFields is the most fields that a region accepts in one patch.
-const patchFields = 1000
+// maxPatchFields is the most fields that a region accepts in one patch.
+const maxPatchFields = 1000
 
 // widePatch returns a patch that sets a random range of fields of a large prefs record.
 func (w *Workload) widePatch(index uint64) []byte {
-	first, patch := w.rand.IntN(max(w.cfg.Wide-patchFields, 0)+1), []byte{'{'}
-	for field := range min(w.cfg.Wide, patchFields) {
+	first, patch := w.rand.IntN(max(w.cfg.MaxPrefsFields-maxPatchFields, 0)+1), []byte{'{'}
+	for field := range min(w.cfg.MaxPrefsFields, maxPatchFields) {
 		patch = fmt.Appendf(patch, `"w%d":%d,`, first+field, index)
 	}
 	patch[len(patch)-1] = '}'
@@ -102,14 +102,14 @@ func (w *Workload) widePatch(index uint64) []byte {
 
 // SetExpiryAndCondition sets X-Expires and If-Match for a request that is sent at now. Call it after Revise, which
 // replaces the request.
-func (op *Op) Stipulate(now time.Time) {
+func (op *Op) SetExpiryAndCondition(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
-	if op.window > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
-		op.lasts = now.Truncate(op.window).Add(op.window).Sub(now)
+	if op.expiryWindow > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
+		op.lasts = now.Truncate(op.expiryWindow).Add(op.expiryWindow).Sub(now)
 	}
 	switch op.lasts {
 	case 0:
-	case forever:
+	case noExpiry:
 		op.Request.Expires = "never"
 	default:
 		op.Request.Expires = now.Add(op.lasts).UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano)

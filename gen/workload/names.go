@@ -9,7 +9,7 @@ import (
 
 // Classes lists every class in the order of reports.
 func Classes() (all []Class) {
-	for c := range classes {
+	for c := range numClasses {
 		all = append(all, c)
 	}
 	return all
@@ -19,12 +19,12 @@ func Classes() (all []Class) {
 // them.
 func Mergeable() []Class {
 	some := slices.DeleteFunc(Classes(), func(c Class) bool { return c.rules().mark == nil })
-	slices.SortFunc(some, func(a, b Class) int { return cmp.Compare(a.rules().of, b.rules().of) })
+	slices.SortFunc(some, func(a, b Class) int { return cmp.Compare(a.rules().class, b.rules().class) })
 	return some
 }
 
 // DefaultClasses returns the classes of DefaultMix, in the order in which experiments list them.
-func Usual() []Class { return []Class{Profile, Counter, Tags, Prefs} }
+func DefaultClasses() []Class { return []Class{Profile, Counter, Tags, Prefs} }
 
 // Names returns the name of each class.
 func Names(some []Class) (names []string) {
@@ -35,22 +35,22 @@ func Names(some []Class) (names []string) {
 }
 
 // JoinNames returns the names of the classes separated by commas, for help texts and errors.
-func List(some []Class) string { return strings.Join(Names(some), ", ") }
+func JoinNames(some []Class) string { return strings.Join(Names(some), ", ") }
 
-func (c Class) String() string { return c.rules().of.String() }
+func (c Class) String() string { return c.rules().class.String() }
 
 // MarshalText writes the class as String does.
 func (c Class) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
 // UnmarshalText reads what MarshalText wrote.
 func (c *Class) UnmarshalText(text []byte) error {
-	for class := range classes {
+	for class := range numClasses {
 		if class.String() == string(text) {
 			*c = class
 			return nil
 		}
 	}
-	return fmt.Errorf("unknown class %q: the classes are %s", text, List(Classes()))
+	return fmt.Errorf("unknown class %q: the classes are %s", text, JoinNames(Classes()))
 }
 
 func (k Kind) String() string { return kindNames()[k] }

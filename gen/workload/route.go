@@ -14,32 +14,32 @@ import (
 type Route uint8
 
 const (
-	Single   Route = iota // GET /{class}/{key}
-	Together              // POST /read, with the records of all classes under the key
-	Listed                // GET /{class}, with the key as the prefix
-	Resumed               // GET /{class}, in descending order from just after the key
-	routes
+	ViaGet            Route = iota // GET /{class}/{key}
+	ViaMultiRead                   // POST /read, with the records of all classes under the key
+	ViaPrefixList                  // GET /{class}, with the key as the prefix
+	ViaDescendingList              // GET /{class}, in descending order from just after the key
+	numRoutes
 )
 
 // RouteOf returns the route of operation n, in rotation. Handles always use ViaGet, which reads from their owner.
 func RouteOf(n uint64, class Class, kind Kind) Route {
 	if kind != Read || class == Handle {
-		return Single
+		return ViaGet
 	}
-	return Route(n % uint64(routes))
+	return Route(n % uint64(numRoutes))
 }
 
 // Request converts single, the GET of one record, into the equivalent request on route r.
 func (r Route) Request(single request.Request, class Class, key string) request.Request {
 	other := single
 	switch r {
-	case Listed:
+	case ViaPrefixList:
 		other = request.List(class.String(), request.Range{Prefix: key, PageSize: 3})
-	case Resumed:
+	case ViaDescendingList:
 		other = request.List(class.String(), request.Range{After: key + " ", Descending: true, PageSize: 3})
-	case Together:
+	case ViaMultiRead:
 		var lines bytes.Buffer
-		for each := range classes {
+		for each := range numClasses {
 			_ = json.NewEncoder(&lines).Encode(map[string]string{"class": each.String(), "key": key}) // encoding strings cannot fail
 		}
 		other = request.ReadMany(lines.Bytes())
@@ -52,16 +52,16 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 // list gets status 404.
 func (r Route) Answer(status int, body []byte, class Class, key string) (int, []byte) {
 	switch {
-	case r != Single && status == http.StatusNotFound: // an older build lacks the route
+	case r != ViaGet && status == http.StatusNotFound: // an older build lacks the route
 		return http.StatusServiceUnavailable, body
-	case r == Single || status != http.StatusOK:
+	case r == ViaGet || status != http.StatusOK:
 		return status, body
-	case r != Together:
+	case r != ViaMultiRead:
 		return firstItem(body, key)
 	}
 	var line struct{ Status int }
 	lines := bytes.Split(bytes.TrimSpace(body), []byte{'\n'})
-	if len(lines) != int(classes) || json.Unmarshal(lines[class], &line) != nil {
+	if len(lines) != int(numClasses) || json.Unmarshal(lines[class], &line) != nil {
 		return status, body // the checker reports the malformed body later
 	}
 	return line.Status, lines[class]

@@ -19,35 +19,35 @@ func Words(text string) []string {
 }
 
 // drawSplice makes op insert a word at the start or end of a text. One operation in four is marked for Revise.
-func (w *Workload) splice(op *Op) {
+func (w *Workload) drawSplice(op *Op) {
 	at := [2]int{0, request.End}[w.rand.IntN(2)]
 	op.Kind, op.Word = Splice, fmt.Sprintf("%012x ", w.rand.Uint64()>>16)
 	op.Request = request.Splice(op.Key, request.Edit{At: at, Insert: op.Word})
 	if w.rand.IntN(4) == 0 {
-		op.revises = 1 + w.rand.Uint64N(1<<32)
+		op.editPosition = 1 + w.rand.Uint64N(1<<32)
 	}
 }
 
 // NeedsCurrentText reports whether the client should read the text and call Revise before sending op. If the read
 // fails, op may be sent unchanged.
-func (op *Op) Revises() bool { return op.revises > 0 }
+func (op *Op) NeedsCurrentText() bool { return op.editPosition > 0 }
 
 // Revise makes op replace an eighth of the words of text, at a random position, with op.Word. This bounds the growth of
 // texts. version is the vector at which text was read.
 func (op *Op) Revise(text, version string) {
 	words := len(Words(text))
-	at := int(op.revises % uint64(words+1))
+	at := int(op.editPosition % uint64(words+1))
 	op.Replace(text, version, at, (words+7)/8)
 }
 
 // Replace makes op replace up to count words of text, after the first skip words, with op.Word. version is the vector
 // at which text was read.
-func (op *Op) Replace(text, version string, behind, taken int) {
+func (op *Op) Replace(text, version string, skip, count int) {
 	words := Words(text)
-	behind = min(behind, len(words))
-	op.Taken = strings.Join(words[behind:min(behind+taken, len(words))], "")
+	skip = min(skip, len(words))
+	op.DeletedText = strings.Join(words[skip:min(skip+count, len(words))], "")
 	op.Request = request.Splice(op.Key, request.Edit{
-		At: utf8.RuneCountInString(strings.Join(words[:behind], "")), Delete: utf8.RuneCountInString(op.Taken),
+		At: utf8.RuneCountInString(strings.Join(words[:skip], "")), Delete: utf8.RuneCountInString(op.DeletedText),
 		Insert: op.Word, Seen: version,
 	})
 }

@@ -32,14 +32,14 @@ func TestWorkload_EditsWords(t *testing.T) {
 	text, inserted, taken := "é ", map[string]bool{"é ": true}, 0
 	for i := range uint64(5000) {
 		op := w.At(i)
-		if op.Revises() {
+		if op.NeedsCurrentText() {
 			op.Revise(text, "us=1")
 		}
-		if inserted[op.Word] = true; !strings.Contains(text, op.Taken) {
-			t.Fatalf("operation %d takes %q from %q", i, op.Taken, text)
+		if inserted[op.Word] = true; !strings.Contains(text, op.DeletedText) {
+			t.Fatalf("operation %d takes %q from %q", i, op.DeletedText, text)
 		}
 		text = apply(t, text, &op)
-		taken += len(Words(op.Taken))
+		taken += len(Words(op.DeletedText))
 	}
 	for _, word := range Words(text) {
 		if !inserted[word] {

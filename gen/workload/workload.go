@@ -29,7 +29,7 @@ type Config struct {
 
 	// MaxPrefsFields is how many fields the most popular deletable prefs records can reach, with up to 1,000 per patch.
 	// Defaults to a few.
-	Wide int `json:"wide,omitempty"`
+	MaxPrefsFields int `json:"wide,omitempty"`
 
 	// Atomic is the percentage of operations on a BatchGroup. These operations use separate keys and ignore Mix.
 	// Deletions and Expiries are percentages of the remaining operations.
@@ -37,7 +37,7 @@ type Config struct {
 
 	// OpsPerKeyRotation is the number of operations after which new keys replace those of batch groups, expiring
 	// records and half the deletable records. Zero disables rotation.
-	Generation uint64 `json:"generation,omitempty"`
+	OpsPerKeyRotation uint64 `json:"generation,omitempty"`
 }
 
 // Workload generates the operations of one run. It is not safe for concurrent use.
@@ -86,19 +86,19 @@ func (w *Workload) At(i uint64) Op {
 	class := w.cfg.Mix.pick(w.rand.IntN(w.cfg.Mix.total()))
 	read := w.rand.IntN(100) < w.cfg.Reads
 	if w.cfg.Atomic > 0 && w.rand.IntN(100) < w.cfg.Atomic {
-		op := w.atomic(Circle(fmt.Sprintf("%sb%d-%d", w.cfg.Prefix, w.generation(i), rank)), read)
+		op := w.drawGroupOp(BatchGroup(fmt.Sprintf("%sb%d-%d", w.cfg.Prefix, w.keyRotation(i), rank)), read)
 		op.Index = i
 		return op
 	}
-	family := w.family(class)
-	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.infix(family, i), rank), Mortal: family != lasting}
+	family := w.drawFamily(class)
+	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.keyInfix(family, i), rank), Mortal: family != neverDeleted}
 	if read {
 		op.Kind, op.Request = Read, request.Read(class.String(), op.Key)
 		return op
 	}
 	w.op = op
 	class.rules().draw(w, &w.op)
-	w.endanger(family, rank, &w.op)
+	w.addDeletionOrExpiry(family, rank, &w.op)
 	return w.op
 }
 

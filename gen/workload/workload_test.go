@@ -33,7 +33,7 @@ func newWorkload(t *testing.T, change func(*Config)) *Workload {
 
 func write(out io.Writer, op Op) {
 	fmt.Fprintf(out, "%d %v %d %s %d %s %s %s\n",
-		op.Index, op.Class, op.Kind, op.Key, op.By, op.Request.Method, op.Request.Path, op.Request.Body)
+		op.Index, op.Class, op.Kind, op.Key, op.Amount, op.Request.Method, op.Request.Path, op.Request.Body)
 }
 
 // The digest is part of the format: tallies and reports name a run by its seed,
@@ -79,7 +79,7 @@ func text(w *Workload, i int) string {
 func TestWorkload_MixAndReads(t *testing.T) {
 	w := newWorkload(t, nil)
 	const n = 100_000
-	var count [classes]float64
+	var count [numClasses]float64
 	reads := 0.0
 	for i := range uint64(n) {
 		op := w.At(i)
@@ -112,7 +112,7 @@ func TestWorkload_Releases(t *testing.T) {
 		}
 	}
 	for who, claimed := range claims {
-		if share := float64(releases[who]) / float64(claimed); len(claims) != releasers || math.Abs(share-1.0/3) > 0.05 {
+		if share := float64(releases[who]) / float64(claimed); len(claims) != claimantsWithReleases || math.Abs(share-1.0/3) > 0.05 {
 			t.Errorf("%s of %d has %d claims and %d releases", who, len(claims), claimed, releases[who])
 		}
 	}

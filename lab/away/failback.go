@@ -183,7 +183,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Caption: "Reads while it lacked some of what there was at its start, and after. Elsewhere: the router went to another region.",
 		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
-	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.Names(workload.Usual())...)}
+	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.Names(workload.DefaultClasses())...)}
 	left := experiment.ToldTable("readiness guard")
 	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
@@ -193,7 +193,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.ServedElsewhere, a.Unanswered)
 		}
 		row := []any{guard}
-		for _, class := range workload.Usual() {
+		for _, class := range workload.DefaultClasses() {
 			row = append(row, f.Reads.Stale[class])
 		}
 		stale.Add(row)

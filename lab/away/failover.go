@@ -78,7 +78,7 @@ type FailoverRound struct {
 
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
 	f = &FailoverResult{Policy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
-	load := w.LoadConfig("failover-"+f.Policy, workload.WholeMix)
+	load := w.LoadConfig("failover-"+f.Policy, workload.MixWithHandles)
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
 		defer bar.End()

@@ -150,7 +150,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 // lossLoads returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
 // X-Ack: peer. Each direct load sends 50 writes per second to each region.
 func lossLoads(w *experiment.World, fault string) []gen.Config {
-	routers := w.LoadConfig("loss-"+fault, workload.WholeMix)
+	routers := w.LoadConfig("loss-"+fault, workload.MixWithHandles)
 	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Targets, alone.Regions, alone.Workload.Reads = gen.Regions(w.Topology), nil, 0
 	alone.Rate, alone.Ack = float64(50*len(alone.Targets)), ackLocal

@@ -36,7 +36,7 @@ func kindOf(r *history.Record) WriteKind {
 
 // kinds returns the kinds of writes whose losses are counted separately.
 func kinds() (all []WriteKind) {
-	for _, class := range workload.Usual() {
+	for _, class := range workload.DefaultClasses() {
 		all = append(all, WriteKind{class, ackLocal}, WriteKind{class, ackPeer})
 	}
 	return append(all, WriteKind{workload.Handle, ackPeer})
@@ -84,7 +84,7 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	for _, g := range gone {
 		f.addAcks(h, &g.Record, Acks{Lost: 1, OldestLostAge: g.Age})
 	}
-	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.Usual())+1) - len(all)
+	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
 // addAcks returns the round of the write r. It adds a to the totals if that round's failed region acknowledged r before
@@ -166,7 +166,7 @@ func (f *LossResult) claim(of report.ClaimGroup) {
 	of.Claim(f.Told.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
 	if f.Fault == destroyed {
 		var alone Acks
-		for _, class := range workload.Usual() {
+		for _, class := range workload.DefaultClasses() {
 			alone = alone.plus(f.Acks[WriteKind{class, ackLocal}])
 		}
 		of.Headline().ClaimTiming(alone.OldestLostAge < maxRPO && alone.Total > 0, "lost unreplicated writes were younger than 1s", "%s", alone)

@@ -95,7 +95,7 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 	ctx, stop := context.WithCancel(ctx)
 	var sending errgroup.Group
 	for i, ack := range []string{"local", "peer"} {
-		load := n.LoadConfig(keyPrefix, workload.WholeMix)
+		load := n.LoadConfig(keyPrefix, workload.MixWithHandles)
 		load.Workload.Seed += uint64(1 + 2*len(n.stops) + i)
 		load.Rate, load.Ack, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}

@@ -133,7 +133,7 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 	routed := gen.Config{
 		Workload: workload.Config{
 			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries,
-			Wide: l.wide, Atomic: l.atomic,
+			MaxPrefsFields: l.wide, Atomic: l.atomic,
 		},
 		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
 		Targets: gen.Routers(world), Regions: gen.Regions(world), HopProbability: 0.2, SendMinVector: true, VaryReadRoutes: true, Ack: l.ack, Sessions: 4,

@@ -29,7 +29,7 @@ func CRDT() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "crdt",
 		Usage: "fire the conflicting writes of lww at every class, and show what each keeps",
-		Help:  fmt.Sprintf(crdtHelp, workload.List(workload.Mergeable())),
+		Help:  fmt.Sprintf(crdtHelp, workload.JoinNames(workload.Mergeable())),
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "pairs", Value: 10_000, Usage: "of writes, for each class"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},

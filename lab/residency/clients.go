@@ -54,7 +54,7 @@ func routes() (all []route) {
 // markedWrite returns a write that has a new marker in every string that its class stores.
 func markedWrite(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
 	const blank = "BLANK"
-	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, By: 1})
+	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, Increment: 1})
 	for range bytes.Count(r.Body, []byte(blank)) {
 		r.Body = bytes.Replace(r.Body, []byte(blank), []byte(mark()), 1)
 	}

@@ -29,7 +29,9 @@ type item struct {
 }
 
 // mark returns the recognisable content of write n.
-func mark(n int) workload.Mark { return workload.Mark{Token: strconv.Itoa(n), Field: "field", By: 1} }
+func mark(n int) workload.Mark {
+	return workload.Mark{Token: strconv.Itoa(n), Field: "field", Increment: 1}
+}
 
 func (i item) write() request.Request {
 	_, write := i.class.Write(i.key, mark(i.n))
@@ -44,7 +46,7 @@ func (i item) reflectedIn(a request.Answer) bool {
 	for n := range marks {
 		marks[n] = mark(n + 1)
 	}
-	return i.class.Holds(a, marks...)
+	return i.class.MatchesWrites(a, marks...)
 }
 
 // visibleAt reports whether a region shows the item now.

@@ -110,7 +110,7 @@ func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys strin
 // writeAndRead sends a client's write i, rotating through the classes, and reads it back. It returns false if the write
 // failed, because the expected result of later reads is then unknown.
 func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
-	classes := workload.Usual()
+	classes := workload.DefaultClasses()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
 	told, err := home.Ask(own.write())
 	if err != nil {

@@ -38,7 +38,7 @@ func conflictCommand() *cli.Command {
 		Usage:       "send pairs of conflicting writes from two regions, and report which writes survive",
 		Description: conflictHelp,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.List(workload.Mergeable())},
+			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.JoinNames(workload.Mergeable())},
 			&cli.IntFlag{Name: "pairs", Value: 1000, Usage: "number of pairs"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 			&cli.DurationFlag{Name: "gap", Usage: "how long after the first write the second is sent"},
@@ -85,7 +85,7 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	}
 	var class workload.Class
 	if class.UnmarshalText([]byte(cmd.String("class"))) != nil {
-		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.List(workload.Mergeable()))
+		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.JoinNames(workload.Mergeable()))
 	}
 	cfg = conflict.Config{
 		Class: class, Regions: gen.Regions(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),

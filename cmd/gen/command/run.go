@@ -80,7 +80,7 @@ func runCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "random seed of the operations"},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class"},
 			&cli.FloatFlag{Name: "zipf", Value: 1.1, Usage: "exponent of the keys' popularity, above 1"},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes())},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinNames(workload.Classes())},
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
 			&cli.IntFlag{Name: "deletions", Usage: "percentage of the operations on records that are deleted"},
 			&cli.IntFlag{Name: "expiries", Usage: "percentage of the operations on records that also expire"},

@@ -22,7 +22,7 @@ func Batches(seed uint64) []Step {
 	g.add("copy %s", g.victim)
 	for range 1 + g.IntN(3) {
 		g.nextID++
-		g.batchGroup, g.users = workload.Circle(fmt.Sprint("b", g.nextID)), nil
+		g.batchGroup, g.users = workload.BatchGroup(fmt.Sprint("b", g.nextID)), nil
 		g.handleRequests(3)
 		g.pause(100, 1500)
 		switch kind := g.IntN(10); {
@@ -42,7 +42,7 @@ func Batches(seed uint64) []Step {
 // batchRequests adds up to 2n requests for the records of the current batch group, in random regions.
 func (g *electionGenerator) batchRequests(n int) {
 	for range 1 + g.IntN(2*n) {
-		at, name := g.pick(g.regions...), g.batchGroup.Name("abcd"[g.IntN(4)])
+		at, name := g.pick(g.regions...), g.batchGroup.HandleKey("abcd"[g.IntN(4)])
 		g.nextID++
 		switch kind := g.IntN(20); {
 		case kind < 10:
@@ -89,7 +89,7 @@ func (g *electionGenerator) faultDuringBatch() {
 	if _, option, has := strings.Cut(deed, "s="); has {
 		user = strings.Fields(option)[0]
 	}
-	owner := topologyOf(g.topologyArgs).Handles.Owner(g.batchGroup.Name(user[g.IntN(len(user))]))
+	owner := topologyOf(g.topologyArgs).Handles.Owner(g.batchGroup.HandleKey(user[g.IntN(len(user))]))
 	at := g.pick(g.regions...)
 	if slices.Contains(g.regions, g.victim) && g.chanceInTen(6) {
 		at = g.victim
@@ -114,7 +114,7 @@ func (g *electionGenerator) contend(user string) {
 	for _, longest := range []int{300, 3000, 20000} {
 		g.pause(longest)
 		g.nextID++
-		at, name := g.pick(g.regions...), g.batchGroup.Name(user[g.IntN(len(user))])
+		at, name := g.pick(g.regions...), g.batchGroup.HandleKey(user[g.IntN(len(user))])
 		batch := fmt.Sprintf("batch %s r%d ", g.batchGroup, g.nextID)
 		g.add("ask c%d %s %s", g.nextID, at, g.pick(batch+"opens="+user, batch+"opens="+user, batch+"closes="+user, "read handle "+name))
 		g.handleRequests(1)

@@ -11,22 +11,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.Deed.
+// parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.BatchSpec.
 func parseBatch(words []string) workload.Op {
-	d := workload.Deed{Circle: workload.Circle(words[0]), Receipt: words[1]}
+	d := workload.BatchSpec{Group: workload.BatchGroup(words[0]), Receipt: words[1]}
 	for _, letter := range []byte(d.Receipt) {
-		d.By = 1 + (d.By*31+int64(letter))%1000
+		d.Increment = 1 + (d.Increment*31+int64(letter))%1000
 	}
 	for _, word := range words[2:] {
 		switch option, user, _ := strings.Cut(word, "="); option {
 		case "opens":
-			d.Opens = user
+			d.OpenUser = user
 		case "closes":
-			d.Closes = user
+			d.CloseUser = user
 		case "edits":
-			d.Edits = true
+			d.EditsText = true
 		case "doomed":
-			d.Doomed = true
+			d.MustFail = true
 		default:
 			panic("a batch has no option " + word)
 		}
@@ -41,7 +41,7 @@ func (q *clientRequest) setMultiOp(op workload.Op) {
 
 // retryBatch resends a batch that claims handles to the next region if r shows that its outcome is unknown.
 func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
-	again, is := q.multiOp.Again()
+	again, is := q.multiOp.RetryBatch()
 	if !is || r.Outcome != measure.Unanswered {
 		return
 	}
@@ -53,7 +53,9 @@ func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 }
 
 // hasHandles reports whether r is a batch that claims or releases handles.
-func hasHandles(r *history.Record) bool { return slices.ContainsFunc(r.Lines, workload.Line.Names) }
+func hasHandles(r *history.Record) bool {
+	return slices.ContainsFunc(r.Lines, workload.Line.UsesHandle)
+}
 
 // checkNoReservations reads the handles of all batches from their owners. None may remain reserved, unless a region is
 // permanently lost and has not been force-removed.
@@ -65,7 +67,7 @@ func (w *World) checkNoReservations() error {
 	asked := map[string]bool{}
 	for _, r := range slices.Clone(w.record.records) {
 		for _, l := range r.Lines {
-			if !l.Names() || asked[l.Key] {
+			if !l.UsesHandle() || asked[l.Key] {
 				continue
 			}
 			asked[l.Key] = true

@@ -71,7 +71,7 @@ func (q *clientRequest) setHeaders(begun time.Time) {
 func parseRequest(words []string) (q clientRequest) {
 	q.patience = patience
 	if words[0] == "look" {
-		q.setMultiOp(workload.Circle(words[1]).Look())
+		q.setMultiOp(workload.BatchGroup(words[1]).ReadAll())
 		return q
 	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {

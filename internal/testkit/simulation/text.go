@@ -44,7 +44,7 @@ func (c *client) buildEdit(q *clientRequest, now int64) {
 	}
 	op := workload.Op{Key: q.key, Word: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
 	op.Replace(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
-	q.request, q.deletedText = op.Request, op.Taken
+	q.request, q.deletedText = op.Request, op.DeletedText
 }
 
 // rememberText stores the text in a response. A 409, for an edit of a garbage-collected version, also carries the
