@@ -21,7 +21,7 @@ func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
 	if e.Credentials == nil {
 		return client.New(e.URL, timeout)
 	}
-	return client.NewWith(e.URL, timeout, *e.Credentials)
+	return client.NewWithCredentials(e.URL, timeout, *e.Credentials)
 }
 
 // Regions returns the endpoints of the regions themselves, which bypass the routers.

@@ -87,7 +87,7 @@ func (l *Load) connect() {
 	const each, within = 32, time.Second
 	var places sync.WaitGroup
 	for _, c := range l.clients {
-		places.Go(func() { c.Open(min(each, l.cfg.MaxInFlight), time.Now().Add(within)) })
+		places.Go(func() { c.Preconnect(min(each, l.cfg.MaxInFlight), time.Now().Add(within)) })
 	}
 	places.Wait()
 }
@@ -165,7 +165,7 @@ func (l *Load) attempt(o job) measure.Outcome {
 
 // prepareEdit reads the text that o will edit, and bases the edit on that version. The read counts towards the latency.
 func (l *Load) prepareEdit(o *job) {
-	seen, err := l.clients[o.target].Ask(request.Read(o.op.Class.String(), o.op.Key))
+	seen, err := l.clients[o.target].Call(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
 		o.op.Revise(seen.Text, seen.Vector)
 	}

@@ -54,7 +54,7 @@ func (a *stateReader) stillReserved(names []string) []string {
 	group.SetLimit(a.Concurrency)
 	for i, name := range names {
 		group.Go(func() error {
-			if _, err := a.regions[0].Ask(request.Read(workload.Handle.String(), name)); errors.Is(err, request.Reason("reserved")) {
+			if _, err := a.regions[0].Call(request.Read(workload.Handle.String(), name)); errors.Is(err, request.Reason("reserved")) {
 				left[i] = name
 			}
 			return nil

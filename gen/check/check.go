@@ -111,7 +111,7 @@ func (cfg Config) pass(ctx context.Context, clients []*client.Client, keys []str
 }
 
 func value(c *client.Client, key string) (int64, error) {
-	answer, err := c.Ask(request.Read("counter", key))
+	answer, err := c.Call(request.Read("counter", key))
 	if err != nil {
 		return 0, err
 	}

@@ -33,27 +33,27 @@ type Answer struct {
 // Client sends requests to one host, using one connection per request in flight. TLS handshakes are rate-limited. It is
 // safe for concurrent use.
 type Client struct {
-	host    string
-	tool    trust.Tool
-	timeout time.Duration
+	host        string
+	credentials trust.Tool
+	timeout     time.Duration
 
 	handshakes chan struct{} // semaphore that spaces out handshakes; nil without TLS
 	freed      chan *conn    // passes released connections to requests that wait to dial
 
-	mu            sync.Mutex
-	idle          []*conn       // stack of idle connections, with the most recently used on top
-	last, fastest time.Duration // durations of the latest and the fastest handshake
+	mu                              sync.Mutex
+	idle                            []*conn       // stack of idle connections, with the most recently used on top
+	lastHandshake, fastestHandshake time.Duration // durations of the latest and the fastest handshake
 }
 
 // New returns a client for a base URL such as http://127.0.0.1:8081. timeout limits each request, including the time to
 // connect.
 func New(base string, timeout time.Duration) (*Client, error) {
-	return NewWith(base, timeout, trust.Tool{})
+	return NewWithCredentials(base, timeout, trust.Tool{})
 }
 
 // NewWithCredentials is like New, but uses the credentials in tool for an https URL. If tool.Dial is nil, the system's
 // root CAs are trusted.
-func NewWith(base string, timeout time.Duration, tool trust.Tool) (*Client, error) {
+func NewWithCredentials(base string, timeout time.Duration, tool trust.Tool) (*Client, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
 		return nil, fmt.Errorf("target %q: want a base URL such as http://127.0.0.1:8081", base)
@@ -65,14 +65,14 @@ func NewWith(base string, timeout time.Duration, tool trust.Tool) (*Client, erro
 		tool.Dial = new(tls.Dialer).DialContext
 	}
 	host := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
-	return &Client{host: host, tool: tool, timeout: timeout, handshakes: handshakes, freed: make(chan *conn)}, nil
+	return &Client{host: host, credentials: tool, timeout: timeout, handshakes: handshakes, freed: make(chan *conn)}, nil
 }
 
 // Do sends req and waits for the response. It copies the response body to body, unless that is nil. It takes no
 // context, because a run must learn the outcome of every request in flight when it ends.
 func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
 	deadline := time.Now().Add(c.timeout)
-	conn, err := c.take(deadline)
+	conn, err := c.acquire(deadline)
 	if err != nil {
 		return Answer{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
@@ -83,7 +83,7 @@ func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
 		return Answer{}, fmt.Errorf("%s %s: %w", req.Method, req.Path, err)
 	}
 	if keep {
-		c.put(conn)
+		c.release(conn)
 	} else {
 		conn.Close()
 	}
@@ -91,7 +91,7 @@ func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
 }
 
 // Call sends r and parses the response. An error response is returned as a *request.Problem.
-func (c *Client) Ask(r Request) (request.Answer, error) {
+func (c *Client) Call(r Request) (request.Answer, error) {
 	var body bytes.Buffer
 	answer, err := c.Do(r, &body)
 	if err != nil {

@@ -14,14 +14,14 @@ const (
 	idleLimit = 15 * time.Second
 	// Bounds on the interval between the starts of TLS handshakes. A handshake costs as much CPU as dozens of requests.
 	// Without a limit, one slow commit would trigger hundreds of handshakes, which would slow the next commits.
-	minTurn, maxTurn = 5 * time.Millisecond, 100 * time.Millisecond
+	minHandshakeGap, maxHandshakeGap = 5 * time.Millisecond, 100 * time.Millisecond
 )
 
 // Preconnect opens n connections in advance if the client uses TLS. It stops at the deadline or the first error, which
 // later requests will report.
-func (c *Client) Open(n int, deadline time.Time) {
+func (c *Client) Preconnect(n int, deadline time.Time) {
 	for ; c.handshakes != nil && n > 0; n-- {
-		conn, err := dial(c.tool, c.host, deadline)
+		conn, err := dial(c.credentials, c.host, deadline)
 		if err != nil {
 			return
 		}
@@ -30,26 +30,26 @@ func (c *Client) Open(n int, deadline time.Time) {
 			conn.Close()
 			return
 		}
-		c.put(conn)
+		c.release(conn)
 	}
 }
 
 // acquire returns an idle connection or dials a new one. While it waits for permission to start a handshake, it accepts
 // any connection that is released.
-func (c *Client) take(deadline time.Time) (*conn, error) {
+func (c *Client) acquire(deadline time.Time) (*conn, error) {
 	for {
-		switch conn := c.pop(); {
+		switch conn := c.popIdle(); {
 		case conn != nil && time.Since(conn.idleSince) < idleLimit:
 			return conn, nil
 		case conn != nil:
 			conn.Close()
 			continue
 		case c.handshakes == nil:
-			return dial(c.tool, c.host, deadline)
+			return dial(c.credentials, c.host, deadline)
 		}
 		select {
 		case c.handshakes <- struct{}{}:
-			return c.shakeHands(deadline)
+			return c.dialThrottled(deadline)
 		case conn := <-c.freed:
 			return conn, nil
 		case <-time.After(time.Until(deadline)):
@@ -60,23 +60,23 @@ func (c *Client) take(deadline time.Time) (*conn, error) {
 
 // dialThrottled dials a connection, and permits the next handshake after a delay. The delay grows with the difference
 // between the latest and the fastest handshake, which indicates CPU contention regardless of network latency.
-func (c *Client) shakeHands(deadline time.Time) (*conn, error) {
+func (c *Client) dialThrottled(deadline time.Time) (*conn, error) {
 	c.mu.Lock()
-	time.AfterFunc(min(minTurn+4*(c.last-c.fastest), maxTurn), func() { <-c.handshakes })
+	time.AfterFunc(min(minHandshakeGap+4*(c.lastHandshake-c.fastestHandshake), maxHandshakeGap), func() { <-c.handshakes })
 	c.mu.Unlock()
 	begun := time.Now()
-	conn, err := dial(c.tool, c.host, deadline)
+	conn, err := dial(c.credentials, c.host, deadline)
 	if err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.last = time.Since(begun)
-		c.fastest = min(cmp.Or(c.fastest, c.last), c.last)
+		c.lastHandshake = time.Since(begun)
+		c.fastestHandshake = min(cmp.Or(c.fastestHandshake, c.lastHandshake), c.lastHandshake)
 	}
 	return conn, err
 }
 
 // release hands conn to the request that has waited longest, or adds it to the idle connections.
-func (c *Client) put(conn *conn) {
+func (c *Client) release(conn *conn) {
 	select {
 	case c.freed <- conn:
 		return
@@ -88,7 +88,7 @@ func (c *Client) put(conn *conn) {
 	c.idle = append(c.idle, conn)
 }
 
-func (c *Client) pop() *conn {
+func (c *Client) popIdle() *conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := len(c.idle) - 1

@@ -24,12 +24,12 @@ func TestTake_OpensFewConnectionsWithTLS(t *testing.T) {
 	}{
 		{"http://127.0.0.1", 5 * time.Millisecond, 100, 100},
 		{"https://127.0.0.1", 5 * time.Millisecond, 2, 10},
-		{"https://127.0.0.1", 10 * minTurn, 10, 20}, // far away: they overlap
+		{"https://127.0.0.1", 10 * minHandshakeGap, 10, 20}, // far away: they overlap
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var dials atomic.Int64
-			client, _ := NewWith(c.base, time.Minute, trust.Tool{})
-			client.tool.Dial = func(context.Context, string, string) (net.Conn, error) {
+			client, _ := NewWithCredentials(c.base, time.Minute, trust.Tool{})
+			client.credentials.Dial = func(context.Context, string, string) (net.Conn, error) {
 				dials.Add(1)
 				time.Sleep(c.handshake)
 				near, _ := net.Pipe()
@@ -38,13 +38,13 @@ func TestTake_OpensFewConnectionsWithTLS(t *testing.T) {
 			var requests sync.WaitGroup
 			for range 100 {
 				requests.Go(func() {
-					conn, err := client.take(time.Now().Add(time.Minute))
+					conn, err := client.acquire(time.Now().Add(time.Minute))
 					if err != nil {
 						t.Error(err)
 						return
 					}
 					time.Sleep(time.Millisecond)
-					client.put(conn)
+					client.release(conn)
 				})
 			}
 			if requests.Wait(); dials.Load() < c.least || dials.Load() > c.most {
@@ -65,9 +65,9 @@ func TestOpen_MakesConnectionsForLaterRequests(t *testing.T) {
 	server.StartTLS()
 	defer server.Close()
 	dialer := &tls.Dialer{Config: server.Client().Transport.(*http.Transport).TLSClientConfig}
-	client, _ := NewWith(server.URL, time.Minute, trust.Tool{Dial: dialer.DialContext})
+	client, _ := NewWithCredentials(server.URL, time.Minute, trust.Tool{Dial: dialer.DialContext})
 	defer client.Close()
-	client.Open(3, time.Now().Add(time.Minute))
+	client.Preconnect(3, time.Now().Add(time.Minute))
 	if _, err := client.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || opened.Load() != 3 || len(client.idle) != 3 {
 		t.Errorf("%d connections were opened, and %d are idle (%v), want 3", opened.Load(), len(client.idle), err)
 	}

@@ -60,7 +60,7 @@ func writeWithPeerAck(r Region, write request.Request) (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	_ = poll.Until(ctx, 100*time.Millisecond, func() (bool, error) {
-		_, err = r.Ask(write)
+		_, err = r.Call(write)
 		var refused *request.Problem
 		return !errors.As(err, &refused) || refused.Status != http.StatusServiceUnavailable, nil
 	})
@@ -82,7 +82,7 @@ func openBooks(regions []Region, prefix string) error {
 
 // ReadRunMarker returns the run ID that r stores under the key prefix, or "" if there is none.
 func ReadRunMarker(r Region, prefix string) (run string, err error) {
-	answer, err := r.Ask(request.Read("profile", markerKey(prefix)))
+	answer, err := r.Call(request.Read("profile", markerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}

@@ -47,7 +47,7 @@ func expiringWrite(key string, ttl time.Duration) request.Request {
 // writePinned writes pinned records that soon expire, until ctx ends.
 func writePinned(ctx context.Context, home *client.Client) {
 	for chaos.Wait(ctx, 100*time.Millisecond) == nil {
-		_, _ = home.Ask(expiringWrite(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
+		_, _ = home.Call(expiringWrite(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
 	}
 }
 
@@ -107,7 +107,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Request) error {
 	for _, r := range writes {
 		err := patiently(ctx, "a region that serves accepts writes", func() (string, error) {
-			if _, err := at.Ask(r); err != nil && !errors.Is(err, request.Reason("absent")) {
+			if _, err := at.Call(r); err != nil && !errors.Is(err, request.Reason("absent")) {
 				return fmt.Sprintf("%s %s: %v", r.Method, r.Path, err), nil
 			}
 			return "", nil

@@ -25,7 +25,7 @@ func (t timings) median() float64 { return trend.Summarise(t).Median }
 // send sends r directly to region and appends the latency to t.
 func (t *timings) send(w *experiment.World, region string, r request.Request) error {
 	begun := time.Now()
-	a, err := w.Regions[region].Ask(r)
+	a, err := w.Regions[region].Call(r)
 	*t = append(*t, 1000*time.Since(begun).Seconds())
 	if err == nil && bytes.Count(a.Lines, []byte(`"status":`)) != bytes.Count(a.Lines, []byte(`"status":200`)) {
 		err = fmt.Errorf("lines were refused: %.300s", a.Lines)

@@ -144,7 +144,7 @@ func (p *People) Writes() uint64 { return p.writes.Load() }
 func (p *People) send(to *client.Client, ack string, requests []request.Request) error {
 	for _, r := range requests {
 		r.Ack = ack
-		if _, err := to.Ask(r); err != nil {
+		if _, err := to.Call(r); err != nil {
 			return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 		}
 		p.writes.Add(1)
@@ -160,7 +160,7 @@ func (p *People) WriteLate(person int, to *client.Client) (taken int) {
 		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", field(m)), request.Add(prefix+m, 1),
 		request.AddTag(cart(p.marker(person, keyItem)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
 	} {
-		if _, err := to.Ask(r); err != nil {
+		if _, err := to.Call(r); err != nil {
 			break
 		}
 		taken++

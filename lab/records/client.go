@@ -9,7 +9,7 @@ import (
 )
 
 func (t *trial) sendRequest(r request.Request) (request.Answer, error) {
-	return t.Regions[t.Topology.Names()[0]].Ask(r)
+	return t.Regions[t.Topology.Names()[0]].Call(r)
 }
 
 // sendBatches sends n writes in batches of size. line returns the JSON line of write i.

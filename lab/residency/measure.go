@@ -135,7 +135,7 @@ func (t *trial) checkHome(there map[int]bool) error {
 		if m.Route != "POST /counter" {
 			continue
 		}
-		answer, err := t.Regions[home].Ask(request.Read("counter", prefix+t.clients.markers.Marker(i)))
+		answer, err := t.Regions[home].Call(request.Read("counter", prefix+t.clients.markers.Marker(i)))
 		if err != nil {
 			return err
 		}

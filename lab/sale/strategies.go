@@ -45,7 +45,7 @@ type strategy struct {
 
 // writeAndSettle sends r to busyRegion and waits until all regions have applied it.
 func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request) error {
-	if _, err := w.Regions[busyRegion].Ask(r); err != nil {
+	if _, err := w.Regions[busyRegion].Call(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 	}
 	_, err := w.AwaitReplication(ctx)
@@ -59,7 +59,7 @@ func fromStock(key string) strategy {
 			return writeAndSettle(ctx, w, request.AddStock(key, int64(pieces)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
-			_, err := at.Ask(request.TakeStock(key, 1))
+			_, err := at.Call(request.TakeStock(key, 1))
 			return outcomeOf(err)
 		},
 	}
@@ -68,7 +68,7 @@ func fromStock(key string) strategy {
 // unitsLeft returns the highest number of remaining units that any region reports for the stock key.
 func unitsLeft(w *experiment.World, key string) (most int64, err error) {
 	for _, c := range w.Regions {
-		a, err := c.Ask(request.Read(region.Stock.String(), key))
+		a, err := c.Call(request.Read(region.Stock.String(), key))
 		if err != nil {
 			return 0, err
 		}
@@ -86,11 +86,11 @@ func fromCounter(key string) strategy {
 			return writeAndSettle(ctx, w, request.Add(key, int64(pieces)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
-			a, err := at.Ask(request.Add(key, -1))
+			a, err := at.Call(request.Add(key, -1))
 			if err != nil || a.Value[0] != '-' {
 				return outcomeOf(err)
 			}
-			_, _ = at.Ask(request.Add(key, 1)) // if that fails, the counter sells less
+			_, _ = at.Call(request.Add(key, 1)) // if that fails, the counter sells less
 			return soldOut
 		},
 	}
@@ -112,7 +112,7 @@ func byHandles(prefix string) strategy {
 		buy: func(at *client.Client, buyer int) outcome {
 			select {
 			case name := <-free:
-				_, err := at.Ask(request.Claim(name, "buyer:"+strconv.Itoa(buyer)))
+				_, err := at.Call(request.Claim(name, "buyer:"+strconv.Itoa(buyer)))
 				if outcomeOf(err) == refused {
 					free <- name
 				}

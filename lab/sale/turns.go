@@ -45,7 +45,7 @@ func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, ra
 }
 
 func increment(at *client.Client, _ int) outcome {
-	_, err := at.Ask(request.Add("turns", 1))
+	_, err := at.Call(request.Add("turns", 1))
 	return outcomeOf(err)
 }
 

@@ -50,7 +50,7 @@ func (i item) reflectedIn(a request.Answer) bool {
 }
 
 // visibleAt reports whether a region shows the item now.
-func (i item) visibleAt(at *client.Client) (bool, error) { return i.answered(at.Ask(i.read())) }
+func (i item) visibleAt(at *client.Client) (bool, error) { return i.answered(at.Call(i.read())) }
 
 func (i item) answered(a request.Answer, err error) (bool, error) {
 	if errors.Is(err, request.Reason("absent")) {
@@ -69,6 +69,6 @@ func (i item) awaitVisible(ctx context.Context, at *client.Client) bool {
 
 // put sends the write and reports whether it was acknowledged.
 func (i item) put(at *client.Client) bool {
-	_, err := at.Ask(i.write())
+	_, err := at.Call(i.write())
 	return err == nil
 }

@@ -25,11 +25,11 @@ func removalAt(seed uint64, i int) item {
 
 func (p regionClients) remove(ctx context.Context, i item) removal {
 	r := removal{item: i}
-	added, err := p.cause.Ask(i.write())
+	added, err := p.cause.Call(i.write())
 	if err != nil || !i.awaitVisible(ctx, p.effect) {
 		return r
 	}
-	removed, err := p.effect.Ask(request.RemoveTag(i.key, mark(i.n).Token))
+	removed, err := p.effect.Call(request.RemoveTag(i.key, mark(i.n).Token))
 	if err == nil {
 		r.acknowledged, r.reordered = true, p.hearsFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
 	}
@@ -77,7 +77,7 @@ func (f *Finding) countResurrections(p regionClients, removals []removal) error 
 
 func (p regionClients) anyShows(i item) (bool, error) {
 	for _, at := range []*client.Client{p.cause, p.effect, p.observer} {
-		if a, err := at.Ask(i.read()); len(a.Tags) > 0 || err != nil {
+		if a, err := at.Call(i.read()); len(a.Tags) > 0 || err != nil {
 			return err == nil, err
 		}
 	}

@@ -112,7 +112,7 @@ func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys strin
 func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.DefaultClasses()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
-	told, err := home.Ask(own.write())
+	told, err := home.Call(own.write())
 	if err != nil {
 		c.add(&c.Failed)
 		return false
@@ -121,7 +121,7 @@ func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, hig
 	if c.Mode == OtherRegionWithVector {
 		read.MinVector = told.Vector
 	}
-	answer, err := at.Ask(read)
+	answer, err := at.Call(read)
 	if err == nil && own.class == workload.Counter {
 		c.noteCounter(answer, highest)
 	}
