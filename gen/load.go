@@ -148,7 +148,7 @@ func (l *Load) attempt(o job) measure.Outcome {
 	if l.cfg.SendMinVector {
 		request.MinVector = session.vector()
 	}
-	s := measure.Sample{Op: o.op, Place: o.target, Due: o.due, Sent: time.Now()}
+	s := measure.Sample{Op: o.op, Target: o.target, Due: o.due, Sent: time.Now()}
 	s.Answer, s.Err = l.sendWithRetries(o, body)
 	s.Done = time.Now()
 	if l.cfg.SendMinVector && s.Err == nil {

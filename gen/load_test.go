@@ -122,7 +122,7 @@ func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
 		}
 	}
 	served := uint64(0)
-	for _, p := range result.Report.Places {
+	for _, p := range result.Report.Targets {
 		served += p.ServedBy["us"]
 	}
 	if want := uint64(r.requests - r.cut); served != want {
@@ -178,7 +178,7 @@ func TestLoad_SaturationIsReported(t *testing.T) {
 	if p50 := report.Total.P50; p50 < time.Millisecond || report.Total.P95 < 400*time.Millisecond {
 		t.Errorf("got p50 %v, p95 %v: the stall is missing from the latencies", p50, report.Total.P95)
 	}
-	if gap := report.Places[0].LongestGap.Length; gap < 400*time.Millisecond {
+	if gap := report.Targets[0].LongestGap.Length; gap < 400*time.Millisecond {
 		t.Errorf("longest gap: got %v, want about 500ms", gap)
 	}
 }

@@ -54,7 +54,7 @@ func newRun() run {
 
 // sample records an operation that was due at a time and completed after a while.
 func (r run) sample(op workload.Op, place int, due, latency time.Duration, status int, err error) {
-	s := Sample{Op: op, Place: place, Due: r.start.Add(due), Err: err}
+	s := Sample{Op: op, Target: place, Due: r.start.Add(due), Err: err}
 	s.Sent, s.Done = s.Due.Add(time.Millisecond), s.Due.Add(latency)
 	if err == nil {
 		s.Answer = client.Answer{Status: status, ServedBy: "ap"}
@@ -65,7 +65,7 @@ func (r run) sample(op workload.Op, place int, due, latency time.Duration, statu
 var incr = workload.Op{Class: workload.Counter, Kind: workload.Incr, Key: "a", Amount: 2}
 
 func TestOutcome_TextReadsBack(t *testing.T) {
-	for want := range outcomes {
+	for want := range numOutcomes {
 		text, err := want.MarshalText()
 		if err != nil {
 			t.Fatal(err)
@@ -129,7 +129,7 @@ func TestRecorder_LongestGapPerPlace(t *testing.T) {
 	r.sample(incr, 0, 3400*ms, 100*ms, 200, nil)
 	r.sample(incr, 0, 3500*ms, 100*ms, 200, nil)
 	r.sample(incr, 1, 400*ms, 100*ms, 200, nil)
-	got := r.Report(1, r.start, 5*time.Second).Places
+	got := r.Report(1, r.start, 5*time.Second).Targets
 	if want := (Gap{2500 * ms, 1000 * ms}); got[0].LongestGap != want {
 		t.Errorf("us: got %+v, want %+v", got[0].LongestGap, want)
 	}
@@ -165,17 +165,17 @@ func TestReport_VerdictsAndText(t *testing.T) {
 		r.sample(incr, 0, 0, 3*time.Millisecond, 200, nil)
 	}
 	report := r.Report(100, r.start, time.Second)
-	if !report.Held() || report.GeneratorSaturated() {
-		t.Errorf("99 of 100: got held %v, saturated %v, want true and false", report.Held(), report.GeneratorSaturated())
+	if !report.SustainedRate() || report.GeneratorSaturated() {
+		t.Errorf("99 of 100: got held %v, saturated %v, want true and false", report.SustainedRate(), report.GeneratorSaturated())
 	}
 	report.Pacing.Backlog = 101
-	if report.Held() {
+	if report.SustainedRate() {
 		t.Error("held with a backlog of more than a second's load")
 	}
 	report = r.Report(101, r.start, time.Second)
 	report.Pacing.Saturated = 7
-	if report.Held() || !report.GeneratorSaturated() {
-		t.Errorf("99 of 101: got held %v, saturated %v, want false and true", report.Held(), report.GeneratorSaturated())
+	if report.SustainedRate() || !report.GeneratorSaturated() {
+		t.Errorf("99 of 101: got held %v, saturated %v, want false and true", report.SustainedRate(), report.GeneratorSaturated())
 	}
 	var out strings.Builder
 	report.Print(&out)

@@ -19,10 +19,10 @@ const (
 	Refused                    // 4xx: the request had no effect, and never will
 	Unavailable                // 503 or no connection: the request had no effect
 	Unanswered                 // other 5xx, broken connection or timeout: the request may have taken effect
-	outcomes
+	numOutcomes
 )
 
-var outcomeNames = [outcomes]string{"ok", "refused", "unavailable", "unanswered"}
+var outcomeNames = [numOutcomes]string{"ok", "refused", "unavailable", "unanswered"}
 
 func (o Outcome) String() string { return outcomeNames[o] }
 

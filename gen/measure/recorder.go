@@ -11,12 +11,12 @@ import (
 )
 
 // maxLatency is the upper bound of the histograms. Larger latencies are clamped to it.
-const longest = 10 * time.Minute
+const maxLatency = 10 * time.Minute
 
 // Sample is one operation with its timing and response.
 type Sample struct {
 	Op              workload.Op
-	Place           int // index of the endpoint that received the request
+	Target          int // index of the endpoint that received the request
 	Due, Sent, Done time.Time
 	Answer          client.Answer
 	Err             error
@@ -30,19 +30,19 @@ type Recorder struct {
 	reads    row
 	all      row
 	lateness *hdrhistogram.Histogram // the generator's own delay from scheduled time to send time
-	places   []*place
+	targets  []*targetTracker
 	tally    *Tally
 }
 
 type rowKey struct {
-	class workload.Class
-	read  bool
-	joint bool // batch or multi-record read, regardless of class
+	class     workload.Class
+	read      bool
+	multiLine bool // batch or multi-record read, regardless of class
 }
 
 // row accumulates the outcomes and latencies of one kind of operation.
 type row struct {
-	count   [outcomes]uint64
+	count   [numOutcomes]uint64
 	latency *hdrhistogram.Histogram // latencies of successful operations, in microseconds
 }
 
@@ -57,7 +57,7 @@ func NewRecorder(start time.Time, places []string) *Recorder {
 		tally:    NewTally(),
 	}
 	for _, name := range places {
-		r.places = append(r.places, newPlace(name, start))
+		r.targets = append(r.targets, newTargetTracker(name, start))
 	}
 	return r
 }
@@ -70,13 +70,13 @@ func (r *Recorder) Record(s Sample) {
 	observe(r.lateness, s.Sent.Sub(s.Due))
 	latency := s.Done.Sub(s.Due)
 	r.all.add(outcome, latency)
-	r.side(s.Op).add(outcome, latency)
+	r.readOrWriteRow(s.Op).add(outcome, latency)
 	r.row(s.Op).add(outcome, latency)
-	r.places[s.Place].add(outcome, s.Answer.ServedBy, s.Done)
-	r.count(s.Op, outcome)
+	r.targets[s.Target].add(outcome, s.Answer.ServedBy, s.Done)
+	r.updateTally(s.Op, outcome)
 }
 
-func (r *Recorder) side(op workload.Op) *row {
+func (r *Recorder) readOrWriteRow(op workload.Op) *row {
 	if op.Kind == workload.Read {
 		return &r.reads
 	}
@@ -86,7 +86,7 @@ func (r *Recorder) side(op workload.Op) *row {
 func (r *Recorder) row(op workload.Op) *row {
 	key := rowKey{class: op.Class, read: op.Kind == workload.Read}
 	if op.Lines != nil {
-		key = rowKey{read: key.read, joint: true}
+		key = rowKey{read: key.read, multiLine: true}
 	}
 	if r.rows[key] == nil {
 		r.rows[key] = &row{latency: newHistogram()}
@@ -95,7 +95,7 @@ func (r *Recorder) row(op workload.Op) *row {
 }
 
 // updateTally adds a counter write to the tally, which predicts the counters' final values (I9).
-func (r *Recorder) count(op workload.Op, outcome Outcome) {
+func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
 	by := op.Amount
 	switch {
 	case op.Mortal: // a sum cannot predict a counter that may be deleted
@@ -107,9 +107,9 @@ func (r *Recorder) count(op workload.Op, outcome Outcome) {
 	}
 	switch outcome {
 	case OK:
-		r.tally.Acknowledge(op.Key, by)
+		r.tally.AddAcknowledged(op.Key, by)
 	case Unanswered:
-		r.tally.LeaveOpen(op.Key, by)
+		r.tally.AddUnknown(op.Key, by)
 	}
 }
 
@@ -146,11 +146,11 @@ func (w *row) total() uint64 {
 }
 
 func newHistogram() *hdrhistogram.Histogram {
-	return hdrhistogram.New(1, longest.Microseconds(), 3)
+	return hdrhistogram.New(1, maxLatency.Microseconds(), 3)
 }
 
 func observe(h *hdrhistogram.Histogram, d time.Duration) {
-	d = min(max(d, time.Microsecond), longest)
+	d = min(max(d, time.Microsecond), maxLatency)
 	_ = h.RecordValue(d.Microseconds()) // fails only out of range
 }
 

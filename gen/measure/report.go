@@ -10,14 +10,14 @@ import (
 
 // Report holds the statistics of a run.
 type Report struct {
-	Offered float64       `json:"offered"` // requested operations per second
-	Elapsed time.Duration `json:"elapsed_ns"`
-	Rows    []Row         `json:"rows"`   // a row for the writes and a row for the reads of each class
-	Writes  Row           `json:"writes"` // writes of all classes
-	Reads   Row           `json:"reads"`
-	Total   Row           `json:"total"`
-	Places  []Place       `json:"places"`
-	Pacing  Pacing        `json:"pacing"`
+	OfferedRate float64       `json:"offered"` // requested operations per second
+	Elapsed     time.Duration `json:"elapsed_ns"`
+	Rows        []Row         `json:"rows"`   // a row for the writes and a row for the reads of each class
+	Writes      Row           `json:"writes"` // writes of all classes
+	Reads       Row           `json:"reads"`
+	Total       Row           `json:"total"`
+	Targets     []TargetStats `json:"places"`
+	Pacing      Pacing        `json:"pacing"`
 }
 
 // Row is one line of the latency table.
@@ -37,7 +37,7 @@ type Row struct {
 }
 
 // TargetStats says which regions served the requests to one target, and the longest time without a successful response.
-type Place struct {
+type TargetStats struct {
 	Name       string            `json:"name"`
 	ServedBy   map[string]uint64 `json:"served_by"`
 	LongestGap Gap               `json:"longest_gap"`
@@ -55,22 +55,22 @@ type Pacing struct {
 // minSuccessFraction is the fraction of the offered load that must succeed for the rate to count as sustained.
 // maxSendDelay is the p99 send delay above which the generator counts as saturated.
 const (
-	keptShare = 0.99
-	keptLate  = 50 * time.Millisecond
+	minSuccessFraction = 0.99
+	maxSendDelay       = 50 * time.Millisecond
 )
 
 // SustainedRate reports whether the service kept up with the offered rate. Responses after the end of the run count as
 // successes, so it also requires that the final backlog is at most one second of load and that the generator was never
 // blocked.
-func (r *Report) Held() bool {
-	return r.Total.PerSecond >= keptShare*r.Offered &&
-		r.Pacing.Saturated == 0 && float64(r.Pacing.Backlog) <= max(r.Offered, 1)
+func (r *Report) SustainedRate() bool {
+	return r.Total.PerSecond >= minSuccessFraction*r.OfferedRate &&
+		r.Pacing.Saturated == 0 && float64(r.Pacing.Backlog) <= max(r.OfferedRate, 1)
 }
 
 // GeneratorSaturated reports whether the generator, not the service, may be
 // what limited the run.
 func (r *Report) GeneratorSaturated() bool {
-	return r.Pacing.Saturated > 0 || r.Pacing.LateP99 > keptLate
+	return r.Pacing.Saturated > 0 || r.Pacing.LateP99 > maxSendDelay
 }
 
 // Report returns the statistics of a run that sent operations for the duration elapsed. Call it after the last Record.
@@ -78,7 +78,7 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	report := &Report{
-		Offered: offered, Elapsed: elapsed,
+		OfferedRate: offered, Elapsed: elapsed,
 		Writes: r.writes.report("writes", elapsed), Reads: r.reads.report("reads", elapsed), Total: r.all.report("all", elapsed),
 	}
 	for _, key := range rowKeys() {
@@ -86,8 +86,8 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 			report.Rows = append(report.Rows, row.report(key.name(), elapsed))
 		}
 	}
-	for _, p := range r.places {
-		report.Places = append(report.Places, p.report(start.Add(elapsed)))
+	for _, p := range r.targets {
+		report.Targets = append(report.Targets, p.report(start.Add(elapsed)))
 	}
 	report.Pacing = Pacing{LateP99: quantile(r.lateness, 99), LateMax: largest(r.lateness)}
 	return report
@@ -98,12 +98,12 @@ func rowKeys() (keys []rowKey) {
 	for _, class := range workload.Classes() {
 		keys = append(keys, rowKey{class: class}, rowKey{class: class, read: true})
 	}
-	return append(keys, rowKey{joint: true}, rowKey{joint: true, read: true})
+	return append(keys, rowKey{multiLine: true}, rowKey{multiLine: true, read: true})
 }
 
 func (k rowKey) name() string {
 	name := k.class.String()
-	if k.joint {
+	if k.multiLine {
 		name = workload.Batch.String()
 	}
 	if k.read {

@@ -19,16 +19,16 @@ func (r *Report) Print(out io.Writer) {
 	fmt.Fprintln(out, "Unknown: 504, cut or timed out after it was sent, so it may have taken effect.")
 	fmt.Fprintln(out)
 	verdict := "held"
-	if !r.Held() {
+	if !r.SustainedRate() {
 		verdict = "NOT held"
 	}
-	fmt.Fprintf(out, "rate: offered %.1f/s, sent %.1f/s, ok %.1f/s for %v, %d in flight at the end: %s\n", r.Offered,
+	fmt.Fprintf(out, "rate: offered %.1f/s, sent %.1f/s, ok %.1f/s for %v, %d in flight at the end: %s\n", r.OfferedRate,
 		float64(r.Total.Count)/max(r.Elapsed, time.Nanosecond).Seconds(), r.Total.PerSecond,
 		r.Elapsed.Round(10*time.Millisecond), r.Pacing.Backlog, verdict)
 	r.printPacing(out)
-	for _, p := range r.Places {
+	for _, p := range r.Targets {
 		fmt.Fprintf(out, "near %s: longest gap %s s, from second %.1f; served by %s\n",
-			p.Name, seconds(p.LongestGap.Length), p.LongestGap.At.Seconds(), p.served())
+			p.Name, seconds(p.LongestGap.Length), p.LongestGap.At.Seconds(), p.formatServedBy())
 	}
 }
 
@@ -80,7 +80,7 @@ func (r *Report) printPacing(out io.Writer) {
 	}
 }
 
-func (p Place) served() string {
+func (p TargetStats) formatServedBy() string {
 	if len(p.ServedBy) == 0 {
 		return "nobody"
 	}

@@ -34,13 +34,13 @@ type Tally struct {
 func NewTally() *Tally { return &Tally{Counters: map[string]Counter{}} }
 
 // AddAcknowledged counts an acknowledged write. by is negative for a decrement.
-func (t *Tally) Acknowledge(key string, by int64) {
+func (t *Tally) AddAcknowledged(key string, by int64) {
 	t.Acknowledged++
 	t.add(key, Counter{Incr: max(by, 0), Decr: max(-by, 0)})
 }
 
 // AddUnknown counts a write whose outcome is unknown. by is negative for a decrement.
-func (t *Tally) LeaveOpen(key string, by int64) {
+func (t *Tally) AddUnknown(key string, by int64) {
 	t.Unanswered++
 	t.add(key, Counter{UnansweredIncrs: max(by, 0), UnansweredDecrs: max(-by, 0)})
 }

@@ -4,10 +4,10 @@ import "testing"
 
 func TestTally_Interval(t *testing.T) {
 	tally := NewTally()
-	tally.Acknowledge("a", 10)
-	tally.Acknowledge("a", -3)
-	tally.LeaveOpen("a", 4)
-	tally.LeaveOpen("a", -2)
+	tally.AddAcknowledged("a", 10)
+	tally.AddAcknowledged("a", -3)
+	tally.AddUnknown("a", 4)
+	tally.AddUnknown("a", -2)
 	if low, high := tally.Counters["a"].Interval(); low != 5 || high != 11 {
 		t.Errorf("got [%d, %d], want [5, 11]", low, high)
 	}
@@ -18,10 +18,10 @@ func TestTally_Interval(t *testing.T) {
 
 func TestTally_MergeAddsUp(t *testing.T) {
 	one, two := NewTally(), NewTally()
-	one.Acknowledge("a", 1)
-	one.LeaveOpen("b", 2)
-	two.Acknowledge("a", 4)
-	two.LeaveOpen("a", -8)
+	one.AddAcknowledged("a", 1)
+	one.AddUnknown("b", 2)
+	two.AddAcknowledged("a", 4)
+	two.AddUnknown("a", -8)
 	one.Merge(two)
 	if got, want := one.Counters["a"], (Counter{Incr: 5, UnansweredDecrs: 8}); got != want {
 		t.Errorf("a: got %+v, want %+v", got, want)

@@ -86,7 +86,7 @@ func formatNumber(v float64) string {
 
 func (s *tableBuilder) addLoadRows() {
 	s.addHeading("load")
-	s.addRow("offered", "/s", func(r *Run) float64 { return r.Load.Offered })
+	s.addRow("offered", "/s", func(r *Run) float64 { return r.Load.OfferedRate })
 	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
 	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.PerSecond })
 	s.addRow("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.OK) })

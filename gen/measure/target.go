@@ -6,7 +6,7 @@ import (
 )
 
 // targetTracker tracks the availability of one target endpoint, usually a router.
-type place struct {
+type targetTracker struct {
 	name     string
 	start    time.Time
 	servedBy map[string]uint64 // number of responses from each region
@@ -20,11 +20,11 @@ type Gap struct {
 	At     time.Duration `json:"at_ns"` // start of the gap, relative to the start of the run
 }
 
-func newPlace(name string, start time.Time) *place {
-	return &place{name: name, start: start, lastOK: start, servedBy: map[string]uint64{}}
+func newTargetTracker(name string, start time.Time) *targetTracker {
+	return &targetTracker{name: name, start: start, lastOK: start, servedBy: map[string]uint64{}}
 }
 
-func (p *place) add(outcome Outcome, servedBy string, done time.Time) {
+func (p *targetTracker) add(outcome Outcome, servedBy string, done time.Time) {
 	if servedBy != "" {
 		p.servedBy[servedBy]++
 	}
@@ -36,13 +36,13 @@ func (p *place) add(outcome Outcome, servedBy string, done time.Time) {
 }
 
 // gapUntil returns the longest gap so far, assuming that the current gap ends at t.
-func (p *place) gapUntil(t time.Time) Gap {
+func (p *targetTracker) gapUntil(t time.Time) Gap {
 	if length := t.Sub(p.lastOK); length > p.gap.Length {
 		return Gap{Length: length, At: p.lastOK.Sub(p.start)}
 	}
 	return p.gap
 }
 
-func (p *place) report(end time.Time) Place {
-	return Place{Name: p.name, ServedBy: maps.Clone(p.servedBy), LongestGap: p.gapUntil(end)}
+func (p *targetTracker) report(end time.Time) TargetStats {
+	return TargetStats{Name: p.name, ServedBy: maps.Clone(p.servedBy), LongestGap: p.gapUntil(end)}
 }
