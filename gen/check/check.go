@@ -39,7 +39,7 @@ type Config struct {
 }
 
 // pollInterval is the pause before wrong counters are read again.
-const pause = 500 * time.Millisecond
+const pollInterval = 500 * time.Millisecond
 
 // Run reads every counter from every region. Wrong counters are listed in the report, not returned as an error.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
@@ -63,8 +63,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	}
 	start := time.Now()
 	report := &Report{Tally: cfg.Tally, Regions: len(cfg.Regions), Checked: len(cfg.Tally.Counters)}
-	for pending := slices.Sorted(maps.Keys(cfg.Tally.Counters)); ; pending = report.keys() {
-		found, err := cfg.pass(ctx, clients, pending)
+	for pending := slices.Sorted(maps.Keys(cfg.Tally.Counters)); ; pending = report.wrongKeys() {
+		found, err := cfg.readCounters(ctx, clients, pending)
 		if err != nil {
 			return nil, err
 		}
@@ -74,18 +74,18 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 				report.Wrong = append(report.Wrong, c)
 			}
 		}
-		if report.Took = time.Since(start); len(report.Wrong) == 0 || report.Took >= cfg.Wait {
+		if report.Elapsed = time.Since(start); len(report.Wrong) == 0 || report.Elapsed >= cfg.Wait {
 			return report, nil
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(pause):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
 // readCounters reads the counters with the given keys from all regions.
-func (cfg Config) pass(ctx context.Context, clients []*client.Client, keys []string) ([]Counter, error) {
+func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, keys []string) ([]Counter, error) {
 	counters := make([]Counter, len(keys))
 	bar := progress.Start(cfg.Progress, "counters read", len(keys))
 	defer bar.End()
@@ -100,7 +100,7 @@ func (cfg Config) pass(ctx context.Context, clients []*client.Client, keys []str
 					return ctx.Err()
 				}
 				v := Value{Region: cfg.Regions[n].Name}
-				v.Value, v.Err = value(c, key)
+				v.Value, v.Err = readCounter(c, key)
 				counters[i].Values = append(counters[i].Values, v)
 			}
 			bar.Step()
@@ -110,7 +110,7 @@ func (cfg Config) pass(ctx context.Context, clients []*client.Client, keys []str
 	return counters, group.Wait()
 }
 
-func value(c *client.Client, key string) (int64, error) {
+func readCounter(c *client.Client, key string) (int64, error) {
 	answer, err := c.Call(request.Read("counter", key))
 	if err != nil {
 		return 0, err

@@ -16,7 +16,7 @@ type Report struct {
 	Regions int            `json:"regions"`
 	Checked int            `json:"checked"` // number of counters checked
 	Wrong   []Counter      `json:"wrong"`   // wrong counters, sorted by key
-	Took    time.Duration  `json:"took_ns"`
+	Elapsed time.Duration  `json:"took_ns"`
 }
 
 // Counter holds the expected range of one counter and its value in each region.
@@ -34,7 +34,7 @@ type Value struct {
 	Err    error  `json:"-"`
 }
 
-func (r *Report) keys() (wrong []string) {
+func (r *Report) wrongKeys() (wrong []string) {
 	for _, c := range r.Wrong {
 		wrong = append(wrong, c.Key)
 	}
@@ -72,7 +72,7 @@ func (c Counter) String() string {
 }
 
 // maxPrinted limits the number of wrong counters that Print lists.
-const shown = 50
+const maxPrinted = 50
 
 // Print writes the report in human-readable form.
 func (r *Report) Print(out io.Writer) {
@@ -81,15 +81,15 @@ func (r *Report) Print(out io.Writer) {
 	fmt.Fprintf(out, "acknowledged: %d counter writes, +%d -%d\n", r.Tally.Acknowledged, sum.Incr, sum.Decr)
 	fmt.Fprintf(out, "unknown:      %d counter writes, +%d -%d\n", r.Tally.Unanswered, sum.UnansweredIncrs, sum.UnansweredDecrs)
 	fmt.Fprintf(out, "checked:      %d counters in %d regions in %.1f s; their sum must lie in [%d, %d]\n",
-		r.Checked, r.Regions, r.Took.Seconds(), low, high)
-	silent, rest := bySilence(r.Wrong)
-	for _, v := range silent {
+		r.Checked, r.Regions, r.Elapsed.Seconds(), low, high)
+	unreachable, rest := splitUnreachable(r.Wrong)
+	for _, v := range unreachable {
 		fmt.Fprintf(out, "  %s cannot be asked: %v\n", v.Region, v.Err)
 	}
-	for _, c := range rest[:min(len(rest), shown)] {
+	for _, c := range rest[:min(len(rest), maxPrinted)] {
 		fmt.Fprintln(out, "  "+c.String())
 	}
-	if more := len(rest) - shown; more > 0 {
+	if more := len(rest) - maxPrinted; more > 0 {
 		fmt.Fprintf(out, "  … and %d more\n", more)
 	}
 	if len(r.Wrong) > 0 {
@@ -101,7 +101,7 @@ func (r *Report) Print(out io.Writer) {
 
 // splitUnreachable separates read errors from wrong values. It returns only one error per region, because a region that
 // is down is a single fault.
-func bySilence(wrong []Counter) (silent []Value, rest []Counter) {
+func splitUnreachable(wrong []Counter) (unreachable []Value, rest []Counter) {
 	seen := map[string]bool{}
 	for _, c := range wrong {
 		i := slices.IndexFunc(c.Values, func(v Value) bool { return v.Err != nil })
@@ -111,8 +111,8 @@ func bySilence(wrong []Counter) (silent []Value, rest []Counter) {
 		}
 		if v := c.Values[i]; !seen[v.Region] {
 			seen[v.Region] = true
-			silent = append(silent, v)
+			unreachable = append(unreachable, v)
 		}
 	}
-	return silent, rest
+	return unreachable, rest
 }
