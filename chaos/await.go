@@ -13,31 +13,31 @@ import (
 
 // awaitPollInterval is short compared with the time a region spends in any state, so that the next fault hits while the
 // region is still in that state.
-const awaitPoll = 15 * time.Millisecond
+const awaitPollInterval = 15 * time.Millisecond
 
 // awaitableState is a region state that Await can wait for. A region that does not respond counts as unready.
-type state struct {
-	name, says string
-	holds      func(region.Status) bool
+type awaitableState struct {
+	name, description string
+	matches           func(region.Status) bool
 }
 
-func states() []state {
-	return []state{
+func awaitableStates() []awaitableState {
+	return []awaitableState{
 		{"ready", "serves", func(s region.Status) bool { return s.Ready }},
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
 		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Seed != nil && s.Seed.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
 			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds have only the reason.
-				lags(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
+				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
-		{"behind", "has unapplied entries", func(s region.Status) bool { return lags(s, func(string) bool { return true }) }},
+		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLag(s, func(string) bool { return true }) }},
 	}
 }
 
 // hasLag reports whether s shows unapplied entries in any log whose name satisfies matches.
-func lags(s region.Status, such func(log string) bool) bool {
+func hasLag(s region.Status, matches func(log string) bool) bool {
 	for log, lag := range s.Lag {
-		if lag.Entries > 0 && such(log) {
+		if lag.Entries > 0 && matches(log) {
 			return true
 		}
 	}
@@ -46,22 +46,22 @@ func lags(s region.Status, such func(log string) bool) bool {
 
 // Await returns an action that waits until a region reaches a state, both named by words ("eu joins"). Reaching the
 // timeout first is not an error.
-func (w *World) Await(words []string, within time.Duration) (Act, error) {
+func (w *World) Await(words []string, within time.Duration) (Action, error) {
 	var names []string
-	for _, s := range states() {
+	for _, s := range awaitableStates() {
 		if names = append(names, s.name); len(words) != 2 || words[1] != s.name {
 			continue
 		}
-		name, err := w.region(words[:1])
-		return Act{
-			Do:   func(ctx context.Context) error { return w.await(ctx, name, s, within) },
-			Says: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.says, within),
+		name, err := w.parseRegion(words[:1])
+		return Action{
+			Do:     func(ctx context.Context) error { return w.await(ctx, name, s, within) },
+			Effect: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, within),
 		}, err
 	}
-	return Act{}, misuse("name a region and a state, such as %s ready: the states are %s", w.Topology.Names()[0], strings.Join(names, ", "))
+	return Action{}, usageErrorf("name a region and a state, such as %s ready: the states are %s", w.Topology.Names()[0], strings.Join(names, ", "))
 }
 
-func (w *World) await(ctx context.Context, name string, want state, within time.Duration) error {
+func (w *World) await(ctx context.Context, name string, want awaitableState, within time.Duration) error {
 	r, err := w.Topology.Region(name)
 	if err != nil {
 		return err
@@ -69,12 +69,12 @@ func (w *World) await(ctx context.Context, name string, want state, within time.
 	limited, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for {
-		is, err := w.ask(limited, r)
-		if limited.Err() == nil && (err == nil && want.holds(is) || err != nil && want.name == "unready") {
+		is, err := w.fetchStatus(limited, r)
+		if limited.Err() == nil && (err == nil && want.matches(is) || err != nil && want.name == "unready") {
 			return nil
 		}
-		if err := Wait(limited, awaitPoll); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			fmt.Fprintf(w.Progress, "timed out after %v without seeing that %s %s: continuing\n", within, name, want.says)
+		if err := Sleep(limited, awaitPollInterval); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			fmt.Fprintf(w.Progress, "timed out after %v without seeing that %s %s: continuing\n", within, name, want.description)
 			return nil
 		} else if err != nil {
 			return err

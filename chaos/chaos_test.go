@@ -39,8 +39,8 @@ func TestWorld_PartitionIsInjectedAndHealed(t *testing.T) {
 		if c.words[0] == "eu" {
 			cure = "heal eu"
 		}
-		if fault.Broken != c.broken || fault.Cure != cure {
-			t.Errorf("it says %q, cured by %q; want %q, cured by %q", fault.Broken, fault.Cure, c.broken, cure)
+		if fault.Effect != c.broken || fault.HealCommand != cure {
+			t.Errorf("it says %q, cured by %q; want %q, cured by %q", fault.Effect, fault.HealCommand, c.broken, cure)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)
@@ -296,7 +296,7 @@ func TestWorld_MisuseSaysWhatIsPossible(t *testing.T) {
 		{"rate of nothing", `"0KB/s" is not a rate`, fault(w.Bandwidth(words("us>eu", "0KB/s")))},
 		{"rate of no pair", `unknown region "mars"`, fault(w.Bandwidth(words("us>mars", "1MB/s")))},
 		{"stall of containers", "on the processes of `pangea up` only", fault(w.Stall(words("eu"), "write"))},
-		{"harm of containers", "on the processes of `pangea up` only", fault(w.Harm(words("eu"), "cut"))},
+		{"harm of containers", "on the processes of `pangea up` only", fault(w.DamageStream(words("eu"), "cut"))},
 		{"no skew", "such as us -200ms", fault(w.Skew(words("eu")))},
 		{"bad skew", `"late" is not a duration`, fault(w.Skew(words("eu", "late")))},
 		{"skew of a part", "name one of us, eu, ap", fault(w.Skew(words("router-eu", "1s")))},
@@ -304,7 +304,7 @@ func TestWorld_MisuseSaysWhatIsPossible(t *testing.T) {
 		{"unknown part", `"postgres" is not one part of the stack`, fault(w.Kill(words("postgres")))},
 	}
 	for _, c := range cases {
-		if misuse := (*chaos.Misuse)(nil); !errors.As(c.err, &misuse) || !strings.Contains(c.err.Error(), c.want) {
+		if misuse := (*chaos.UsageError)(nil); !errors.As(c.err, &misuse) || !strings.Contains(c.err.Error(), c.want) {
 			t.Errorf("%s: got %v, want a misuse that says %q", c.name, c.err, c.want)
 		}
 	}

@@ -7,32 +7,32 @@ import (
 
 // Fault is a failure that can be injected and later healed.
 type Fault struct {
-	Name   string // the command that injects the fault, such as "partition us>eu"
-	Inject func(context.Context) error
-	Heal   func(context.Context) error
-	Broken string // description of the fault's effect, for the user
-	Cure   string // a command that heals this fault and possibly others, such as "heal us eu"
-	Slow   bool   // whether Heal waits for a process to become ready, which needs working links
+	Name              string // the command that injects the fault, such as "partition us>eu"
+	Inject            func(context.Context) error
+	Heal              func(context.Context) error
+	Effect            string // description of the fault's effect, for the user
+	HealCommand       string // a command that heals this fault and possibly others, such as "heal us eu"
+	HealWaitsForReady bool   // whether Heal waits for a process to become ready, which needs working links
 }
 
 // Action is a parsed chaos command, ready to run.
-type Act struct {
-	Do    func(context.Context) error
-	Says  string // description of the result of Do, for the user
-	Fault *Fault // the fault that Do injects; nil if it injects none
+type Action struct {
+	Do     func(context.Context) error
+	Effect string // description of the result of Do, for the user
+	Fault  *Fault // the fault that Do injects; nil if it injects none
 }
 
 // InjectAction returns the action that injects f.
-func (f Fault) Break() Act { return Act{Do: f.Inject, Says: f.Broken, Fault: &f} }
+func (f Fault) InjectAction() Action { return Action{Do: f.Inject, Effect: f.Effect, Fault: &f} }
 
 // UsageError reports an invalid command. Its text lists the valid choices.
-type Misuse struct{ Text string }
+type UsageError struct{ Text string }
 
-func (m *Misuse) Error() string { return m.Text }
+func (m *UsageError) Error() string { return m.Text }
 
 // Code returns the process exit code for a usage error.
-func (m *Misuse) Code() int { return 2 }
+func (m *UsageError) Code() int { return 2 }
 
-func misuse(format string, args ...any) error {
-	return &Misuse{Text: fmt.Sprintf(format, args...)}
+func usageErrorf(format string, args ...any) error {
+	return &UsageError{Text: fmt.Sprintf(format, args...)}
 }

@@ -3,8 +3,8 @@ package chaos
 import "context"
 
 // FillDisk returns a fault that uses up all free space on the disk of a region's database.
-func (w *World) Fill(words []string) (Fault, error) {
-	region, m, err := w.onMachine(words)
+func (w *World) FillDisk(words []string) (Fault, error) {
+	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:   "fill " + region,
 		Inject: func(context.Context) error { return m.Fill(region) },
@@ -14,15 +14,15 @@ func (w *World) Fill(words []string) (Fault, error) {
 			}
 			return w.start(ctx, regionPart(region))
 		},
-		Broken: "the disk of the database of " + region + " is full",
-		Cure:   "heal " + region + ", start " + region,
-		Slow:   true,
+		Effect:            "the disk of the database of " + region + " is full",
+		HealCommand:       "heal " + region + ", start " + region,
+		HealWaitsForReady: true,
 	}, err
 }
 
 // freeDisk undoes FillDisk. It does nothing for a stack in containers.
-func (w *World) free(region string) error {
-	if m, err := w.machine(); err == nil {
+func (w *World) freeDisk(region string) error {
+	if m, err := w.localProcesses(); err == nil {
 		return m.Free(region)
 	}
 	return nil

@@ -94,8 +94,8 @@ func TestBandwidth_IsHealedBothWays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if fault.Broken != c.broken || fault.Cure != c.cure {
-			t.Errorf("%s says %q, cured by %q; want %q, cured by %q", c.words, fault.Broken, fault.Cure, c.broken, c.cure)
+		if fault.Effect != c.broken || fault.HealCommand != c.cure {
+			t.Errorf("%s says %q, cured by %q; want %q, cured by %q", c.words, fault.Effect, fault.HealCommand, c.broken, c.cure)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)

@@ -8,45 +8,45 @@ import (
 
 // Kill returns a fault that kills the process named by words with SIGKILL. "eu" is short for "region-eu".
 func (w *World) Kill(words []string) (Fault, error) {
-	part, err := w.part(words)
-	return w.stopped(part, Fault{
+	part, err := w.parsePart(words)
+	return w.healedByStart(part, Fault{
 		Name:   "kill " + part,
 		Inject: func(context.Context) error { return w.Processes.Kill(part) },
-		Broken: part + " is dead (kill -9)",
+		Effect: part + " is dead (kill -9)",
 	}), err
 }
 
 // Pause returns a fault that suspends a process with SIGSTOP. Its sockets still accept connections, but it does not
 // respond.
 func (w *World) Pause(words []string) (Fault, error) {
-	part, err := w.part(words)
-	return w.stopped(part, Fault{
+	part, err := w.parsePart(words)
+	return w.healedByStart(part, Fault{
 		Name:   "pause " + part,
 		Inject: func(ctx context.Context) error { return w.Processes.Pause(ctx, part) },
-		Broken: part + " is suspended (kill -STOP)",
+		Effect: part + " is suspended (kill -STOP)",
 	}), err
 }
 
 // Destroy returns a fault that kills a region and deletes its database and stream. Its router keeps running. Once
 // healed, the region has only the writes that its peers had stored.
 func (w *World) Destroy(words []string) (Fault, error) {
-	region, err := w.region(words)
-	return w.stopped(regionPart(region), Fault{
+	region, err := w.parseRegion(words)
+	return w.healedByStart(regionPart(region), Fault{
 		Name:   "destroy " + region,
 		Inject: func(ctx context.Context) error { return w.Processes.Destroy(ctx, region) },
-		Broken: region + " is destroyed: its process, its database and its log are gone",
+		Effect: region + " is destroyed: its process, its database and its log are gone",
 	}), err
 }
 
 // healedByStart returns f with its healing fields set to restart the process named part.
-func (w *World) stopped(part string, f Fault) Fault {
+func (w *World) healedByStart(part string, f Fault) Fault {
 	f.Heal = func(ctx context.Context) error { return w.start(ctx, part) }
-	f.Cure, f.Slow = "start "+strings.TrimPrefix(part, "region-"), true
+	f.HealCommand, f.HealWaitsForReady = "start "+strings.TrimPrefix(part, "region-"), true
 	return f
 }
 
 // parsePart returns the process that words names. A region name stands for that region's process.
-func (w *World) part(words []string) (string, error) {
+func (w *World) parsePart(words []string) (string, error) {
 	parts := w.Processes.PartNames()
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
 		return regionPart(words[0]), nil
@@ -54,16 +54,16 @@ func (w *World) part(words []string) (string, error) {
 	if len(words) == 1 && slices.Contains(parts, words[0]) {
 		return words[0], nil
 	}
-	return "", misuse("%q is not one part of the stack: the parts are %s and %s",
-		strings.Join(words, " "), names(w.Topology), strings.Join(parts, ", "))
+	return "", usageErrorf("%q is not one part of the stack: the parts are %s and %s",
+		strings.Join(words, " "), regionList(w.Topology), strings.Join(parts, ", "))
 }
 
 // parseRegion returns the region that words names, or a UsageError.
-func (w *World) region(words []string) (string, error) {
+func (w *World) parseRegion(words []string) (string, error) {
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
 		return words[0], nil
 	}
-	return "", misuse("%q is not one region: the regions are %s", strings.Join(words, " "), names(w.Topology))
+	return "", usageErrorf("%q is not one region: the regions are %s", strings.Join(words, " "), regionList(w.Topology))
 }
 
 func regionPart(region string) string { return "region-" + region }

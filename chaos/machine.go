@@ -4,11 +4,11 @@ import "context"
 
 // LocalProcesses is an optional extension of Processes, with operations that need direct access to processes and files.
 // A stack in containers does not implement it.
-type Machine interface {
+type LocalProcesses interface {
 	// Launch starts or resumes a process without waiting for it to become ready.
 	Launch(ctx context.Context, part string) error
 	// Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
-	Stall(ctx context.Context, region string, mode Stall) error
+	Stall(ctx context.Context, region string, mode StallMode) error
 	Unstall(ctx context.Context, region string) error
 	Stalled(region string) bool
 	// Save makes a point-in-time copy of a region's database and stream.
@@ -17,7 +17,7 @@ type Machine interface {
 	// also restores the stream and restarts the region. It does not wait for readiness.
 	Restore(ctx context.Context, region string, machine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
-	Harm(ctx context.Context, region string, how Harm) error
+	Harm(ctx context.Context, region string, how StreamDamage) error
 	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
 	Fill(region string) error
 	Free(region string) error
@@ -25,18 +25,18 @@ type Machine interface {
 	Swap(ctx context.Context, region, program string) error
 }
 
-func (w *World) machine() (Machine, error) {
-	if m, ok := w.Processes.(Machine); ok {
+func (w *World) localProcesses() (LocalProcesses, error) {
+	if m, ok := w.Processes.(LocalProcesses); ok {
 		return m, nil
 	}
-	return nil, misuse("this works on the processes of `pangea up` only, and not on containers")
+	return nil, usageErrorf("this works on the processes of `pangea up` only, and not on containers")
 }
 
 // parseLocalRegion is like parseRegion, and also returns the stack's LocalProcesses. It fails for a stack in
 // containers.
-func (w *World) onMachine(words []string) (region string, m Machine, err error) {
-	if region, err = w.region(words); err == nil {
-		m, err = w.machine()
+func (w *World) parseLocalRegion(words []string) (region string, m LocalProcesses, err error) {
+	if region, err = w.parseRegion(words); err == nil {
+		m, err = w.localProcesses()
 	}
 	return region, m, err
 }

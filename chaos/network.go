@@ -14,30 +14,30 @@ import (
 // Partition returns a fault that cuts the links between two regions ("us eu"), in one direction ("us>eu"), or between
 // one region and all others ("eu"). Healing always restores both directions.
 func (w *World) Partition(words []string, mode string) (Fault, error) {
-	e, err := parseExtent(w.Topology, words)
+	e, err := parseLinkSet(w.Topology, words)
 	if err != nil {
 		return Fault{}, err
 	}
 	m := links.Mode(mode)
 	health, ok := map[links.Mode]links.Health{links.Refuse: links.Refused, links.Blackhole: links.Blackholed}[m]
 	if !ok {
-		return Fault{}, misuse("unknown mode %q: the modes are %s and %s", mode, links.Refuse, links.Blackhole)
+		return Fault{}, usageErrorf("unknown mode %q: the modes are %s and %s", mode, links.Refuse, links.Blackhole)
 	}
-	a, b := e.ends()
-	broken := fmt.Sprintf("%s and %s cannot reach each other (%d links %s)", a, b, e.links(w.Topology), health)
+	a, b := e.endpointNames()
+	broken := fmt.Sprintf("%s and %s cannot reach each other (%d links %s)", a, b, e.countLinks(w.Topology), health)
 	if e.direction == links.OneWay {
-		broken = fmt.Sprintf("%s's data does not reach %s (%d links %s)", a, b, e.links(w.Topology), health)
+		broken = fmt.Sprintf("%s's data does not reach %s (%d links %s)", a, b, e.countLinks(w.Topology), health)
 	}
 	return Fault{
 		Name: "partition " + strings.Join(words, " "),
 		Inject: func(ctx context.Context) error {
-			return e.each(func(a, b string) error { return w.Network.Partition(ctx, a, b, e.direction, m) })
+			return e.forEachPair(func(a, b string) error { return w.Network.Partition(ctx, a, b, e.direction, m) })
 		},
 		Heal: func(ctx context.Context) error {
-			return e.each(func(a, b string) error { return w.Network.Heal(ctx, a, b) })
+			return e.forEachPair(func(a, b string) error { return w.Network.Heal(ctx, a, b) })
 		},
-		Broken: broken,
-		Cure:   e.cure(),
+		Effect:      broken,
+		HealCommand: e.healCommand(),
 	}, nil
 }
 
@@ -45,8 +45,8 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 // Healing restores the round-trip time of topology.yaml.
 func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	if len(words) != 3 {
-		return Fault{}, misuse("name two of %s and their round trip, such as %s %s 300ms, or reset",
-			names(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
+		return Fault{}, usageErrorf("name two of %s and their round trip, such as %s %s 300ms, or reset",
+			regionList(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
 	}
 	a, b, _, err := parsePair(w.Topology, words[:2])
 	if err != nil {
@@ -62,20 +62,20 @@ func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	usual := w.Topology.Distance(a, b) // 0 if topology.yaml omits the pair, even when it sets a jitter
 	return Fault{
 		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
-		Broken: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), Cure: "latency reset",
+		Effect: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
 	}, nil
 }
 
 // parseLatency parses a round-trip time and a jitter. An empty jitter defaults to usual, capped at the round-trip time.
 func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, err error) {
 	if d, err = time.ParseDuration(rtt); err != nil || d < 0 {
-		return 0, 0, misuse("%q is not a round trip: write it as 300ms or 1.5s", rtt)
+		return 0, 0, usageErrorf("%q is not a round trip: write it as 300ms or 1.5s", rtt)
 	}
 	if jitter == "" {
 		return d, min(d, usual), nil
 	}
 	if j, err = time.ParseDuration(jitter); err != nil || j < 0 || j > d {
-		return 0, 0, misuse("%q is not a jitter: write a duration from 0s to the round trip, %v", jitter, d)
+		return 0, 0, usageErrorf("%q is not a jitter: write a duration from 0s to the round trip, %v", jitter, d)
 	}
 	return d, j, nil
 }
@@ -84,11 +84,11 @@ func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, 
 // direction ("us>eu 512KB/s"), or of one region ("eu 512KB/s"). Healing removes the limit in both directions.
 func (w *World) Bandwidth(words []string) (Fault, error) {
 	if len(words) < 2 {
-		return Fault{}, misuse("name a pair of %s and a rate, such as %s %s 512KB/s",
-			names(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
+		return Fault{}, usageErrorf("name a pair of %s and a rate, such as %s %s 512KB/s",
+			regionList(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
 	}
 	last := len(words) - 1
-	e, err := parseExtent(w.Topology, words[:last])
+	e, err := parseLinkSet(w.Topology, words[:last])
 	if err != nil {
 		return Fault{}, err
 	}
@@ -98,17 +98,17 @@ func (w *World) Bandwidth(words []string) (Fault, error) {
 	}
 	limit := func(d links.Direction, rate int64) func(context.Context) error {
 		return func(ctx context.Context) error {
-			return e.each(func(a, b string) error { return w.Network.Limit(ctx, a, b, d, rate) })
+			return e.forEachPair(func(a, b string) error { return w.Network.Limit(ctx, a, b, d, rate) })
 		}
 	}
-	a, b := e.ends()
-	broken := fmt.Sprintf("each connection between %s and %s carries at most %s", a, b, showRate(rate))
+	a, b := e.endpointNames()
+	broken := fmt.Sprintf("each connection between %s and %s carries at most %s", a, b, formatRate(rate))
 	if e.direction == links.OneWay {
-		broken = fmt.Sprintf("each connection carries at most %s from %s to %s", showRate(rate), a, b)
+		broken = fmt.Sprintf("each connection carries at most %s from %s to %s", formatRate(rate), a, b)
 	}
 	return Fault{
 		Name: "bandwidth " + strings.Join(words, " "), Inject: limit(e.direction, rate), Heal: limit(links.BothWays, 0),
-		Broken: broken, Cure: e.cure(),
+		Effect: broken, HealCommand: e.healCommand(),
 	}, nil
 }
 
@@ -117,12 +117,12 @@ func parseRate(word string) (int64, error) {
 	size, perSecond := strings.CutSuffix(word, "/s")
 	bytes, err := humanize.ParseBytes(size)
 	if err != nil || !perSecond || bytes < 1000 || bytes > 1e12 {
-		return 0, misuse("%q is not a rate: write 512KB/s or 2MB/s, from 1KB/s on", word)
+		return 0, usageErrorf("%q is not a rate: write 512KB/s or 2MB/s, from 1KB/s on", word)
 	}
 	return int64(bytes / 1000), nil
 }
 
-func showRate(kilobytes int64) string {
+func formatRate(kilobytes int64) string {
 	if kilobytes%1000 == 0 {
 		return fmt.Sprintf("%dMB/s", kilobytes/1000)
 	}

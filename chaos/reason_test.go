@@ -17,7 +17,7 @@ func TestReason_TellsHowFarASnapshotIs(t *testing.T) {
 		"catching up: 2 entries of us to apply":   {Reason: "catching up: 2 entries of us to apply", Seed: seed(region.SeedStatus{Rows: 90, TotalRows: 90})},
 		"":                                        {Ready: true, Seed: seed(region.SeedStatus{Donor: "us", Rows: 90, TotalRows: 90})},
 	} {
-		if got := reason(status); got != want {
+		if got := notReadyReason(status); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -17,16 +17,16 @@ import (
 
 // RegionStatus combines the state of a region's processes with the region's /status response.
 type RegionStatus struct {
-	Name     string        `json:"name"`
-	Process  PartState     `json:"process"`
-	Postgres PartState     `json:"postgres"`
-	Router   PartState     `json:"router"`
-	Ahead    time.Duration `json:"clock_ahead_ns"` // the injected skew, or else the measured offset rounded to seconds
-	Ready    bool          `json:"ready"`
-	Reason   string        `json:"reason,omitempty"` // why the region is not ready
-	Error    string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
-	Vector   string        `json:"version_vector"`
-	Lacks    crdt.Vector   `json:"lacks"` // per log, how many entries the region is behind the most advanced region
+	Name           string        `json:"name"`
+	Process        PartState     `json:"process"`
+	Postgres       PartState     `json:"postgres"`
+	Router         PartState     `json:"router"`
+	ClockOffset    time.Duration `json:"clock_ahead_ns"` // the injected skew, or else the measured offset rounded to seconds
+	Ready          bool          `json:"ready"`
+	Reason         string        `json:"reason,omitempty"` // why the region is not ready
+	Error          string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
+	Vector         string        `json:"version_vector"`
+	MissingEntries crdt.Vector   `json:"lacks"` // per log, how many entries the region is behind the most advanced region
 
 	NoData   bool          `json:"-"` // the region has no database: it was destroyed or never started
 	Isolated bool          `json:"-"` // the region is ready although it has reached no peer
@@ -35,25 +35,25 @@ type RegionStatus struct {
 }
 
 // statusTimeout bounds a /status request, because a paused process accepts connections but never responds.
-const askTimeout = 2 * time.Second
+const statusTimeout = 2 * time.Second
 
-func (w *World) ask(ctx context.Context, r topology.Region) (answer region.Status, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+func (w *World) fetchStatus(ctx context.Context, r topology.Region) (answer region.Status, err error) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	err = request.GetJSON(ctx, trust.Direct(w.Topology), "http://"+r.HTTP, "/status", &answer)
 	return answer, err
 }
 
-func (w *World) askRegion(ctx context.Context, r topology.Region) RegionStatus {
-	answer, err := w.ask(ctx, r)
+func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) RegionStatus {
+	answer, err := w.fetchStatus(ctx, r)
 	if err != nil {
 		return RegionStatus{Name: r.Name, Error: rootCause(err).Error()}
 	}
 	s := RegionStatus{
-		Name: r.Name, Ready: answer.Ready, Reason: reason(answer), Isolated: answer.Isolated,
+		Name: r.Name, Ready: answer.Ready, Reason: notReadyReason(answer), Isolated: answer.Isolated,
 		Skew: seconds(answer.Clock.SkewSeconds),
 	}
-	s.Ahead = cmp.Or(s.Skew, seconds(answer.Clock.LeadSeconds).Round(time.Second))
+	s.ClockOffset = cmp.Or(s.Skew, seconds(answer.Clock.LeadSeconds).Round(time.Second))
 	if s.applied, err = crdt.ParseVector(answer.Vector); err != nil {
 		s.Error = err.Error()
 	}
@@ -72,7 +72,7 @@ func rootCause(err error) error {
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * float64(time.Second))) }
 
 // notReadyReason returns s.Reason, with the progress of a snapshot installation if one is running.
-func reason(s region.Status) string {
+func notReadyReason(s region.Status) string {
 	if s.Ready || s.Seed == nil || s.Seed.Rows == 0 || s.Seed.Donor == "" {
 		return s.Reason
 	}

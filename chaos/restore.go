@@ -3,25 +3,25 @@ package chaos
 import "context"
 
 // Save returns an action that makes a point-in-time copy of a region's database and stream, for Restore.
-func (w *World) Save(words []string) (Act, error) {
-	region, m, err := w.onMachine(words)
-	return Act{
-		Do:   func(ctx context.Context) error { return m.Save(ctx, region) },
-		Says: "the disks of " + region + " are saved as they are",
+func (w *World) Save(words []string) (Action, error) {
+	region, m, err := w.parseLocalRegion(words)
+	return Action{
+		Do:     func(ctx context.Context) error { return m.Save(ctx, region) },
+		Effect: "the disks of " + region + " are saved as they are",
 	}, err
 }
 
 // Restore returns a fault that replaces a running region's database with the copy made by Save. If machine is set, the
 // fault also restores the stream and restarts the region.
 func (w *World) Restore(words []string, machine bool) (Fault, error) {
-	region, m, err := w.onMachine(words)
+	region, m, err := w.parseLocalRegion(words)
 	broken := "the database of " + region + " is the one that was saved"
 	if machine {
 		broken = region + " starts again, with the database and the stream that were saved"
 	}
-	return w.stopped(regionPart(region), Fault{
+	return w.healedByStart(regionPart(region), Fault{
 		Name:   "restore " + region,
 		Inject: func(ctx context.Context) error { return m.Restore(ctx, region, machine) },
-		Broken: broken,
+		Effect: broken,
 	}), err
 }

@@ -8,20 +8,20 @@ import (
 )
 
 const (
-	skewWithin = 3 * time.Second // a running region reads its skew several times a second
-	skewPoll   = 50 * time.Millisecond
+	skewTimeout      = 3 * time.Second // a running region reads its skew several times a second
+	skewPollInterval = 50 * time.Millisecond
 )
 
 // Skew returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
 // region. Healing restores the offset configured in topology.yaml.
 func (w *World) Skew(words []string) (Fault, error) {
 	if len(words) != 2 || !slices.Contains(w.Topology.Names(), words[0]) {
-		return Fault{}, misuse("name one of %s and a time, such as %s -200ms", names(w.Topology), w.Topology.Names()[0])
+		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", regionList(w.Topology), w.Topology.Names()[0])
 	}
 	region := words[0]
 	by, err := time.ParseDuration(words[1])
 	if err != nil {
-		return Fault{}, misuse("%q is not a duration: write it as -200ms or 1.5s, negative for a clock that is behind", words[1])
+		return Fault{}, usageErrorf("%q is not a duration: write it as -200ms or 1.5s, negative for a clock that is behind", words[1])
 	}
 	return Fault{
 		Name: fmt.Sprintf("skew %s %v", region, by),
@@ -31,9 +31,9 @@ func (w *World) Skew(words []string) (Fault, error) {
 			}
 			return w.awaitSkew(ctx, region, by)
 		},
-		Heal:   func(ctx context.Context) error { return w.unskew(ctx, region) },
-		Broken: fmt.Sprintf("the clock of %s is %s", region, ahead(by)),
-		Cure:   "heal " + region,
+		Heal:        func(ctx context.Context) error { return w.unskew(ctx, region) },
+		Effect:      fmt.Sprintf("the clock of %s is %s", region, formatOffset(by)),
+		HealCommand: "heal " + region,
 	}, nil
 }
 
@@ -51,24 +51,24 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, skewWithin)
+	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
 	for {
 		if w.Processes.Paused(regionPart(region)) {
 			return nil
 		}
-		s := w.askRegion(ctx, r)
+		s := w.fetchRegionStatus(ctx, r)
 		if s.Error != "" && ctx.Err() == nil || s.Error == "" && s.Skew == want {
 			return nil
 		}
-		if err := Wait(ctx, skewPoll); err != nil {
-			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewWithin, err)
+		if err := Sleep(ctx, skewPollInterval); err != nil {
+			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewTimeout, err)
 		}
 	}
 }
 
 // formatOffset describes a clock offset, for example as "2s ahead".
-func ahead(by time.Duration) string {
+func formatOffset(by time.Duration) string {
 	switch {
 	case by > 0:
 		return by.String() + " ahead"

@@ -9,34 +9,34 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-const progressEvery = time.Second
+const progressInterval = time.Second
 
 // Start returns an action that starts or resumes a process with its existing data, and waits until it is ready.
-func (w *World) Start(words []string) (Act, error) {
-	part, err := w.part(words)
-	return Act{Do: func(ctx context.Context) error { return w.start(ctx, part) }, Says: part + " is up"}, err
+func (w *World) Start(words []string) (Action, error) {
+	part, err := w.parsePart(words)
+	return Action{Do: func(ctx context.Context) error { return w.start(ctx, part) }, Effect: part + " is up"}, err
 }
 
 // Launch is like Start, but its action does not wait for the process to become ready.
-func (w *World) Launch(words []string) (Act, error) {
-	m, err := w.machine()
+func (w *World) Launch(words []string) (Action, error) {
+	m, err := w.localProcesses()
 	if err != nil {
-		return Act{}, err
+		return Action{}, err
 	}
-	part, err := w.part(words)
-	return Act{
-		Do:   func(ctx context.Context) error { return w.withPostgres(ctx, part, m.Launch) },
-		Says: part + " runs, and may not serve yet",
+	part, err := w.parsePart(words)
+	return Action{
+		Do:     func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.Launch) },
+		Effect: part + " runs, and may not serve yet",
 	}, err
 }
 
 func (w *World) start(ctx context.Context, part string) error {
-	return w.withPostgres(ctx, part, w.startOne)
+	return w.startWithPostgres(ctx, part, w.startOne)
 }
 
 // startWithPostgres calls start for part. If part is a region with a local database, it calls start for that Postgres
 // first.
-func (w *World) withPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
+func (w *World) startWithPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
 	if r, ok := w.regionOf(part); ok && !r.External() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
 			return err
@@ -49,23 +49,23 @@ func (w *World) withPostgres(ctx context.Context, part string, start func(contex
 func (w *World) startOne(ctx context.Context, part string) error {
 	started := make(chan error, 1)
 	go func() { started <- w.Processes.Start(ctx, part) }()
-	tick := time.NewTicker(progressEvery)
+	tick := time.NewTicker(progressInterval)
 	defer tick.Stop()
 	for start := time.Now(); ; {
 		select {
 		case err := <-started:
 			return err
 		case <-tick.C:
-			fmt.Fprintf(w.Progress, "%3.0fs  waiting for %s%s\n", time.Since(start).Seconds(), part, w.unready(ctx, part))
+			fmt.Fprintf(w.Progress, "%3.0fs  waiting for %s%s\n", time.Since(start).Seconds(), part, w.notReadySuffix(ctx, part))
 		}
 	}
 }
 
 // notReadySuffix returns ": " and the reason why a region is not ready, or "" if part is not a region or gives no
 // reason.
-func (w *World) unready(ctx context.Context, part string) string {
+func (w *World) notReadySuffix(ctx context.Context, part string) string {
 	if r, ok := w.regionOf(part); ok {
-		if s := w.askRegion(ctx, r); s.Reason != "" {
+		if s := w.fetchRegionStatus(ctx, r); s.Reason != "" {
 			return ": " + s.Reason
 		}
 	}

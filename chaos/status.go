@@ -51,7 +51,7 @@ func (w *World) Status(ctx context.Context) Status {
 	s := Status{Regions: make([]RegionStatus, len(w.Topology.Regions))}
 	var asking sync.WaitGroup
 	for i, r := range w.Topology.Regions {
-		asking.Go(func() { s.Regions[i] = w.look(ctx, r) })
+		asking.Go(func() { s.Regions[i] = w.inspectRegion(ctx, r) })
 	}
 	if slices.Contains(w.Processes.PartNames(), region.Witness) {
 		s.Witness = w.stateOf(region.Witness)
@@ -60,24 +60,24 @@ func (w *World) Status(ctx context.Context) Status {
 	if err != nil {
 		s.LinksError = err.Error()
 	}
-	s.Links = directed(states)
+	s.Links = groupByDirection(states)
 	asking.Wait()
-	compare(s.Regions)
+	setMissingEntries(s.Regions)
 	return s
 }
 
 // inspectRegion returns the status of r. The process states are filled in even if the region does not respond.
-func (w *World) look(ctx context.Context, r topology.Region) RegionStatus {
+func (w *World) inspectRegion(ctx context.Context, r topology.Region) RegionStatus {
 	s := RegionStatus{Name: r.Name, Error: "paused: resume it with start"}
 	process := w.stateOf(regionPart(r.Name))
 	if process != Paused {
-		s = w.askRegion(ctx, r)
+		s = w.fetchRegionStatus(ctx, r)
 	}
 	s.Process, s.Postgres, s.Router = process, w.stateOf("postgres-"+r.Name), w.stateOf("router-"+r.Name)
 	if r.External() {
 		s.Postgres = External
 	}
-	if m, err := w.machine(); err == nil && s.Postgres == Up && m.Stalled(r.Name) {
+	if m, err := w.localProcesses(); err == nil && s.Postgres == Up && m.Stalled(r.Name) {
 		s.Postgres = Stalled
 	}
 	s.NoData = s.Error != "" && !w.Processes.HasData(r.Name)
@@ -95,23 +95,23 @@ func (w *World) stateOf(part string) PartState {
 }
 
 // setMissingEntries computes how many entries of each log each region is behind the most advanced region.
-func compare(regions []RegionStatus) {
+func setMissingEntries(regions []RegionStatus) {
 	heads := crdt.Vector{}
 	for _, r := range regions {
 		heads.Join(r.applied)
 	}
 	for i := range regions {
-		regions[i].Lacks = crdt.Vector{}
+		regions[i].MissingEntries = crdt.Vector{}
 		for o, seq := range heads {
 			if have := regions[i].applied[o]; have < seq {
-				regions[i].Lacks[o] = seq - have
+				regions[i].MissingEntries[o] = seq - have
 			}
 		}
 	}
 }
 
 // groupByDirection combines the NATS and HTTP link of each direction into one LinkStatus. The witness has no HTTP link.
-func directed(states []links.LinkState) []LinkStatus {
+func groupByDirection(states []links.LinkState) []LinkStatus {
 	all := []LinkStatus{} // never null in JSON
 	for _, nats := range states {
 		if nats.Protocol != topology.NATS {

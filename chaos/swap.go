@@ -4,13 +4,13 @@ import "context"
 
 // SwapBuild returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
 // words names no executable, the region returns to the stack's own build.
-func (w *World) Swap(words []string) (Fault, error) {
+func (w *World) SwapBuild(words []string) (Fault, error) {
 	program, says := "", " starts again with its own build"
 	if len(words) == 2 {
 		program, says = words[1], " starts again with another build"
 		words = words[:1]
 	}
-	region, m, err := w.onMachine(words)
+	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:   "swap " + region,
 		Inject: func(ctx context.Context) error { return m.Swap(ctx, region, program) },
@@ -20,6 +20,6 @@ func (w *World) Swap(words []string) (Fault, error) {
 			}
 			return w.start(ctx, regionPart(region))
 		},
-		Broken: region + says, Cure: "swap " + region, Slow: true,
+		Effect: region + says, HealCommand: "swap " + region, HealWaitsForReady: true,
 	}, err
 }

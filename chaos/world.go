@@ -41,7 +41,7 @@ type Processes interface {
 }
 
 // Sleep waits for d. It returns ctx.Err() if ctx is done first.
-func Wait(ctx context.Context, d time.Duration) error {
+func Sleep(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

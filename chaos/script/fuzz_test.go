@@ -32,7 +32,7 @@ func FuzzScenario(f *testing.F) {
 			}
 		}
 		read, err := script.Parse("a", text, w)
-		if _, misuse := errors.AsType[*chaos.Misuse](err); misuse {
+		if _, misuse := errors.AsType[*chaos.UsageError](err); misuse {
 			return
 		}
 		var written strings.Builder

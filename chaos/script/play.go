@@ -21,7 +21,7 @@ var ErrNotMended = errors.New("a part does not serve again")
 // faults before it returns. Cancellation of ctx is reported as an error.
 func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err error) {
 	if speed <= 0 {
-		return &chaos.Misuse{Text: fmt.Sprintf("a speed of %v: it must be above 0, 2 is twice as fast", speed)}
+		return &chaos.UsageError{Text: fmt.Sprintf("a speed of %v: it must be above 0, 2 is twice as fast", speed)}
 	}
 	show := newShow(out, s, speed)
 	var faults []chaos.Fault
@@ -61,15 +61,15 @@ func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
 	var failed []error
 	for _, slow := range []bool{false, true} {
 		for _, f := range slices.Backward(faults) {
-			if f.Slow != slow {
+			if f.HealWaitsForReady != slow {
 				continue
 			}
 			err := f.Heal(ctx)
-			if err != nil && f.Slow {
+			if err != nil && f.HealWaitsForReady {
 				err = fmt.Errorf("%w: %w", ErrNotMended, err)
 			}
 			if err != nil {
-				failed = append(failed, fmt.Errorf("repair it with `pangea chaos %s`: %w", f.Cure, err))
+				failed = append(failed, fmt.Errorf("repair it with `pangea chaos %s`: %w", f.HealCommand, err))
 			}
 		}
 	}

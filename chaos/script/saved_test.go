@@ -100,8 +100,8 @@ func saveWhileStalled(t *testing.T, w *chaos.World, s *stack.Stack) {
 // lacking describes a region that has not applied all that there is.
 func lacking(t *testing.T, w *chaos.World) string {
 	for _, r := range w.Status(t.Context()).Regions {
-		if len(r.Lacks) > 0 {
-			return fmt.Sprintf("%s lacks %s", r.Name, r.Lacks)
+		if len(r.MissingEntries) > 0 {
+			return fmt.Sprintf("%s lacks %s", r.Name, r.MissingEntries)
 		}
 	}
 	return ""

@@ -26,7 +26,7 @@ type Step struct {
 	At      time.Duration // time since the start of the scenario
 	Command string        // the command text, with white space normalized
 	Done    bool          // whether Play has run the step successfully
-	act     chaos.Act
+	act     chaos.Action
 	place   string // file:line
 }
 
@@ -35,7 +35,7 @@ type Step struct {
 func Load(path string, w *chaos.World) (*Scenario, error) {
 	text, err := textfile.Read(path)
 	if err != nil {
-		return nil, &chaos.Misuse{Text: fmt.Sprintf("read the scenario: %v", err)}
+		return nil, &chaos.UsageError{Text: fmt.Sprintf("read the scenario: %v", err)}
 	}
 	return Parse(path, string(text), w)
 }
@@ -53,7 +53,7 @@ func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 		wrong = append(wrong, fmt.Sprintf("%s has no line such as %q", name, example))
 	}
 	if len(wrong) > 0 {
-		return nil, &chaos.Misuse{Text: strings.Join(wrong, "\n")}
+		return nil, &chaos.UsageError{Text: strings.Join(wrong, "\n")}
 	}
 	return s, nil
 }
@@ -93,12 +93,12 @@ func (s *Scenario) add(w *chaos.World, place, text string) error {
 }
 
 // parseCommand parses the verb, arguments and flags of one step.
-func parse(w *chaos.World, words []string) (act chaos.Act, err error) {
+func parse(w *chaos.World, words []string) (act chaos.Action, err error) {
 	root := Strict(&cli.Command{
 		Name: "chaos",
 		Commands: Commands(
 			func(context.Context, *cli.Command) (*chaos.World, error) { return w, nil },
-			func(_ context.Context, _ *cli.Command, read chaos.Act) error { act = read; return nil }),
+			func(_ context.Context, _ *cli.Command, read chaos.Action) error { act = read; return nil }),
 	})
 	for _, c := range append(root.Commands, root) {
 		c.HideHelp = true
@@ -117,7 +117,7 @@ func (s *Scenario) String() string {
 		width = max(width, len(step.Command))
 	}
 	for _, step := range s.Steps {
-		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.act.Says)
+		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.act.Effect)
 	}
 	return b.String()
 }

@@ -104,7 +104,7 @@ at 20s start -help
 at 20s play it.txt
 at 20s heal us eu`)
 	_, err := script.Load(path, w)
-	if misuse := (*chaos.Misuse)(nil); !errors.As(err, &misuse) {
+	if misuse := (*chaos.UsageError)(nil); !errors.As(err, &misuse) {
 		t.Fatalf("got %v, want a misuse", err)
 	}
 	want := []string{

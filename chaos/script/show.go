@@ -59,7 +59,7 @@ func (sh *show) until(ctx context.Context, i int) error {
 			_ = sh.bar.Set64(min(int64(time.Since(sh.begun)), sh.bar.GetMax64()-1)) // the bar would stop rendering at its maximum
 			wait = min(left, redraw)
 		}
-		if err := chaos.Wait(ctx, wait); err != nil {
+		if err := chaos.Sleep(ctx, wait); err != nil {
 			return err
 		}
 	}
@@ -69,7 +69,7 @@ func (sh *show) until(ctx context.Context, i int) error {
 func (sh *show) done(i int) {
 	sh.clear()
 	step := sh.scenario.Steps[i]
-	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.begun).Seconds(), step.Command, step.act.Says)
+	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.begun).Seconds(), step.Command, step.act.Effect)
 }
 
 func (sh *show) clear() {

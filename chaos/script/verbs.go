@@ -12,7 +12,7 @@ import (
 )
 
 // argsParser turns the arguments and flags of a verb into an action.
-type reader func(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error)
+type reader func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
 
 // verb defines one chaos subcommand, such as "partition".
 type verb struct {
@@ -42,9 +42,9 @@ func verbs() []verb {
 		{"destroy", "REGION", "kill a region and its Postgres, and delete their data", nil, fault((*chaos.World).Destroy)},
 		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, mend((*chaos.World).Save)},
 		{"restore", "REGION", "restore the saved database while the region runs", []cli.Flag{machine}, restore},
-		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultOf((*chaos.World).Harm)},
-		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, fault((*chaos.World).Fill)},
-		{"swap", "REGION [PROGRAM]", "run a region with another build of its program, or with its own again", nil, fault((*chaos.World).Swap)},
+		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultOf((*chaos.World).DamageStream)},
+		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, fault((*chaos.World).FillDisk)},
+		{"swap", "REGION [PROGRAM]", "run a region with another build of its program, or with its own again", nil, fault((*chaos.World).SwapBuild)},
 		{"await", "REGION STATE", "wait until a region is in a state: ready, unready, joins (installs a snapshot), salvages (replays its own log) or behind", []cli.Flag{within}, await},
 		{"start", "PART", "start or resume a process, and wait until it is ready", []cli.Flag{now}, start},
 		{"resume", "PART", "the same as start", []cli.Flag{now}, start},
@@ -52,42 +52,42 @@ func verbs() []verb {
 }
 
 func fault(read func(*chaos.World, []string) (chaos.Fault, error)) reader {
-	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Act, error) {
+	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) {
 		f, err := read(w, words)
-		return f.Break(), err
+		return f.InjectAction(), err
 	}
 }
 
 // faultParserWithMode is like faultParser, for faults that take the -mode flag.
 func faultOf(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) reader {
-	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
+	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 		f, err := read(w, words, c.String("mode"))
-		return f.Break(), err
+		return f.InjectAction(), err
 	}
 }
 
-func mend(read func(*chaos.World, []string) (chaos.Act, error)) reader {
-	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Act, error) { return read(w, words) }
+func mend(read func(*chaos.World, []string) (chaos.Action, error)) reader {
+	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) { return read(w, words) }
 }
 
-func latency(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
+func latency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if len(words) == 1 && words[0] == "reset" {
-		return chaos.Act{Do: w.Network.ResetLatency, Says: "every link has the round trip of the topology"}, nil
+		return chaos.Action{Do: w.Network.ResetLatency, Effect: "every link has the round trip of the topology"}, nil
 	}
 	f, err := w.Latency(words, c.String("jitter"))
-	return f.Break(), err
+	return f.InjectAction(), err
 }
 
-func restore(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
+func restore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	f, err := w.Restore(words, c.Bool("machine"))
-	return f.Break(), err
+	return f.InjectAction(), err
 }
 
-func await(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
+func await(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	return w.Await(words, c.Duration("within"))
 }
 
-func start(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
+func start(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if c.Bool("now") {
 		return w.Launch(words)
 	}
@@ -96,7 +96,7 @@ func start(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
 
 // Commands returns one CLI command per verb. Each command calls world to open the stack, parses its arguments into an
 // action, and passes the action to handle.
-func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), take func(context.Context, *cli.Command, chaos.Act) error) []*cli.Command {
+func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), take func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range verbs() {
 		commands = append(commands, &cli.Command{
@@ -124,7 +124,7 @@ func Strict(root *cli.Command) *cli.Command {
 	for _, c := range append(root.Commands, root) {
 		c.HideHelpCommand = true
 		c.OnUsageError = func(_ context.Context, c *cli.Command, err error, _ bool) error {
-			return &chaos.Misuse{Text: fmt.Sprintf("%v: see chaos %s -help", err, c.Name)}
+			return &chaos.UsageError{Text: fmt.Sprintf("%v: see chaos %s -help", err, c.Name)}
 		}
 	}
 	return root
@@ -136,7 +136,7 @@ func noVerb(_ context.Context, root *cli.Command) error {
 		names = append(names, c.Name)
 	}
 	if !root.Args().Present() {
-		return &chaos.Misuse{Text: "name a verb: " + strings.Join(names, ", ")}
+		return &chaos.UsageError{Text: "name a verb: " + strings.Join(names, ", ")}
 	}
-	return &chaos.Misuse{Text: fmt.Sprintf("unknown verb %q: the verbs are %s", root.Args().First(), strings.Join(names, ", "))}
+	return &chaos.UsageError{Text: fmt.Sprintf("unknown verb %q: the verbs are %s", root.Args().First(), strings.Join(names, ", "))}
 }

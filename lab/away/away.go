@@ -118,7 +118,7 @@ func (a *Outage) inject(ctx context.Context, w *experiment.World) (err error) {
 	if a.fault, err = a.newFault(w); err != nil {
 		return err
 	}
-	if err := chaos.Wait(ctx, a.FaultDelay); err != nil {
+	if err := chaos.Sleep(ctx, a.FaultDelay); err != nil {
 		return err
 	}
 	err = experiment.InjectFault(ctx, a.fault)
@@ -132,14 +132,14 @@ const loadAfterRecovery = 2 * time.Second
 
 // heal waits until Downtime has passed, heals the fault, and then waits for loadAfterRecovery.
 func (a *Outage) heal(ctx context.Context) (err error) {
-	if err := chaos.Wait(ctx, a.Downtime-time.Since(a.InjectedAt)); err != nil {
+	if err := chaos.Sleep(ctx, a.Downtime-time.Since(a.InjectedAt)); err != nil {
 		return err
 	}
 	a.HealedAt = time.Now()
 	if a.RecoveryTime, err = experiment.HealFault(ctx, a.fault); err != nil {
 		return err
 	}
-	err = chaos.Wait(ctx, loadAfterRecovery)
+	err = chaos.Sleep(ctx, loadAfterRecovery)
 	a.LoadEnd = time.Now()
 	return err
 }

@@ -33,7 +33,7 @@ func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
 			return err
 		}
 	}
-	if err := chaos.Wait(ctx, t.Duration("age")-time.Since(begun)); err != nil {
+	if err := chaos.Sleep(ctx, t.Duration("age")-time.Since(begun)); err != nil {
 		return err
 	}
 	if err := t.writeLate(r); err != nil {

@@ -90,7 +90,7 @@ func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun tim
 	if err != nil {
 		return err
 	}
-	if err := chaos.Wait(ctx, age-time.Since(written)); err != nil {
+	if err := chaos.Sleep(ctx, age-time.Since(written)); err != nil {
 		return err
 	}
 	if q.End, err = takeSample(ctx, w, begun); err != nil {

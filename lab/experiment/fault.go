@@ -20,7 +20,7 @@ func InjectFault(ctx context.Context, f chaos.Fault) error {
 func HealFault(ctx context.Context, f chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	if err := f.Heal(ctx); err != nil {
-		return 0, fmt.Errorf("%s: %w", f.Cure, err)
+		return 0, fmt.Errorf("%s: %w", f.HealCommand, err)
 	}
 	return time.Since(begun), nil
 }

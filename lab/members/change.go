@@ -77,7 +77,7 @@ func (r *Round) runSteadyStage(ctx context.Context, w *experiment.World) error {
 	if len(w.Topology.Regions) > countServing(w) {
 		what += " and a lost one"
 	}
-	return r.runStage(w, what, false, func() error { return chaos.Wait(ctx, r.steadyDuration) })
+	return r.runStage(w, what, false, func() error { return chaos.Sleep(ctx, r.steadyDuration) })
 }
 
 // newRegionClients manages the clients that write directly to newly added regions.

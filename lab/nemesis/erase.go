@@ -76,7 +76,7 @@ func (t *erasureLoad) live(ctx context.Context, person int) {
 	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.period)
 	written := over * r.Float64() * r.Float64()
 	ordered := written + (over-written)*r.Float64()*r.Float64()
-	if chaos.Wait(ctx, time.Duration(written)) != nil {
+	if chaos.Sleep(ctx, time.Duration(written)) != nil {
 		return
 	}
 	ack := t.plan.load.ack
@@ -85,7 +85,7 @@ func (t *erasureLoad) live(ctx context.Context, person int) {
 	}
 	err := t.Write(person, t.regions, ack)
 	t.logf("person %d is written, wholly: %v", person, err == nil)
-	for wait := time.Duration(ordered) - time.Since(t.begun); !neverErased(person) && chaos.Wait(ctx, wait) == nil; wait = time.Second {
+	for wait := time.Duration(ordered) - time.Since(t.begun); !neverErased(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
 		at := r.IntN(len(t.regions))
 		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
 			t.logf("%s takes the erasure %s of person %d", t.names[at], order.ID, person)

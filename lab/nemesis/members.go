@@ -76,7 +76,7 @@ func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 	go func() {
 		defer close(ended)
 		for _, s := range m.steps {
-			if chaos.Wait(ctx, s.at-time.Since(begun)) != nil {
+			if chaos.Sleep(ctx, s.at-time.Since(begun)) != nil {
 				return
 			}
 			err := m.change(ctx, strings.Fields(s.command)[1:])
@@ -165,7 +165,7 @@ func (m *membershipChanger) applyTopology(ctx context.Context, change func(root 
 		if err == nil || !changed || errors.Is(err, stack.ErrNotLeft) {
 			return err
 		}
-		if chaos.Wait(ctx, time.Second) != nil {
+		if chaos.Sleep(ctx, time.Second) != nil {
 			return err
 		}
 	}

@@ -31,7 +31,7 @@ func newOperator(parts *stack.Stack, s *shop) *operator {
 	return &operator{Stack: parts, shop: s, toFreeze: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
-// Save implements chaos.Machine, as do Restore and Harm.
+// Save implements chaos.LocalProcesses, as do Restore and Harm.
 func (o *operator) Save(ctx context.Context, region string) error {
 	var b backupStatus
 	if o.shop.plan.load.singleRegion {
@@ -58,7 +58,7 @@ func (o *operator) Restore(ctx context.Context, region string, machine bool) err
 	return o.Stack.Restore(ctx, region, machine)
 }
 
-func (o *operator) Harm(ctx context.Context, region string, how chaos.Harm) error {
+func (o *operator) Harm(ctx context.Context, region string, how chaos.StreamDamage) error {
 	if o.harmed[region] = true; o.restored[region] {
 		defer o.closeShop(region)()
 	}
@@ -105,7 +105,7 @@ func (o *operator) runFreezes(ctx context.Context) {
 func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, sign bool) {
 	var first region.Status
 	pending = o.shop.stocksBeingTaken()
-	for unready := time.Now(); chaos.Wait(ctx, 20*time.Millisecond) == nil; {
+	for unready := time.Now(); chaos.Sleep(ctx, 20*time.Millisecond) == nil; {
 		var now region.Status
 		taking, asked := o.shop.stocksBeingTaken(), time.Now()
 		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
@@ -136,7 +136,7 @@ func (o *operator) excuse(pending []*shopStock, region string) {
 // freeze freezes the stock of region after a random delay, so that the other loads first use the region in its restored
 // state.
 func (o *operator) freeze(ctx context.Context, region string) {
-	for wait := rand.N(4 * time.Second); chaos.Wait(ctx, wait) == nil; wait = 300 * time.Millisecond {
+	for wait := rand.N(4 * time.Second); chaos.Sleep(ctx, wait) == nil; wait = 300 * time.Millisecond {
 		if o.shop.sendOnce(region, request.Freeze(region)).outcome == audit.Durable {
 			return
 		}

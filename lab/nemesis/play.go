@@ -163,7 +163,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	if err := checkGCDuringOutage(ctx, w, l); err != nil {
 		return err
 	}
-	return chaos.Wait(ctx, time.Second) // let the clients read the recovered state
+	return chaos.Sleep(ctx, time.Second) // let the clients read the recovered state
 }
 
 // fail records a broken promise and returns an error, which stops the load.

@@ -46,7 +46,7 @@ func expiringWrite(key string, ttl time.Duration) request.Request {
 
 // writePinned writes pinned records that soon expire, until ctx ends.
 func writePinned(ctx context.Context, home *client.Client) {
-	for chaos.Wait(ctx, 100*time.Millisecond) == nil {
+	for chaos.Sleep(ctx, 100*time.Millisecond) == nil {
 		_, _ = home.Call(expiringWrite(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
 	}
 }

@@ -96,7 +96,7 @@ func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *op
 // buy takes units at one region until ctx ends, from one stock or atomically from two. It sometimes refills a stock
 // that it finds empty.
 func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
-	for chaos.Wait(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
+	for chaos.Sleep(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
 		e := &stockRequest{region: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}
 		for _, i := range r.Perm(len(s.stocks))[:1+r.IntN(4)/3] {
 			e.lines = append(e.lines, stockLine{s.stocks[i], "take", 1 + r.Int64N(3)})

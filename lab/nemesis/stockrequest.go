@@ -70,7 +70,7 @@ func (s *shop) send(ctx context.Context, e *stockRequest) (told reply) {
 	}
 	told = s.sendOnce(e.region, r)
 	for until := time.Now().Add(retryPeriod); told.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {
-		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closures.Load() > 0 {
+		if chaos.Sleep(ctx, 300*time.Millisecond) != nil || s.closures.Load() > 0 {
 			break
 		}
 		if again := s.sendOnce(e.region, r); again.outcome == audit.Durable {

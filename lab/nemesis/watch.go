@@ -93,7 +93,7 @@ func (a *watcherGroup) watchAndMove(ctx context.Context, cfg client.Config, w *w
 		if err != nil {
 			a.log.Printf("%s: %v", w.name, err)
 		}
-		_ = chaos.Wait(ctx, 10*time.Millisecond+time.Duration(r.Float64()*r.Float64()*float64(time.Second))) // the loop ends with ctx
+		_ = chaos.Sleep(ctx, 10*time.Millisecond+time.Duration(r.Float64()*r.Float64()*float64(time.Second))) // the loop ends with ctx
 	}
 }
 
@@ -135,7 +135,7 @@ func (o *outcome) judgeWatchers(ctx context.Context, a *watcherGroup, p plan, to
 	for _, w := range a.watchers {
 		v := w.judge(writes)
 		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.judge(writes) {
-			if err := chaos.Wait(ctx, 100*time.Millisecond); err != nil {
+			if err := chaos.Sleep(ctx, 100*time.Millisecond); err != nil {
 				return err
 			}
 		}

@@ -49,7 +49,7 @@ func (s *shop) placeOrder(ctx context.Context, o *order) {
 			o.confirmed = true
 			break
 		}
-		_ = chaos.Wait(ctx, 100*time.Millisecond) // the loop condition checks for cancellation
+		_ = chaos.Sleep(ctx, 100*time.Millisecond) // the loop condition checks for cancellation
 	}
 	o.abandoned, o.elapsed = leaves && !o.confirmed, time.Since(begun)
 }

@@ -141,7 +141,7 @@ func (s *shop) injectAndHeal(ctx context.Context, fault chaos.Fault) (time.Durat
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return 0, err
 	}
-	if err := chaos.Wait(ctx, s.Duration("away")); err != nil {
+	if err := chaos.Sleep(ctx, s.Duration("away")); err != nil {
 		return 0, err
 	}
 	_, err := experiment.HealFault(ctx, fault)

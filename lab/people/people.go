@@ -124,7 +124,7 @@ func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons
 	for _, person := range persons {
 		all.Go(func() (err error) {
 			for try := range 3 {
-				if err := chaos.Wait(ctx, time.Duration(try)*time.Second); err != nil {
+				if err := chaos.Sleep(ctx, time.Duration(try)*time.Second); err != nil {
 					return err
 				}
 				if err = p.Write(person, regions, "peer"); err == nil {

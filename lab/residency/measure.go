@@ -68,7 +68,7 @@ func addPin(root string) error {
 // runSelfTest switches the home region to the leaky program and writes pinned keys, to show that the search detects
 // leaks.
 func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) error {
-	fault, err := t.Chaos().Swap([]string{home, program})
+	fault, err := t.Chaos().SwapBuild([]string{home, program})
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func (t *trial) upgrade(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		fault, err := t.Chaos().Swap([]string{name, program.Path})
+		fault, err := t.Chaos().SwapBuild([]string{name, program.Path})
 		if err := t.writeDuringFault(ctx, fault, err, nil, name, "router "+name); err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (t *trial) upgrade(ctx context.Context) error {
 // fillDisk fills the home region's disk. It is skipped if the database has no small disk of its own, which requires
 // root.
 func (t *trial) fillDisk(ctx context.Context) error {
-	fault, err := t.Chaos().Fill([]string{home})
+	fault, err := t.Chaos().FillDisk([]string{home})
 	if err == nil && fault.Inject(ctx) != nil {
 		t.Logf("no disk is full: that takes a mount, and so root")
 		return nil

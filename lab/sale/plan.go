@@ -72,10 +72,10 @@ func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*resu
 	end := func() { closeShop(); buyers.Wait() }
 	defer end()
 	err := r.runPhases(w, c, [numPhases]func() error{
-		beforePartition: func() error { return chaos.Wait(ctx, p.partitionStart()) },
+		beforePartition: func() error { return chaos.Sleep(ctx, p.partitionStart()) },
 		duringPartition: func() error { return p.runPartition(ctx, w) },
 		afterPartition: func() error {
-			for chaos.Wait(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
+			for chaos.Sleep(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
 			}
 			end()
 			_, err := w.AwaitReplication(ctx)
@@ -98,7 +98,7 @@ func (p plan) runPartition(ctx context.Context, w *experiment.World) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Wait(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
+	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Sleep(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
 }
 
 // runPhases runs steps in order. It records when each phase ends, and how many takes waited for another region during

@@ -68,7 +68,7 @@ func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
 	begun, places, sent := time.Now(), make(chan struct{}, maxConcurrentWrites), 0
 	for c.delays.drain(); ; sent++ {
 		due := begun.Add(time.Duration(float64(sent) / c.rate * float64(time.Second)))
-		if due.Sub(begun) >= lasts || chaos.Wait(ctx, time.Until(due)) != nil {
+		if due.Sub(begun) >= lasts || chaos.Sleep(ctx, time.Until(due)) != nil {
 			break
 		}
 		places <- struct{}{}
@@ -103,7 +103,7 @@ func (t *trial) runPhase(ctx context.Context, watched bool) error {
 // measureIdleCPU returns the cores that the region uses without writes, averaged over up to two feed heartbeats.
 func (t *trial) measureIdleCPU(ctx context.Context) (float64, error) {
 	before, err := t.readUsage()
-	waited := chaos.Wait(ctx, min(10*time.Second, t.Duration("duration")))
+	waited := chaos.Sleep(ctx, min(10*time.Second, t.Duration("duration")))
 	after, failed := t.readUsage()
 	return after.cores(before), errors.Join(err, waited, failed)
 }

@@ -124,7 +124,7 @@ func (c *watcherPool) awaitDelivery(ctx context.Context) (written, missed int64)
 			all, untold := c.watchers[i].count()
 			written, missed = written+all, missed+untold
 		}
-		if missed == 0 || time.Now().After(deadline) || chaos.Wait(ctx, 100*time.Millisecond) != nil {
+		if missed == 0 || time.Now().After(deadline) || chaos.Sleep(ctx, 100*time.Millisecond) != nil {
 			return written, missed
 		}
 	}

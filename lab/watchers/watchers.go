@@ -127,7 +127,7 @@ func (t *trial) disconnectWatchers(ctx context.Context) error {
 		if u, err := t.readUsage(); err != nil || u.watchers == 0 {
 			return err
 		}
-		if err := chaos.Wait(ctx, 200*time.Millisecond); err != nil {
+		if err := chaos.Sleep(ctx, 200*time.Millisecond); err != nil {
 			return err
 		}
 	}

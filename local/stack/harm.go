@@ -12,25 +12,25 @@ import (
 )
 
 // DamageStream kills a region's process, damages its stream files, and restarts it without waiting for readiness.
-func (s *Stack) Harm(ctx context.Context, region string, how chaos.Harm) error {
+func (s *Stack) Harm(ctx context.Context, region string, how chaos.StreamDamage) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
 	}
 	if len(s.topo.NATS.URL) > 0 {
 		return fmt.Errorf("the stream of %s is in a NATS cluster, which is not Pangea's to harm", region)
 	}
-	if how == chaos.HarmOld {
+	if how == chaos.DamageRollback {
 		if err := s.checkSaved(region); err != nil {
 			return err
 		}
 	}
 	return s.operate(ctx, []string{"region-" + region}, func() error {
 		switch how {
-		case chaos.HarmCut:
+		case chaos.DamageTruncate:
 			return s.changeStream(region, cutEnd)
-		case chaos.HarmGarble:
+		case chaos.DamageCorrupt:
 			return s.changeStream(region, flipByte)
-		case chaos.HarmOld:
+		case chaos.DamageRollback:
 			return s.restoreStream(ctx, region)
 		}
 		return os.RemoveAll(s.state(region))

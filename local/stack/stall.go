@@ -16,7 +16,7 @@ import (
 )
 
 // Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
-func (s *Stack) Stall(ctx context.Context, region string, mode chaos.Stall) error {
+func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) error {
 	r, err := s.withDatabase(region)
 	if err != nil {
 		return err

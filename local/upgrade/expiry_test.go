@@ -50,7 +50,7 @@ func TestUpgrade_WithExpiringRecords(t *testing.T) {
 	for _, step := range [][2]string{{"us", w.new}, {"eu", w.new}, {"us", w.old}, {"us", w.new}, {"ap", w.new}} {
 		w.say(t, "%s is replaced; by the release: %t", step[0], step[1] == w.old)
 		w.replace(t, step[0], step[1])
-		if err := chaos.Wait(ctx, stay); err != nil {
+		if err := chaos.Sleep(ctx, stay); err != nil {
 			t.Fatal(err)
 		}
 		w.check(t, kept)
@@ -80,7 +80,7 @@ func (w *world) expiringLoad(t *testing.T) (end func()) {
 	)
 	for _, r := range w.Topology().Regions {
 		senders.Go(func() {
-			for n := 1; chaos.Wait(ctx, 20*time.Millisecond) == nil; n++ {
+			for n := 1; chaos.Sleep(ctx, 20*time.Millisecond) == nil; n++ {
 				class, key := expiring()[n%5], fmt.Sprint("short", n/5%7+7*(n/1000))
 				words := strings.SplitN(writeOf(class, key, n), " ", 3)
 				req, _ := http.NewRequestWithContext(ctx, words[0], "http://"+r.Router+words[1], strings.NewReader(words[2]))

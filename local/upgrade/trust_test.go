@@ -82,7 +82,7 @@ func (w *world) follow(t *testing.T, name string) {
 	}
 	w.lab(t, "drain", "-undo", name)
 	if err = process.Signal(pidFile("router"), syscall.SIGHUP); err == nil {
-		err = chaos.Wait(w.ctx, mixed)
+		err = chaos.Sleep(w.ctx, mixed)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -55,7 +55,7 @@ func upgrade(t *testing.T, from release) {
 		t.Helper()
 		w.say(t, "%s goes on as %s", name, what)
 		w.replace(t, name, build)
-		if err := chaos.Wait(ctx, stay); err != nil {
+		if err := chaos.Sleep(ctx, stay); err != nil {
 			t.Fatal(err)
 		}
 		w.check(t, data)

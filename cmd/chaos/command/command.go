@@ -75,13 +75,13 @@ func New() *cli.Command {
 }
 
 // runAction runs act, and prints its effect and the command that heals it.
-func do(ctx context.Context, c *cli.Command, act chaos.Act) error {
+func do(ctx context.Context, c *cli.Command, act chaos.Action) error {
 	if err := act.Do(ctx); err != nil {
 		return err
 	}
-	line := act.Says
+	line := act.Effect
 	if act.Fault != nil {
-		line += ". Heal with: pangea chaos " + act.Fault.Cure
+		line += ". Heal with: pangea chaos " + act.Fault.HealCommand
 	}
 	fmt.Fprintln(c.Root().Writer, line)
 	return nil
@@ -143,7 +143,7 @@ func lay() *cli.Command {
 func onWorld(words int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
 		if c.NArg() != words {
-			return &chaos.Misuse{Text: usage}
+			return &chaos.UsageError{Text: usage}
 		}
 		w, err := world(ctx, c)
 		if err != nil {

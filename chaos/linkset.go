@@ -9,21 +9,21 @@ import (
 )
 
 // linkSet selects the network links between one region and one or all of its peers.
-type extent struct {
+type linkSet struct {
 	region    string
 	peers     []string
-	all       bool            // whether peers lists every other region
+	allPeers  bool            // whether peers lists every other region
 	direction links.Direction // OneWay selects only the links that carry region's data
 }
 
 // parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
-func parseExtent(topo *topology.Topology, words []string) (extent, error) {
+func parseLinkSet(topo *topology.Topology, words []string) (linkSet, error) {
 	if ends := topo.Linked(); len(words) == 1 && slices.Contains(ends, words[0]) {
 		peers := slices.DeleteFunc(ends, func(name string) bool { return name == words[0] })
-		return extent{region: words[0], peers: peers, all: true}, nil
+		return linkSet{region: words[0], peers: peers, allPeers: true}, nil
 	}
 	a, b, direction, err := parsePair(topo, words)
-	return extent{region: a, peers: []string{b}, direction: direction}, err
+	return linkSet{region: a, peers: []string{b}, direction: direction}, err
 }
 
 // parsePair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
@@ -33,43 +33,43 @@ func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Di
 	case 1:
 		oneWay := false
 		if a, b, oneWay = strings.Cut(strings.NewReplacer(`\`, "", `'`, "", `"`, "").Replace(words[0]), ">"); !oneWay {
-			return "", "", d, misuse("%q is not a pair of regions: write two of %s, or one way as 'us>eu'", words[0], known)
+			return "", "", d, usageErrorf("%q is not a pair of regions: write two of %s, or one way as 'us>eu'", words[0], known)
 		}
 		d = links.OneWay
 	case 2:
 		a, b = words[0], words[1]
 	default:
-		return "", "", d, misuse("name one pair of regions: two of %s, or one way as 'us>eu'", known)
+		return "", "", d, usageErrorf("name one pair of regions: two of %s, or one way as 'us>eu'", known)
 	}
 	for _, name := range []string{a, b} {
 		if !slices.Contains(topo.Linked(), name) {
-			return "", "", d, misuse("unknown region %q: the regions are %s", name, known)
+			return "", "", d, usageErrorf("unknown region %q: the regions are %s", name, known)
 		}
 	}
 	if a == b {
-		return "", "", d, misuse("%s has no link to itself: name two of %s", a, known)
+		return "", "", d, usageErrorf("%s has no link to itself: name two of %s", a, known)
 	}
 	return a, b, d, nil
 }
 
 // endpointNames returns the names of the two sides of the links, for use in messages.
-func (e extent) ends() (a, b string) {
-	if e.all {
+func (e linkSet) endpointNames() (a, b string) {
+	if e.allPeers {
 		return e.region, "all others"
 	}
 	return e.region, e.peers[0]
 }
 
 // healCommand returns the chaos command that removes all faults from the selected links.
-func (e extent) cure() string {
-	if e.all {
+func (e linkSet) healCommand() string {
+	if e.allPeers {
 		return "heal " + e.region
 	}
 	return "heal " + e.region + " " + e.peers[0]
 }
 
 // forEachPair calls do with the region and each selected peer, and stops at the first error.
-func (e extent) each(do func(a, b string) error) error {
+func (e linkSet) forEachPair(do func(a, b string) error) error {
 	for _, peer := range e.peers {
 		if err := do(e.region, peer); err != nil {
 			return err
@@ -79,7 +79,7 @@ func (e extent) each(do func(a, b string) error) error {
 }
 
 // countLinks returns the number of links in topo that e selects.
-func (e extent) links(topo *topology.Topology) int {
+func (e linkSet) countLinks(topo *topology.Topology) int {
 	return len(slices.DeleteFunc(topo.AllLinks(), func(l topology.Link) bool {
 		from := l.Target == e.region && slices.Contains(e.peers, l.Dialer)
 		to := l.Dialer == e.region && slices.Contains(e.peers, l.Target)
@@ -87,4 +87,4 @@ func (e extent) links(topo *topology.Topology) int {
 	}))
 }
 
-func names(topo *topology.Topology) string { return strings.Join(topo.Names(), ", ") }
+func regionList(topo *topology.Topology) string { return strings.Join(topo.Names(), ", ") }

@@ -31,7 +31,7 @@ func (s Status) drawRegions() string {
 		case r.Error != "":
 			row = append(row, "", text.WrapSoft("no: "+r.Error, 40))
 		default:
-			row = append(row, ahead(r.Ahead), r.readiness(), r.lag(), r.Vector)
+			row = append(row, formatOffset(r.ClockOffset), r.readiness(), r.lag(), r.Vector)
 		}
 		t.AppendRow(row)
 	}
@@ -53,8 +53,8 @@ func (r RegionStatus) readiness() string {
 
 func (r RegionStatus) lag() string {
 	var parts []string
-	for _, o := range r.Lacks.Origins() {
-		parts = append(parts, fmt.Sprintf("%d of %s", r.Lacks[o], o))
+	for _, o := range r.MissingEntries.Origins() {
+		parts = append(parts, fmt.Sprintf("%d of %s", r.MissingEntries[o], o))
 	}
 	if len(parts) == 0 {
 		return "none"
@@ -72,7 +72,7 @@ func (s Status) drawLinks() string {
 			rtt = ""
 		}
 		if l.Limit > 0 {
-			limit = showRate(l.Limit)
+			limit = formatRate(l.Limit)
 		}
 		if state != string(links.Healthy) {
 			state = "✂ " + state
