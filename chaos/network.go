@@ -57,7 +57,7 @@ func (w *World) Latency(words []string, jitter string) (Fault, error) {
 		return Fault{}, err
 	}
 	set := func(rtt, jitter time.Duration) func(context.Context) error {
-		return func(ctx context.Context) error { return w.Network.Latency(ctx, a, b, rtt, jitter) }
+		return func(ctx context.Context) error { return w.Network.SetLatency(ctx, a, b, rtt, jitter) }
 	}
 	usual := w.Topology.Distance(a, b) // 0 if topology.yaml omits the pair, even when it sets a jitter
 	return Fault{
@@ -98,7 +98,7 @@ func (w *World) Bandwidth(words []string) (Fault, error) {
 	}
 	limit := func(d links.Direction, rate int64) func(context.Context) error {
 		return func(ctx context.Context) error {
-			return e.forEachPair(func(a, b string) error { return w.Network.Limit(ctx, a, b, d, rate) })
+			return e.forEachPair(func(a, b string) error { return w.Network.LimitBandwidth(ctx, a, b, d, rate) })
 		}
 	}
 	a, b := e.endpointNames()

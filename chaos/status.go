@@ -117,12 +117,12 @@ func groupByDirection(states []links.LinkState) []LinkStatus {
 		if nats.Protocol != topology.NATS {
 			continue
 		}
-		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, Limit: nats.Down, NATS: nats}
+		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, Limit: nats.DownstreamLimit, NATS: nats}
 		for _, http := range states {
 			if http.Protocol != topology.HTTP || http.Dialer != nats.Dialer || http.Target != nats.Target {
 				continue
 			}
-			l.HTTP, l.Limit = http, max(nats.Down, http.Down)
+			l.HTTP, l.Limit = http, max(nats.DownstreamLimit, http.DownstreamLimit)
 			if nats.Health != http.Health {
 				l.State = fmt.Sprintf("nats %s, http %s", nats.Health, http.Health)
 			}

@@ -20,7 +20,7 @@ func TestKeep_LaysAgainWhatToxiproxyForgot(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	kept := make(chan error, 1)
 	var said strings.Builder
-	go func() { kept <- n.Keep(ctx, &said) }()
+	go func() { kept <- n.MaintainLinks(ctx, &said) }()
 	if err := n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse); err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ func TestNetwork_LatencyIsOnEveryLink(t *testing.T) {
 func TestNetwork_LatencyIsHalvedOverTheDirections(t *testing.T) {
 	n, topo := serve(t)
 	const rtt = 2 * time.Second // far more than a busy machine adds
-	if err := n.Latency(t.Context(), "us", "eu", rtt, 0); err != nil {
+	if err := n.SetLatency(t.Context(), "us", "eu", rtt, 0); err != nil {
 		t.Fatal(err)
 	}
 	got := mustPing(t, topo, "us", "eu", topology.HTTP)
@@ -44,7 +44,7 @@ func TestNetwork_LatencyChangesUnderOpenConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []time.Duration{301 * time.Millisecond, 0} {
-		if err := n.Latency(t.Context(), "us", "eu", want, 0); err != nil {
+		if err := n.SetLatency(t.Context(), "us", "eu", want, 0); err != nil {
 			t.Fatal(err)
 		}
 		got, err := ping(conn, 10*time.Second)
@@ -189,7 +189,7 @@ func TestNetwork_LimitSlowsWhatOneSends(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := n.Limit(t.Context(), "us", "eu", links.OneWay, rate); err != nil {
+		if err := n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, rate); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -197,15 +197,15 @@ func TestNetwork_LimitSlowsWhatOneSends(t *testing.T) {
 		t.Errorf("%d bytes at %d KB/s took %v, want at least %v", 8*answers, rate, took, least)
 	}
 	for name, want := range map[string][2]int64{"eu_us_nats": {0, rate}, "eu_us_http": {0, rate}, "us_eu_nats": {rate, 0}, "us_ap_nats": {0, 0}} {
-		if s := find(t, n, name); s.Up != want[0] || s.Down != want[1] {
-			t.Errorf("%s carries at most %d up and %d down, want %v", name, s.Up, s.Down, want)
+		if s := find(t, n, name); s.UpstreamLimit != want[0] || s.DownstreamLimit != want[1] {
+			t.Errorf("%s carries at most %d up and %d down, want %v", name, s.UpstreamLimit, s.DownstreamLimit, want)
 		}
 	}
 	if err := n.Restore(t.Context(), "eu", "us"); err != nil {
 		t.Fatal(err)
 	}
-	if s := find(t, n, "eu_us_nats"); s.Up != 0 || s.Down != 0 {
-		t.Errorf("restored, it carries at most %d up and %d down", s.Up, s.Down)
+	if s := find(t, n, "eu_us_nats"); s.UpstreamLimit != 0 || s.DownstreamLimit != 0 {
+		t.Errorf("restored, it carries at most %d up and %d down", s.UpstreamLimit, s.DownstreamLimit)
 	}
 }
 
@@ -216,8 +216,8 @@ func TestNetwork_RestoreLeavesNothing(t *testing.T) {
 		err := errors.Join(
 			n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse),
 			n.Partition(t.Context(), "us", "ap", links.BothWays, links.Blackhole),
-			n.Latency(t.Context(), "us", "eu", time.Second, 20*time.Millisecond),
-			n.Limit(t.Context(), "us", "ap", links.BothWays, 100))
+			n.SetLatency(t.Context(), "us", "eu", time.Second, 20*time.Millisecond),
+			n.LimitBandwidth(t.Context(), "us", "ap", links.BothWays, 100))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -231,7 +231,7 @@ func TestNetwork_RestoreLeavesNothing(t *testing.T) {
 			t.Errorf("restored links differ (-before +after):\n%s", diff)
 		}
 	}
-	if err := errors.Join(n.Limit(t.Context(), "us", "ap", links.OneWay, 100), n.RestoreAll(t.Context())); err != nil {
+	if err := errors.Join(n.LimitBandwidth(t.Context(), "us", "ap", links.OneWay, 100), n.RestoreAll(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, status(t, n)); diff != "" {
@@ -247,11 +247,11 @@ func TestNetwork_LayKeepsCutsAndLatencies(t *testing.T) {
 	if err := n.Partition(t.Context(), "us", "ap", links.OneWay, links.Blackhole); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Latency(t.Context(), "eu", "ap", time.Second, 20*time.Millisecond); err != nil {
+	if err := n.SetLatency(t.Context(), "eu", "ap", time.Second, 20*time.Millisecond); err != nil {
 		t.Fatal(err)
 	}
 	before := status(t, n)
-	if err := n.Lay(t.Context()); err != nil {
+	if err := n.EnsureLinks(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, status(t, n)); diff != "" {
@@ -282,7 +282,7 @@ func TestNetwork_FaultsUnderTraffic(t *testing.T) {
 			for _, mode := range []links.Mode{links.Refuse, links.Blackhole, links.Refuse} {
 				err := errors.Join(
 					n.Partition(ctx, pair[0], pair[1], links.OneWay, mode),
-					n.Latency(ctx, pair[0], pair[1], 10*time.Millisecond, 2*time.Millisecond),
+					n.SetLatency(ctx, pair[0], pair[1], 10*time.Millisecond, 2*time.Millisecond),
 					n.Heal(ctx, pair[0], pair[1]))
 				if err != nil {
 					t.Error(err)
@@ -309,9 +309,9 @@ func TestNetwork_SaysWhatIsWrong(t *testing.T) {
 		{"unknown region", `unknown region "mars": topology.yaml has [us eu ap]`, n.Heal(t.Context(), "us", "mars")},
 		{"no pair", "us has no link to itself: name two of [us eu ap]", n.Heal(t.Context(), "us", "us")},
 		{"unknown mode", "use refuse or blackhole", n.Partition(t.Context(), "us", "eu", links.BothWays, "melt")},
-		{"impossible jitter", "jitter <= round trip", n.Latency(t.Context(), "us", "eu", time.Second, time.Minute)},
-		{"impossible limit", "a limit of -1 KB/s", n.Limit(t.Context(), "us", "eu", links.OneWay, -1)},
-		{"no toxiproxy", "toxiproxy is not responding on 127.0.0.1:1: run `pangea up`", links.Open(&dead).Lay(t.Context())},
+		{"impossible jitter", "jitter <= round trip", n.SetLatency(t.Context(), "us", "eu", time.Second, time.Minute)},
+		{"impossible limit", "a limit of -1 KB/s", n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, -1)},
+		{"no toxiproxy", "toxiproxy is not responding on 127.0.0.1:1: run `pangea up`", links.Open(&dead).EnsureLinks(t.Context())},
 	}
 	for _, c := range cases {
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) {

@@ -26,7 +26,7 @@ func Open(topo *topology.Topology) *Network {
 }
 
 // EnsureLinks creates every link of the topology that is missing or incompletely configured.
-func (n *Network) Lay(ctx context.Context) error {
+func (n *Network) EnsureLinks(ctx context.Context) error {
 	proxies, err := n.proxies()
 	if err != nil {
 		return err
@@ -50,7 +50,7 @@ func (n *Network) Lay(ctx context.Context) error {
 }
 
 // maintainInterval is how often MaintainLinks runs, and so bounds how long a restarted toxiproxy has no links.
-const keepEvery = time.Second
+const maintainInterval = time.Second
 
 // Remove deletes the named links and closes their connections.
 func (n *Network) Remove(ctx context.Context, names []string) error {
@@ -70,12 +70,12 @@ func (n *Network) Remove(ctx context.Context, names []string) error {
 }
 
 // MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
-func (n *Network) Keep(ctx context.Context, out io.Writer) error {
-	tick := time.NewTicker(keepEvery)
+func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
+	tick := time.NewTicker(maintainInterval)
 	defer tick.Stop()
 	for said := "nothing yet"; ; {
 		now := "every link is laid"
-		if err := n.Lay(ctx); err != nil {
+		if err := n.EnsureLinks(ctx); err != nil {
 			now = err.Error()
 		}
 		if ctx.Err() != nil {
@@ -110,7 +110,7 @@ func (n *Network) create(l topology.Link) error {
 }
 
 // forEachBetween calls do for each link between regions a and b.
-func (n *Network) between(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
+func (n *Network) forEachBetween(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	for _, name := range []string{a, b} {
 		if known := n.topo.Linked(); !slices.Contains(known, name) {
 			return fmt.Errorf("unknown region %q: topology.yaml has %v", name, known)
@@ -122,11 +122,11 @@ func (n *Network) between(ctx context.Context, a, b string, do func(topology.Lin
 	links := slices.DeleteFunc(n.topo.AllLinks(), func(l topology.Link) bool {
 		return (l.Dialer != a || l.Target != b) && (l.Dialer != b || l.Target != a)
 	})
-	return n.each(ctx, links, do)
+	return n.forEachLink(ctx, links, do)
 }
 
 // forEachLink calls do with each link and its proxy, and stops at the first error.
-func (n *Network) each(ctx context.Context, links []topology.Link, do func(topology.Link, *toxiproxy.Proxy) error) error {
+func (n *Network) forEachLink(ctx context.Context, links []topology.Link, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	proxies, err := n.proxies()
 	if err != nil {
 		return err

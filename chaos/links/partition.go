@@ -32,7 +32,7 @@ func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mod
 	if m != Refuse && m != Blackhole {
 		return fmt.Errorf("unknown mode %q: use %s or %s", m, Refuse, Blackhole)
 	}
-	return n.between(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
+	return n.forEachBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
 		switch {
 		case d == OneWay && l.Dialer != b:
 			return nil
@@ -45,18 +45,18 @@ func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mod
 
 // Heal ends any partition between regions a and b. It closes connections that were blackholed.
 func (n *Network) Heal(ctx context.Context, a, b string) error {
-	return n.between(ctx, a, b, heal)
+	return n.forEachBetween(ctx, a, b, heal)
 }
 
 // blackhole makes p drop all bytes. It adds the toxics before it enables a disabled proxy, so that nothing gets
 // through.
 func blackhole(p *toxiproxy.Proxy) error {
 	for _, name := range []string{blackholeUp, blackholeDown} {
-		if has(p, name) {
+		if hasToxic(p, name) {
 			continue
 		}
 		// Without a timeout this toxic drops every byte and never closes the connection.
-		if err := add(p, name, "timeout", toxiproxy.Attributes{"timeout": 0}); err != nil {
+		if err := addToxic(p, name, "timeout", toxiproxy.Attributes{"timeout": 0}); err != nil {
 			return err
 		}
 	}
@@ -64,7 +64,7 @@ func blackhole(p *toxiproxy.Proxy) error {
 }
 
 func heal(_ topology.Link, p *toxiproxy.Proxy) error {
-	if err := errors.Join(remove(p, blackholeUp), remove(p, blackholeDown)); err != nil {
+	if err := errors.Join(removeToxic(p, blackholeUp), removeToxic(p, blackholeDown)); err != nil {
 		return err
 	}
 	return enable(p)
@@ -79,16 +79,16 @@ func enable(p *toxiproxy.Proxy) error {
 
 // Restore removes all partitions, added latency and bandwidth limits between regions a and b.
 func (n *Network) Restore(ctx context.Context, a, b string) error {
-	return n.between(ctx, a, b, n.restore)
+	return n.forEachBetween(ctx, a, b, n.restore)
 }
 
 // RestoreAll removes all injected faults from all links.
 func (n *Network) RestoreAll(ctx context.Context) error {
-	return n.each(ctx, n.topo.AllLinks(), n.restore)
+	return n.forEachLink(ctx, n.topo.AllLinks(), n.restore)
 }
 
 // restore removes all faults from one link. It ends the partition last, so that the first byte already has the right
 // latency.
 func (n *Network) restore(l topology.Link, p *toxiproxy.Proxy) error {
-	return errors.Join(remove(p, limitUp), remove(p, limitDown), n.resetLatency(l, p), heal(l, p))
+	return errors.Join(removeToxic(p, limitUp), removeToxic(p, limitDown), n.resetLatency(l, p), heal(l, p))
 }

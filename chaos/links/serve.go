@@ -32,9 +32,9 @@ func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 		return nil, fmt.Errorf("listen for toxiproxy's API: %w", err)
 	}
 	s := &Server{toxiproxy: toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())}
-	s.api = &http.Server{Handler: oneAtATime(s.toxiproxy.Routes()), ReadHeaderTimeout: 5 * time.Second}
+	s.api = &http.Server{Handler: serializeRequests(s.toxiproxy.Routes()), ReadHeaderTimeout: 5 * time.Second}
 	s.serving.Go(func() { _ = s.api.Serve(listener) })
-	if s.topo, err = lay(ctx, topo, listener.Addr().String()); err != nil {
+	if s.topo, err = createLinks(ctx, topo, listener.Addr().String()); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -42,11 +42,11 @@ func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 
 // createLinks creates the links of topo in the toxiproxy at api, and returns a copy of topo with the actual listen
 // addresses.
-func lay(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
+func createLinks(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
 	laid := *topo
 	laid.Links = topology.Links{API: api, Listeners: maps.Clone(topo.Links.Listeners)}
 	n := Open(&laid)
-	if err := n.Lay(ctx); err != nil {
+	if err := n.EnsureLinks(ctx); err != nil {
 		return nil, err
 	}
 	states, err := n.Status(ctx)
@@ -71,7 +71,7 @@ func (s *Server) Close() error {
 
 // serializeRequests makes h handle one request at a time, because toxiproxy has data races between concurrent API
 // requests.
-func oneAtATime(h http.Handler) http.Handler {
+func serializeRequests(h http.Handler) http.Handler {
 	var mu sync.Mutex
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()

@@ -12,54 +12,54 @@ import (
 )
 
 // SetLatency sets the round-trip time between regions a and b to rtt ± jitter. Connections stay open.
-func (n *Network) Latency(ctx context.Context, a, b string, rtt, jitter time.Duration) error {
+func (n *Network) SetLatency(ctx context.Context, a, b string, rtt, jitter time.Duration) error {
 	if rtt < 0 || jitter < 0 || jitter > rtt {
 		return fmt.Errorf("round trip %v with jitter %v: want 0 <= jitter <= round trip", rtt, jitter)
 	}
-	return n.between(ctx, a, b, func(_ topology.Link, p *toxiproxy.Proxy) error { return delay(p, rtt, jitter) })
+	return n.forEachBetween(ctx, a, b, func(_ topology.Link, p *toxiproxy.Proxy) error { return setLatency(p, rtt, jitter) })
 }
 
 // ResetLatency restores the configured round-trip time of every link.
 func (n *Network) ResetLatency(ctx context.Context) error {
-	return n.each(ctx, n.topo.AllLinks(), n.resetLatency)
+	return n.forEachLink(ctx, n.topo.AllLinks(), n.resetLatency)
 }
 
 func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
-	return delay(p, n.topo.Distance(l.Dialer, l.Target), n.topo.Jitter)
+	return setLatency(p, n.topo.Distance(l.Dialer, l.Target), n.topo.Jitter)
 }
 
 // setLatency delays each direction of p by half of rtt. An odd millisecond is added to the downstream direction.
-func delay(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
+func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
 	return errors.Join(
-		replace(p, latencyUp, "latency", toxiproxy.Attributes{"latency": up, "jitter": upJitter}),
-		replace(p, latencyDown, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
+		replaceToxic(p, latencyUp, "latency", toxiproxy.Attributes{"latency": up, "jitter": upJitter}),
+		replaceToxic(p, latencyDown, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
 }
 
 // LimitBandwidth limits each connection to rate kilobytes (1,000 bytes) per second from a to b, and with BothWays also
 // from b to a. A rate of 0 removes the limit. Unlike a one-way partition, the limit applies to all bytes that a sends,
 // whichever side dialed.
-func (n *Network) Limit(ctx context.Context, a, b string, d Direction, rate int64) error {
+func (n *Network) LimitBandwidth(ctx context.Context, a, b string, d Direction, rate int64) error {
 	if rate < 0 {
 		return fmt.Errorf("a limit of %d KB/s: want 0 or more", rate)
 	}
-	return n.between(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
+	return n.forEachBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
 		if d == BothWays || l.Dialer == a {
-			if err := limit(p, limitUp, rate); err != nil {
+			if err := setRateLimit(p, limitUp, rate); err != nil {
 				return err
 			}
 		}
 		if d == BothWays || l.Target == a {
-			return limit(p, limitDown, rate)
+			return setRateLimit(p, limitDown, rate)
 		}
 		return nil
 	})
 }
 
-func limit(p *toxiproxy.Proxy, name string, rate int64) error {
+func setRateLimit(p *toxiproxy.Proxy, name string, rate int64) error {
 	if rate == 0 {
-		return remove(p, name)
+		return removeToxic(p, name)
 	}
-	return replace(p, name, "bandwidth", toxiproxy.Attributes{"rate": rate})
+	return replaceToxic(p, name, "bandwidth", toxiproxy.Attributes{"rate": rate})
 }

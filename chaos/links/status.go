@@ -21,10 +21,10 @@ const (
 
 // LinkState is the state of one link.
 type LinkState struct {
-	topology.Link               // Link.Listen holds the address that the proxy actually listens on
-	RTT, Jitter   time.Duration // the injected round-trip time and its jitter
-	Up, Down      int64         // bandwidth limits to and from the target, in KB/s; 0 means unlimited
-	Health        Health
+	topology.Link                                // Link.Listen holds the address that the proxy actually listens on
+	RTT, Jitter                    time.Duration // the injected round-trip time and its jitter
+	UpstreamLimit, DownstreamLimit int64         // bandwidth limits to and from the target, in KB/s; 0 means unlimited
+	Health                         Health
 }
 
 // Status returns the state of every link, ordered by name.
@@ -39,12 +39,12 @@ func (n *Network) Status(ctx context.Context) ([]LinkState, error) {
 	links := n.topo.AllLinks()
 	states := make([]LinkState, len(links))
 	for i, l := range links {
-		states[i] = state(l, proxies[l.Name()])
+		states[i] = linkState(l, proxies[l.Name()])
 	}
 	return states, nil
 }
 
-func state(l topology.Link, p *toxiproxy.Proxy) LinkState {
+func linkState(l topology.Link, p *toxiproxy.Proxy) LinkState {
 	if p == nil {
 		return LinkState{Link: l, Health: Missing}
 	}
@@ -60,9 +60,9 @@ func state(l topology.Link, p *toxiproxy.Proxy) LinkState {
 			s.RTT += time.Duration(number("latency")) * time.Millisecond
 			s.Jitter += time.Duration(number("jitter")) * time.Millisecond
 		case limitUp:
-			s.Up = int64(number("rate"))
+			s.UpstreamLimit = int64(number("rate"))
 		case limitDown:
-			s.Down = int64(number("rate"))
+			s.DownstreamLimit = int64(number("rate"))
 		case blackholeUp, blackholeDown:
 			s.Health = Blackholed
 		}

@@ -18,7 +18,7 @@ const (
 	blackholeDown = "blackhole_down"
 )
 
-func add(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
+func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
 	stream := "upstream"
 	if strings.HasSuffix(name, "_down") {
 		stream = "downstream"
@@ -29,21 +29,21 @@ func add(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes)
 
 // replaceToxic removes the named toxic and adds it again, because toxiproxy's update races with the connections that
 // read the toxic.
-func replace(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
-	if err := remove(p, name); err != nil {
+func replaceToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
+	if err := removeToxic(p, name); err != nil {
 		return err
 	}
-	return add(p, name, kind, attributes)
+	return addToxic(p, name, kind, attributes)
 }
 
-func remove(p *toxiproxy.Proxy, name string) error {
-	if !has(p, name) {
+func removeToxic(p *toxiproxy.Proxy, name string) error {
+	if !hasToxic(p, name) {
 		return nil
 	}
 	return p.RemoveToxic(name)
 }
 
 // hasToxic reports whether p had the named toxic when p was fetched from toxiproxy.
-func has(p *toxiproxy.Proxy, name string) bool {
+func hasToxic(p *toxiproxy.Proxy, name string) bool {
 	return slices.ContainsFunc(p.ActiveToxics, func(t toxiproxy.Toxic) bool { return t.Name == name })
 }

@@ -202,7 +202,7 @@ func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, er
 	s.ExtraRTT = 100 * time.Millisecond
 	network := links.Open(m.Topology)
 	m.Logf("%s and %s %v further apart", a, b, s.ExtraRTT)
-	if err := network.Latency(ctx, a, b, m.Topology.Distance(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
+	if err := network.SetLatency(ctx, a, b, m.Topology.Distance(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
 		return s, err
 	}
 	costs, err := m.measureKinds(ctx, []WriteKind{{Region: a, Owner: b}, {Region: a}}, max(20, m.Int("writes")/10))

@@ -37,7 +37,7 @@ func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) 
 		t.listeners, addresses[l.Name()], t.found[l.Name()] = append(t.listeners, listener), listener.Addr().String(), map[int]bool{}
 		t.serving.Go(func() { t.accept(listener, l) })
 	}
-	err := links.Open(world).Through(ctx, func(l topology.Link) string { return addresses[l.Name()] })
+	err := links.Open(world).RedirectUpstreams(ctx, func(l topology.Link) string { return addresses[l.Name()] })
 	if err != nil {
 		t.close()
 		return nil, err

@@ -110,7 +110,7 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
 	for pair, rtt := range rtts() {
-		if err := network.Latency(ctx, pair[0], pair[1], rtt, min(w.Topology.Jitter, rtt)); err != nil {
+		if err := network.SetLatency(ctx, pair[0], pair[1], rtt, min(w.Topology.Jitter, rtt)); err != nil {
 			return nil, err
 		}
 	}

@@ -77,7 +77,7 @@ func (s *Stack) layChanged(ctx context.Context, was map[string]string) error {
 	if err := network.Remove(ctx, changed); err != nil {
 		return err
 	}
-	return network.Lay(ctx)
+	return network.EnsureLinks(ctx)
 }
 
 func (s *Stack) linkSettings() map[string]string {

@@ -124,7 +124,7 @@ func (s *Stack) toxiproxyPart() part {
 			return cmd, err
 		},
 		ready:   answers("http://" + api + "/version"),
-		settle:  links.Open(s.topo).Lay,
+		settle:  links.Open(s.topo).EnsureLinks,
 		awaited: func() bool { return true },
 		follow:  s.layChanged,
 	}

@@ -127,9 +127,9 @@ func lay() *cli.Command {
 		Flags: []cli.Flag{&cli.BoolFlag{Name: "keep", Usage: "repeat it until stopped, as a restarted toxiproxy has no links"}},
 		Action: onWorld(0, "lay takes no words: it makes every link of topology.yaml", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			if c.Bool("keep") {
-				return w.Network.Keep(ctx, c.Root().Writer)
+				return w.Network.MaintainLinks(ctx, c.Root().Writer)
 			}
-			if err := w.Network.Lay(ctx); err != nil {
+			if err := w.Network.EnsureLinks(ctx); err != nil {
 				return err
 			}
 			fmt.Fprintln(c.Root().Writer, "every link is laid")

@@ -29,5 +29,5 @@ func (w *World) HealAll(t testing.TB) {
 // SetRTT sets the round-trip time between regions a and b.
 func (w *World) SetRTT(t testing.TB, a, b string, rtt time.Duration) {
 	t.Helper()
-	must(t, w.Links.Latency(t.Context(), a, b, rtt, 0))
+	must(t, w.Links.SetLatency(t.Context(), a, b, rtt, 0))
 }

@@ -10,8 +10,8 @@ import (
 
 // RedirectUpstreams points each link at address(link), which must forward all traffic to the link's Upstream. Open
 // connections are closed; injected faults remain.
-func (n *Network) Through(ctx context.Context, address func(topology.Link) string) error {
-	return n.each(ctx, n.topo.AllLinks(), func(l topology.Link, p *toxiproxy.Proxy) error {
+func (n *Network) RedirectUpstreams(ctx context.Context, address func(topology.Link) string) error {
+	return n.forEachLink(ctx, n.topo.AllLinks(), func(l topology.Link, p *toxiproxy.Proxy) error {
 		p.Upstream = address(l)
 		return p.Save()
 	})

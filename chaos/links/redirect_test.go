@@ -18,7 +18,7 @@ func TestNetwork_Through(t *testing.T) {
 	}
 	defer between.Close()
 	_ = between.(*net.TCPListener).SetDeadline(time.Now().Add(10 * time.Second))
-	if err := n.Through(t.Context(), func(topology.Link) string { return between.Addr().String() }); err != nil {
+	if err := n.RedirectUpstreams(t.Context(), func(topology.Link) string { return between.Addr().String() }); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse); err != nil {
