@@ -12,10 +12,10 @@ import (
 )
 
 // healTimeout bounds the healing of faults after a scenario. It is long because a region may have to catch up.
-const mendWithin = 5 * time.Minute
+const healTimeout = 5 * time.Minute
 
 // ErrNotRecovered means that a process did not become ready again after a scenario.
-var ErrNotMended = errors.New("a part does not serve again")
+var ErrNotRecovered = errors.New("a part does not serve again")
 
 // Play runs the steps in order, with their times divided by speed, and prints each to out. It always heals the injected
 // faults before it returns. Cancellation of ctx is reported as an error.
@@ -23,31 +23,31 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 	if speed <= 0 {
 		return &chaos.UsageError{Text: fmt.Sprintf("a speed of %v: it must be above 0, 2 is twice as fast", speed)}
 	}
-	show := newShow(out, s, speed)
+	show := newProgressDisplay(out, s, speed)
 	var faults []chaos.Fault
 	defer func() {
 		show.clear()
-		s.Ended = time.Now()
+		s.EndedAt = time.Now()
 		err = errors.Join(err, healAll(context.WithoutCancel(ctx), out, faults))
 	}()
 	for i, step := range s.Steps {
-		if err := show.until(ctx, i); err != nil {
+		if err := show.waitForStep(ctx, i); err != nil {
 			return fmt.Errorf("interrupted before %q", step.Command)
 		}
-		if step.act.Fault != nil {
-			faults = append(faults, *step.act.Fault) // recorded first, because a failed injection may be partly in effect
+		if step.action.Fault != nil {
+			faults = append(faults, *step.action.Fault) // recorded first, because a failed injection may be partly in effect
 		}
-		err := step.act.Do(ctx)
+		err := step.action.Do(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return fmt.Errorf("interrupted at %q", step.Command)
-		case err != nil && s.GoOn:
+		case err != nil && s.ContinueOnError:
 			fmt.Fprintf(out, "left out: %s: %v\n", step.Command, err)
 		case err != nil:
-			return fmt.Errorf("%s: %s: %w", step.place, step.Command, err)
+			return fmt.Errorf("%s: %s: %w", step.location, step.Command, err)
 		default:
 			s.Steps[i].Done = true
-			show.done(i)
+			show.printStep(i)
 		}
 	}
 	return nil
@@ -56,7 +56,7 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 // healAll heals faults in reverse order. It restarts processes last, because a starting region needs working links to
 // its peers.
 func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
-	ctx, cancel := context.WithTimeout(ctx, mendWithin)
+	ctx, cancel := context.WithTimeout(ctx, healTimeout)
 	defer cancel()
 	var failed []error
 	for _, slow := range []bool{false, true} {
@@ -66,7 +66,7 @@ func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
 			}
 			err := f.Heal(ctx)
 			if err != nil && f.HealWaitsForReady {
-				err = fmt.Errorf("%w: %w", ErrNotMended, err)
+				err = fmt.Errorf("%w: %w", ErrNotRecovered, err)
 			}
 			if err != nil {
 				failed = append(failed, fmt.Errorf("repair it with `pangea chaos %s`: %w", f.HealCommand, err))

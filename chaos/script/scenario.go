@@ -14,20 +14,20 @@ import (
 
 // Scenario is a parsed and validated scenario file.
 type Scenario struct {
-	Title string    // the first comment in the file
-	Load  string    // the arguments of the "load" line: the client load that "pangea nemesis" runs
-	Steps []Step    // the steps in chronological order
-	GoOn  bool      // whether Play continues after a step fails
-	Ended time.Time // when Play finished the last step, before healing began
+	Title           string    // the first comment in the file
+	Load            string    // the arguments of the "load" line: the client load that "pangea nemesis" runs
+	Steps           []Step    // the steps in chronological order
+	ContinueOnError bool      // whether Play continues after a step fails
+	EndedAt         time.Time // when Play finished the last step, before healing began
 }
 
 // Step is one timed command of a scenario.
 type Step struct {
-	At      time.Duration // time since the start of the scenario
-	Command string        // the command text, with white space normalized
-	Done    bool          // whether Play has run the step successfully
-	act     chaos.Action
-	place   string // file:line
+	At       time.Duration // time since the start of the scenario
+	Command  string        // the command text, with white space normalized
+	Done     bool          // whether Play has run the step successfully
+	action   chaos.Action
+	location string // file:line
 }
 
 // Load parses the scenario file at path and validates it against w, without running anything. The error lists every
@@ -45,12 +45,12 @@ func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 	s, wrong := &Scenario{}, []string{}
 	for i, content := range strings.Split(text, "\n") {
 		place := fmt.Sprintf("%s:%d", name, i+1)
-		if err := s.add(w, place, content); err != nil {
+		if err := s.parseLine(w, place, content); err != nil {
 			wrong = append(wrong, fmt.Sprintf("%s: %v", place, err))
 		}
 	}
 	if len(wrong) == 0 && len(s.Steps) == 0 {
-		wrong = append(wrong, fmt.Sprintf("%s has no line such as %q", name, example))
+		wrong = append(wrong, fmt.Sprintf("%s has no line such as %q", name, exampleStep))
 	}
 	if len(wrong) > 0 {
 		return nil, &chaos.UsageError{Text: strings.Join(wrong, "\n")}
@@ -58,10 +58,10 @@ func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 	return s, nil
 }
 
-const example = "at 30s partition us eu"
+const exampleStep = "at 30s partition us eu"
 
 // parseLine parses one line of a scenario file and adds it to s.
-func (s *Scenario) add(w *chaos.World, place, text string) error {
+func (s *Scenario) parseLine(w *chaos.World, place, text string) error {
 	command, comment, _ := strings.Cut(text, "#")
 	if s.Title == "" && len(s.Steps) == 0 {
 		s.Title = strings.TrimSpace(comment)
@@ -75,7 +75,7 @@ func (s *Scenario) add(w *chaos.World, place, text string) error {
 		return nil
 	}
 	if words[0] != "at" || len(words) < 3 {
-		return fmt.Errorf("%q is not a step: write it as %q", strings.Join(words, " "), example)
+		return fmt.Errorf("%q is not a step: write it as %q", strings.Join(words, " "), exampleStep)
 	}
 	at, err := time.ParseDuration(words[1])
 	if err != nil || at < 0 {
@@ -84,17 +84,17 @@ func (s *Scenario) add(w *chaos.World, place, text string) error {
 	if n := len(s.Steps); n > 0 && at < s.Steps[n-1].At {
 		return fmt.Errorf("%v comes after %v: write the steps in the order of their times", at, s.Steps[n-1].At)
 	}
-	act, err := parse(w, words[2:])
+	act, err := parseCommand(w, words[2:])
 	if err != nil {
 		return err
 	}
-	s.Steps = append(s.Steps, Step{At: at, Command: strings.Join(words[2:], " "), act: act, place: place})
+	s.Steps = append(s.Steps, Step{At: at, Command: strings.Join(words[2:], " "), action: act, location: place})
 	return nil
 }
 
 // parseCommand parses the verb, arguments and flags of one step.
-func parse(w *chaos.World, words []string) (act chaos.Action, err error) {
-	root := Strict(&cli.Command{
+func parseCommand(w *chaos.World, words []string) (act chaos.Action, err error) {
+	root := WithShortUsageErrors(&cli.Command{
 		Name: "chaos",
 		Commands: Commands(
 			func(context.Context, *cli.Command) (*chaos.World, error) { return w, nil },
@@ -117,7 +117,7 @@ func (s *Scenario) String() string {
 		width = max(width, len(step.Command))
 	}
 	for _, step := range s.Steps {
-		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.act.Effect)
+		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.action.Effect)
 	}
 	return b.String()
 }

@@ -12,13 +12,13 @@ import (
 )
 
 // argsParser turns the arguments and flags of a verb into an action.
-type reader func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
+type argsParser func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
 
 // verb defines one chaos subcommand, such as "partition".
 type verb struct {
-	name, words, usage string
-	flags              []cli.Flag
-	read               reader
+	name, argsUsage, usage string
+	flags                  []cli.Flag
+	parse                  argsParser
 }
 
 // verbs returns a new table of verbs on each call, because flags keep their parsed values.
@@ -31,27 +31,27 @@ func verbs() []verb {
 	within := &cli.DurationFlag{Name: "within", Usage: "stop waiting after this `TIME`", Value: 10 * time.Second}
 	now := &cli.BoolFlag{Name: "now", Usage: "do not wait until the process is ready"}
 	return []verb{
-		{"partition", "A B | 'A>B' | A", "cut the links between two regions, in one direction, or of one region", []cli.Flag{mode}, faultOf((*chaos.World).Partition)},
-		{"latency", "A B RTT | reset", "set the round trip between two regions", []cli.Flag{jitter}, latency},
-		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, fault((*chaos.World).Bandwidth)},
-		{"skew", "REGION TIME", "set a region's clock ahead, or behind by -200ms", nil, fault((*chaos.World).Skew)},
-		{"stall", "REGION", "block the commits of a region's database; reads continue", []cli.Flag{hang}, faultOf((*chaos.World).Stall)},
-		{"heal", "[A B | A]", "undo all changes to links, clocks and commits: of two regions, of one, or of all", nil, mend((*chaos.World).Heal)},
-		{"kill", "PART", "kill -9 a region, or its database, or its router", nil, fault((*chaos.World).Kill)},
-		{"pause", "PART", "suspend a process (kill -STOP): it keeps its connections and does not respond", nil, fault((*chaos.World).Pause)},
-		{"destroy", "REGION", "kill a region and its Postgres, and delete their data", nil, fault((*chaos.World).Destroy)},
-		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, mend((*chaos.World).Save)},
-		{"restore", "REGION", "restore the saved database while the region runs", []cli.Flag{machine}, restore},
-		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultOf((*chaos.World).DamageStream)},
-		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, fault((*chaos.World).FillDisk)},
-		{"swap", "REGION [PROGRAM]", "run a region with another build of its program, or with its own again", nil, fault((*chaos.World).SwapBuild)},
-		{"await", "REGION STATE", "wait until a region is in a state: ready, unready, joins (installs a snapshot), salvages (replays its own log) or behind", []cli.Flag{within}, await},
-		{"start", "PART", "start or resume a process, and wait until it is ready", []cli.Flag{now}, start},
-		{"resume", "PART", "the same as start", []cli.Flag{now}, start},
+		{"partition", "A B | 'A>B' | A", "cut the links between two regions, in one direction, or of one region", []cli.Flag{mode}, faultParserWithMode((*chaos.World).Partition)},
+		{"latency", "A B RTT | reset", "set the round trip between two regions", []cli.Flag{jitter}, parseLatency},
+		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, faultParser((*chaos.World).Bandwidth)},
+		{"skew", "REGION TIME", "set a region's clock ahead, or behind by -200ms", nil, faultParser((*chaos.World).Skew)},
+		{"stall", "REGION", "block the commits of a region's database; reads continue", []cli.Flag{hang}, faultParserWithMode((*chaos.World).Stall)},
+		{"heal", "[A B | A]", "undo all changes to links, clocks and commits: of two regions, of one, or of all", nil, actionParser((*chaos.World).Heal)},
+		{"kill", "PART", "kill -9 a region, or its database, or its router", nil, faultParser((*chaos.World).Kill)},
+		{"pause", "PART", "suspend a process (kill -STOP): it keeps its connections and does not respond", nil, faultParser((*chaos.World).Pause)},
+		{"destroy", "REGION", "kill a region and its Postgres, and delete their data", nil, faultParser((*chaos.World).Destroy)},
+		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, actionParser((*chaos.World).Save)},
+		{"restore", "REGION", "restore the saved database while the region runs", []cli.Flag{machine}, parseRestore},
+		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultParserWithMode((*chaos.World).DamageStream)},
+		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, faultParser((*chaos.World).FillDisk)},
+		{"swap", "REGION [PROGRAM]", "run a region with another build of its program, or with its own again", nil, faultParser((*chaos.World).SwapBuild)},
+		{"await", "REGION STATE", "wait until a region is in a state: ready, unready, joins (installs a snapshot), salvages (replays its own log) or behind", []cli.Flag{within}, parseAwait},
+		{"start", "PART", "start or resume a process, and wait until it is ready", []cli.Flag{now}, parseStart},
+		{"resume", "PART", "the same as start", []cli.Flag{now}, parseStart},
 	}
 }
 
-func fault(read func(*chaos.World, []string) (chaos.Fault, error)) reader {
+func faultParser(read func(*chaos.World, []string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) {
 		f, err := read(w, words)
 		return f.InjectAction(), err
@@ -59,18 +59,18 @@ func fault(read func(*chaos.World, []string) (chaos.Fault, error)) reader {
 }
 
 // faultParserWithMode is like faultParser, for faults that take the -mode flag.
-func faultOf(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) reader {
+func faultParserWithMode(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 		f, err := read(w, words, c.String("mode"))
 		return f.InjectAction(), err
 	}
 }
 
-func mend(read func(*chaos.World, []string) (chaos.Action, error)) reader {
+func actionParser(read func(*chaos.World, []string) (chaos.Action, error)) argsParser {
 	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) { return read(w, words) }
 }
 
-func latency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
+func parseLatency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if len(words) == 1 && words[0] == "reset" {
 		return chaos.Action{Do: w.Network.ResetLatency, Effect: "every link has the round trip of the topology"}, nil
 	}
@@ -78,16 +78,16 @@ func latency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, erro
 	return f.InjectAction(), err
 }
 
-func restore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
+func parseRestore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	f, err := w.Restore(words, c.Bool("machine"))
 	return f.InjectAction(), err
 }
 
-func await(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
+func parseAwait(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	return w.Await(words, c.Duration("within"))
 }
 
-func start(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
+func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if c.Bool("now") {
 		return w.Launch(words)
 	}
@@ -96,22 +96,22 @@ func start(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
 
 // Commands returns one CLI command per verb. Each command calls world to open the stack, parses its arguments into an
 // action, and passes the action to handle.
-func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), take func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
+func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), handle func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range verbs() {
 		commands = append(commands, &cli.Command{
 			Name: v.name, Usage: v.usage, Flags: v.flags,
-			UsageText: strings.TrimSpace("chaos " + v.name + " " + v.words),
+			UsageText: strings.TrimSpace("chaos " + v.name + " " + v.argsUsage),
 			Action: func(ctx context.Context, c *cli.Command) error {
 				w, err := world(ctx, c)
 				if err != nil {
 					return err
 				}
-				act, err := v.read(w, c.Args().Slice(), c)
+				act, err := v.parse(w, c.Args().Slice(), c)
 				if err != nil {
 					return err
 				}
-				return take(ctx, c, act)
+				return handle(ctx, c, act)
 			},
 		})
 	}
@@ -119,8 +119,8 @@ func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), t
 }
 
 // WithShortUsageErrors makes root report an unknown verb or flag in one sentence instead of a page of help.
-func Strict(root *cli.Command) *cli.Command {
-	root.Action = noVerb
+func WithShortUsageErrors(root *cli.Command) *cli.Command {
+	root.Action = rejectUnknownVerb
 	for _, c := range append(root.Commands, root) {
 		c.HideHelpCommand = true
 		c.OnUsageError = func(_ context.Context, c *cli.Command, err error, _ bool) error {
@@ -130,7 +130,7 @@ func Strict(root *cli.Command) *cli.Command {
 	return root
 }
 
-func noVerb(_ context.Context, root *cli.Command) error {
+func rejectUnknownVerb(_ context.Context, root *cli.Command) error {
 	var names []string
 	for _, c := range root.Commands {
 		names = append(names, c.Name)

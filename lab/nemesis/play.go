@@ -100,7 +100,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	if err != nil {
 		return err
 	}
-	scenario.GoOn = true
+	scenario.ContinueOnError = true
 	m := &membershipChanger{world: w, steps: changes}
 	loads, err := p.load.clientConfigs(w.Topology, w.LostDisks, p.hasVerb("swap"))
 	if err != nil {
@@ -125,7 +125,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	if o.judge(told); o.brokenPromise != "" {
 		return nil
 	}
-	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.Ended))
+	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.EndedAt))
 }
 
 // injectFaults plays scenario s and waits until all regions serve and have converged.
@@ -137,9 +137,9 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
 		if err = end(); err != nil {
-			err = fmt.Errorf("%w: %w", script.ErrNotMended, err)
+			err = fmt.Errorf("%w: %w", script.ErrNotRecovered, err)
 		}
-		s.Ended = time.Now()
+		s.EndedAt = time.Now()
 	}
 	o.faults = countFaults(slices.Concat(s.Steps, m.done))
 	switch {
@@ -147,7 +147,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 		return ctx.Err()
 	case op.violation != nil:
 		return op.violation
-	case errors.Is(err, script.ErrNotMended):
+	case errors.Is(err, script.ErrNotRecovered):
 		return o.fail("a region serves again", err.Error())
 	case err != nil:
 		return err
@@ -157,7 +157,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	if _, err := w.AwaitReplication(settling); err != nil && ctx.Err() == nil {
 		return o.fail("all regions converge", err.Error())
 	}
-	if o.recoveryTime = time.Since(s.Ended); o.recoveryTime > recoveryTimeout {
+	if o.recoveryTime = time.Since(s.EndedAt); o.recoveryTime > recoveryTimeout {
 		return o.fail(fmt.Sprintf("all regions serve and converge within %v", recoveryTimeout), fmt.Sprintf("it took %.0f s", o.recoveryTime.Seconds()))
 	}
 	if err := checkGCDuringOutage(ctx, w, l); err != nil {

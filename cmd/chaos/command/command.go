@@ -71,7 +71,7 @@ func New() *cli.Command {
 	for _, c := range root.Commands {
 		c.ShellComplete = stack.Complete
 	}
-	return script.Strict(root)
+	return script.WithShortUsageErrors(root)
 }
 
 // runAction runs act, and prints its effect and the command that heals it.

@@ -13,24 +13,24 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-const redraw = 200 * time.Millisecond
+const redrawInterval = 200 * time.Millisecond
 
 // progressDisplay prints each finished step and, on a terminal, a countdown to the next step.
-type show struct {
-	scenario *Scenario
-	speed    float64
-	out      io.Writer
-	begun    time.Time
-	bar      *progressbar.ProgressBar // nil unless out is a terminal
+type progressDisplay struct {
+	scenario  *Scenario
+	speed     float64
+	out       io.Writer
+	startedAt time.Time
+	bar       *progressbar.ProgressBar // nil unless out is a terminal
 }
 
-func newShow(out io.Writer, s *Scenario, speed float64) *show {
-	sh := &show{scenario: s, speed: speed, out: out, begun: time.Now()}
+func newProgressDisplay(out io.Writer, s *Scenario, speed float64) *progressDisplay {
+	sh := &progressDisplay{scenario: s, speed: speed, out: out, startedAt: time.Now()}
 	if s.Title != "" {
 		fmt.Fprintln(out, s.Title)
 	}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		sh.bar = progressbar.NewOptions64(max(1, int64(sh.after(len(s.Steps)-1))), progressbar.OptionSetWriter(out),
+		sh.bar = progressbar.NewOptions64(max(1, int64(sh.stepOffset(len(s.Steps)-1))), progressbar.OptionSetWriter(out),
 			progressbar.OptionClearOnFinish(), progressbar.OptionSetWidth(20), progressbar.OptionSetPredictTime(false),
 			progressbar.OptionSetElapsedTime(false), progressbar.OptionShowDescriptionAtLineEnd())
 	}
@@ -38,15 +38,15 @@ func newShow(out io.Writer, s *Scenario, speed float64) *show {
 }
 
 // stepOffset returns the time from the start of the scenario to step i, adjusted for the playback speed.
-func (sh *show) after(i int) time.Duration {
+func (sh *progressDisplay) stepOffset(i int) time.Duration {
 	return time.Duration(float64(sh.scenario.Steps[i].At) / sh.speed)
 }
 
 // waitForStep waits until step i is due.
-func (sh *show) until(ctx context.Context, i int) error {
-	command, due := sh.scenario.Steps[i].Command, sh.begun.Add(sh.after(i))
+func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
+	command, due := sh.scenario.Steps[i].Command, sh.startedAt.Add(sh.stepOffset(i))
 	if left := time.Until(due); sh.bar == nil && left > time.Second {
-		fmt.Fprintf(sh.out, "%6.1fs  next in %.0fs: %s\n", time.Since(sh.begun).Seconds(), left.Seconds(), command)
+		fmt.Fprintf(sh.out, "%6.1fs  next in %.0fs: %s\n", time.Since(sh.startedAt).Seconds(), left.Seconds(), command)
 	}
 	for {
 		left := time.Until(due)
@@ -56,8 +56,8 @@ func (sh *show) until(ctx context.Context, i int) error {
 		wait := left
 		if sh.bar != nil {
 			sh.bar.Describe(fmt.Sprintf("next in %.0fs: %s", left.Seconds(), command))
-			_ = sh.bar.Set64(min(int64(time.Since(sh.begun)), sh.bar.GetMax64()-1)) // the bar would stop rendering at its maximum
-			wait = min(left, redraw)
+			_ = sh.bar.Set64(min(int64(time.Since(sh.startedAt)), sh.bar.GetMax64()-1)) // the bar would stop rendering at its maximum
+			wait = min(left, redrawInterval)
 		}
 		if err := chaos.Sleep(ctx, wait); err != nil {
 			return err
@@ -66,13 +66,13 @@ func (sh *show) until(ctx context.Context, i int) error {
 }
 
 // printStep prints the elapsed time and the effect of step i.
-func (sh *show) done(i int) {
+func (sh *progressDisplay) printStep(i int) {
 	sh.clear()
 	step := sh.scenario.Steps[i]
-	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.begun).Seconds(), step.Command, step.act.Effect)
+	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.startedAt).Seconds(), step.Command, step.action.Effect)
 }
 
-func (sh *show) clear() {
+func (sh *progressDisplay) clear() {
 	if sh.bar != nil {
 		_ = sh.bar.Clear() // a failure is only cosmetic
 	}
