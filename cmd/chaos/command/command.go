@@ -66,7 +66,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "root", Usage: "`DIR` with topology.yaml, where the stack runs", Value: "."},
 			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as toxiproxy or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 		},
-		Commands: append(script.Commands(world, do), play(), status(), lay()),
+		Commands: append(script.Commands(openWorld, runAction), playCommand(), statusCommand(), layCommand()),
 	}
 	for _, c := range root.Commands {
 		c.ShellComplete = stack.Complete
@@ -75,7 +75,7 @@ func New() *cli.Command {
 }
 
 // runAction runs act, and prints its effect and the command that heals it.
-func do(ctx context.Context, c *cli.Command, act chaos.Action) error {
+func runAction(ctx context.Context, c *cli.Command, act chaos.Action) error {
 	if err := act.Do(ctx); err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func do(ctx context.Context, c *cli.Command, act chaos.Action) error {
 	return nil
 }
 
-func play() *cli.Command {
+func playCommand() *cli.Command {
 	return &cli.Command{
 		Name: "play", Usage: "play a scenario, and undo its faults", UsageText: "chaos play FILE",
 		Description: "The file is checked before its first line runs. Ctrl-C stops it and undoes its faults; a second\n" +
@@ -96,7 +96,7 @@ func play() *cli.Command {
 			&cli.BoolFlag{Name: "dry-run", Usage: "only validate the file and print its timeline"},
 			&cli.FloatFlag{Name: "speed", Usage: "`TIMES` as fast as written", Value: 1},
 		},
-		Action: onWorld(1, "name one file, such as chaos/scenarios/lost-region.txt", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: withWorld(1, "name one file, such as chaos/scenarios/lost-region.txt", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			scenario, err := script.Load(c.Args().First(), w)
 			if err != nil {
 				return err
@@ -110,22 +110,22 @@ func play() *cli.Command {
 	}
 }
 
-func status() *cli.Command {
+func statusCommand() *cli.Command {
 	return &cli.Command{
 		Name: "status", Usage: "show regions and links", UsageText: "chaos status",
 		Flags: []cli.Flag{program.JSONFlag()},
-		Action: onWorld(0, "status takes no words: it shows every region and link", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: withWorld(0, "status takes no words: it shows every region and link", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			found := w.Status(ctx)
 			return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprint(out, found) })
 		}),
 	}
 }
 
-func lay() *cli.Command {
+func layCommand() *cli.Command {
 	return &cli.Command{
 		Name: "lay", Usage: "create missing links in toxiproxy, with their latency", UsageText: "chaos lay",
 		Flags: []cli.Flag{&cli.BoolFlag{Name: "keep", Usage: "repeat it until stopped, as a restarted toxiproxy has no links"}},
-		Action: onWorld(0, "lay takes no words: it makes every link of topology.yaml", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: withWorld(0, "lay takes no words: it makes every link of topology.yaml", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			if c.Bool("keep") {
 				return w.Network.MaintainLinks(ctx, c.Root().Writer)
 			}
@@ -140,12 +140,12 @@ func lay() *cli.Command {
 
 // withWorld returns a CLI action that opens the running stack and calls do. The action fails with the message usage
 // unless it gets exactly argCount arguments.
-func onWorld(words int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
+func withWorld(argCount int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
-		if c.NArg() != words {
+		if c.NArg() != argCount {
 			return &chaos.UsageError{Text: usage}
 		}
-		w, err := world(ctx, c)
+		w, err := openWorld(ctx, c)
 		if err != nil {
 			return err
 		}
@@ -154,7 +154,7 @@ func onWorld(words int, usage string, do func(context.Context, *cli.Command, *ch
 }
 
 // openWorld opens the stack in the directory given by -root.
-func world(ctx context.Context, c *cli.Command) (*chaos.World, error) {
+func openWorld(ctx context.Context, c *cli.Command) (*chaos.World, error) {
 	local, err := stack.Open(c.String("root"))
 	if err != nil {
 		return nil, err
