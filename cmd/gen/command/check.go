@@ -76,7 +76,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 		return err
 	}
 	if len(regions) == 0 {
-		top, err := world(cmd)
+		top, err := loadTopology(cmd)
 		if err != nil {
 			return err
 		}

@@ -79,7 +79,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 }
 
 func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
-	top, err := world(cmd)
+	top, err := loadTopology(cmd)
 	if err != nil {
 		return cfg, err
 	}

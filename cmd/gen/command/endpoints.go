@@ -25,7 +25,7 @@ func outFlag() cli.Flag {
 }
 
 // loadTopology loads the file given by -topology.
-func world(cmd *cli.Command) (*topology.Topology, error) {
+func loadTopology(cmd *cli.Command) (*topology.Topology, error) {
 	return topology.Load(cmd.String("topology"))
 }
 
@@ -54,7 +54,7 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 // sent only to servers certified by that world's CA.
 func credentials(cmd *cli.Command) (*trust.Tool, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
-	if top, err := world(cmd); file == "" && err == nil && top.Trust != "" {
+	if top, err := loadTopology(cmd); file == "" && err == nil && top.Trust != "" {
 		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
 	}
 	config := &tls.Config{}

@@ -114,10 +114,10 @@ func run(ctx context.Context, cmd *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	frugal()
+	limitCPUUse()
 	fmt.Fprintf(os.Stderr, "seed %d: %g operations/s for %v, keys %s…\n",
 		cfg.Workload.Seed, cfg.Rate, cfg.Duration, cfg.Workload.Prefix)
-	result, failure := send(ctx, load, cmd.String("record"))
+	result, failure := runLoad(ctx, load, cmd.String("record"))
 	if result == nil {
 		return failure
 	}
@@ -136,7 +136,7 @@ func run(ctx context.Context, cmd *cli.Command) error {
 
 // runLoad runs the load and, unless folder is empty, records its history there. It returns both a result and an error
 // if the history is incomplete.
-func send(ctx context.Context, load *gen.Load, folder string) (*gen.Result, error) {
+func runLoad(ctx context.Context, load *gen.Load, folder string) (*gen.Result, error) {
 	if folder == "" {
 		return load.Run(ctx), nil
 	}
@@ -146,7 +146,7 @@ func send(ctx context.Context, load *gen.Load, folder string) (*gen.Result, erro
 // limitCPUUse tunes the Go runtime to leave more CPU to the system under test. With GOMAXPROCS=1 an operation costs a
 // quarter less, because threads do not wake each other. A higher GOGC avoids constant collections of the small heap,
 // each of which scans every sender's stack. Values set in the environment take precedence.
-func frugal() {
+func limitCPUUse() {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1)
 	}
@@ -176,7 +176,7 @@ func config(cmd *cli.Command) (gen.Config, error) {
 	if cfg.Workload.Prefix == "" {
 		cfg.Workload.Prefix = defaultPrefix(cfg.Workload.Seed, cmd.String("record") != "")
 	}
-	err = aim(&cfg, cmd)
+	err = setEndpoints(&cfg, cmd)
 	return cfg, err
 }
 
@@ -191,12 +191,12 @@ func defaultPrefix(seed uint64, recorded bool) string {
 
 // setEndpoints sets the endpoints in cfg that receive the operations, and the regions that are polled for replication
 // lag.
-func aim(cfg *gen.Config, cmd *cli.Command) error {
+func setEndpoints(cfg *gen.Config, cmd *cli.Command) error {
 	if named, err := targets(cmd); err != nil || len(named) > 0 {
 		cfg.Targets = named
 		return err
 	}
-	top, err := world(cmd)
+	top, err := loadTopology(cmd)
 	if err != nil {
 		return err
 	}
