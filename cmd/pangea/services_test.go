@@ -44,7 +44,7 @@ func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 			}
 			ctx, stop := context.WithCancel(t.Context())
 			ended := make(chan error, 1)
-			go func() { ended <- pangea().Run(ctx, args) }()
+			go func() { ended <- rootCommand().Run(ctx, args) }()
 			_ = systemd.SetReadDeadline(time.Now().Add(30 * time.Second))
 			told := make([]byte, 100)
 			if n, err := systemd.Read(told); string(told[:n]) != "READY=1" {

@@ -33,7 +33,7 @@ status, verify, drain, erase, stock, cert and world show act on the world deploy
 
 // commandForName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
 // these names in .pangea/bin, and starts the stack's processes through them.
-func called(name string) *cli.Command {
+func commandForName(name string) *cli.Command {
 	switch name {
 	case "region":
 		return region.New()
@@ -50,11 +50,11 @@ func called(name string) *cli.Command {
 	case "lab":
 		return lab.Command()
 	}
-	return pangea()
+	return rootCommand()
 }
 
 // rootCommand returns the pangea command with all its subcommands.
-func pangea() *cli.Command {
+func rootCommand() *cli.Command {
 	return program.WithUsageErrors(&cli.Command{
 		Name:                  "pangea",
 		Usage:                 "a database in several regions, each of which takes every write",
@@ -64,30 +64,30 @@ func pangea() *cli.Command {
 		HideHelpCommand:       true,
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
-			in("1. Try a world on this machine", append(local.TryCommands(),
-				group("compose", "run the world in containers; needs a checkout", local.Compose()))...),
-			in("2. Operate a world, local or deployed", local.OperateCommands()...),
-			in("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
-			in("4. Test with load and faults", gen.New(), withoutRoot(chaos.New()), nemesis.Command(), bench.Command(),
-				group("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
+			inCategory("1. Try a world on this machine", append(local.TryCommands(),
+				commandGroup("compose", "run the world in containers; needs a checkout", local.Compose()))...),
+			inCategory("2. Operate a world, local or deployed", local.OperateCommands()...),
+			inCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
+			inCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
+				commandGroup("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
 		),
 	})
 }
 
-// in lists commands under a heading of the help. Package cli sorts the headings, so they begin with a number.
-func in(category string, commands ...*cli.Command) []*cli.Command {
+// inCategory lists commands under a heading of the help. Package cli sorts the headings, so they begin with a number.
+func inCategory(category string, commands ...*cli.Command) []*cli.Command {
 	for _, c := range commands {
 		c.Category = category
 	}
 	return commands
 }
 
-func group(name, usage string, commands []*cli.Command) *cli.Command {
+func commandGroup(name, usage string, commands []*cli.Command) *cli.Command {
 	return program.WithUsageErrors(&cli.Command{Name: name, Usage: usage, HideHelpCommand: true, Commands: commands})
 }
 
 // withoutRootFlag removes c's own -root flag, because the top-level command already defines it.
-func withoutRoot(c *cli.Command) *cli.Command {
+func withoutRootFlag(c *cli.Command) *cli.Command {
 	c.Flags = slices.DeleteFunc(c.Flags, func(f cli.Flag) bool { return f.Names()[0] == "root" })
 	return c
 }

@@ -15,18 +15,18 @@ import (
 // The programs of releases are names of pangea, and say so.
 func TestCalled_IsWhatItsNameSays(t *testing.T) {
 	for _, name := range strings.Fields("region router gen chaos lab toxiproxy-server pangea") {
-		if got := called(name).Name; got != name {
+		if got := commandForName(name).Name; got != name {
 			t.Errorf("called %s it is %s", name, got)
 		}
 	}
-	if got := called("pangea-1.2").Name; got != "pangea" {
+	if got := commandForName("pangea-1.2").Name; got != "pangea" {
 		t.Errorf("under a name of somebody's own it is %s", got)
 	}
 }
 
 // What lab can do, pangea can: by the same name, in exp or in compose.
 func TestPangea_HasAllOfLab(t *testing.T) {
-	root := pangea()
+	root := rootCommand()
 	for _, c := range lab.Command().Commands {
 		group, name, grouped := strings.Cut(c.Name, "-")
 		if !grouped {
@@ -49,7 +49,7 @@ func TestPangea_Explains(t *testing.T) {
 			walk(path+" "+c.Name, c.Commands)
 		}
 	}
-	walk("pangea", pangea().Commands)
+	walk("pangea", rootCommand().Commands)
 	for words, want := range map[string]string{
 		"upp":                   "no command \"upp\": the commands are up,",
 		"exp moon":              "no command \"moon\": the commands are all,",
@@ -62,7 +62,7 @@ func TestPangea_Explains(t *testing.T) {
 		if words == "chaos partition mars" {
 			args = slices.Insert(args, 1, "-root", "../..")
 		}
-		if code := program.Run(pangea(), args, &stdout, &stderr); code == 0 || strings.Count(stderr.String(), "\n") != 1 || !strings.Contains(stderr.String(), want) {
+		if code := program.Run(rootCommand(), args, &stdout, &stderr); code == 0 || strings.Count(stderr.String(), "\n") != 1 || !strings.Contains(stderr.String(), want) {
 			t.Errorf("pangea %s: exit code %d, want one line with %q:\n%s", words, code, want, stderr.String())
 		}
 	}
@@ -72,7 +72,7 @@ func TestPangea_Help(t *testing.T) {
 	for words, want := range map[string]string{"help": "start three regions", "help up": "pangea up [", "help exp lag": "pangea exp lag ["} {
 		var stdout, stderr strings.Builder
 		args := append([]string{"pangea"}, strings.Fields(words)...)
-		if code := program.Run(pangea(), args, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), want) {
+		if code := program.Run(rootCommand(), args, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), want) {
 			t.Errorf("pangea %s: exit code %d, want %q in\n%s%s", words, code, want, stdout.String(), stderr.String())
 		}
 	}
@@ -80,7 +80,7 @@ func TestPangea_Help(t *testing.T) {
 
 func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 	var help strings.Builder
-	program.Run(pangea(), []string{"pangea", "--help"}, &help, &help)
+	program.Run(rootCommand(), []string{"pangea", "--help"}, &help, &help)
 	_, list, _ := strings.Cut(help.String(), "COMMANDS:")
 	var firstWords []string
 	for _, match := range regexp.MustCompile(`(?m)^ +(?:\d\. )?(\w[\w-]*)`).FindAllStringSubmatch(list, -1) {
@@ -99,14 +99,14 @@ func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 func TestPangea_Completes(t *testing.T) {
 	for _, shell := range strings.Fields("bash zsh fish") {
 		var stdout, stderr strings.Builder
-		if code := program.Run(pangea(), []string{"pangea", "completion", shell}, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), "pangea") {
+		if code := program.Run(rootCommand(), []string{"pangea", "completion", shell}, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), "pangea") {
 			t.Errorf("completion %s: exit code %d: %s%s", shell, code, stdout.String(), stderr.String())
 		}
 	}
 	for words, want := range map[string]string{"chaos": "partition:", "chaos kill": "postgres-eu", "-root ../.. drain": "eu"} {
 		var stdout, stderr strings.Builder
 		args := append([]string{"pangea", "-root", "../.."}, strings.Fields(words+" --generate-shell-completion")...)
-		if program.Run(pangea(), args, &stdout, &stderr); !strings.Contains(stdout.String(), want) {
+		if program.Run(rootCommand(), args, &stdout, &stderr); !strings.Contains(stdout.String(), want) {
 			t.Errorf("%s is completed to %q, want %s", words, stdout.String(), want)
 		}
 	}
