@@ -42,14 +42,14 @@ func New() *cli.Command {
 		},
 		Action: func(ctx context.Context, c *cli.Command) error {
 			if c.Bool("check") {
-				return check(ctx, c)
+				return checkReady(ctx, c)
 			}
 			return program.Serve(ctx, c, serve)
 		},
 	}
 }
 
-func check(ctx context.Context, c *cli.Command) error {
+func checkReady(ctx context.Context, c *cli.Command) error {
 	_, self, err := program.LoadRegion(c)
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	if err != nil {
 		return err
 	}
-	if err := markSecure(topo, data); err != nil {
+	if err := writeTLSMarker(topo, data); err != nil {
 		n.Close()
 		return err
 	}
@@ -95,13 +95,13 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 }
 
 // resignTimeout bounds how long a stopping region waits to transfer its leadership of handles to other regions.
-const handOver = 2 * time.Second
+const resignTimeout = 2 * time.Second
 
 func run(ctx context.Context, n *node.Node) error {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	defer context.AfterFunc(ctx, func() {
-		leaving, cancel := context.WithTimeout(running, handOver)
+		leaving, cancel := context.WithTimeout(running, resignTimeout)
 		defer cancel()
 		n.Resign(leaving)
 		stop()

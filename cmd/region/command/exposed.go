@@ -25,10 +25,10 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 	if exposed == "" {
 		return nil
 	}
-	if _, err := os.Stat(filepath.Join(data, secureMark)); err == nil {
+	if _, err := os.Stat(filepath.Join(data, tlsMarkerFile)); err == nil {
 		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.ExposedRemedy)
 	}
-	if founded, err := isFounded(ctx, cfg); err != nil {
+	if founded, err := worldHasRun(ctx, cfg); err != nil {
 		return err
 	} else if !founded {
 		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.ExposedRemedy)
@@ -38,26 +38,26 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 }
 
 // tlsMarkerFile, in a region's data directory, records that the region has run with TLS required.
-const secureMark = "secure"
+const tlsMarkerFile = "secure"
 
-func markSecure(world *topology.Topology, data string) error {
+func writeTLSMarker(world *topology.Topology, data string) error {
 	if world.Trust == "" || world.Insecure {
 		return nil
 	}
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(data, secureMark), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
+	return os.WriteFile(filepath.Join(data, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
 // worldHasRun reports whether this region or any peer has run before. If neither a stream directory nor a peer shows
 // that, it waits until it can query the database.
-func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
+func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil
 	}
 	for waits := false; ; waits = true {
-		if open, err := hasOpenPeer(ctx, cfg); open || err != nil {
+		if open, err := hasInsecurePeer(ctx, cfg); open || err != nil {
 			return open, err
 		}
 		used, err := store.Used(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region})
@@ -65,7 +65,7 @@ func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
 			return used, nil
 		}
 		if !waits {
-			waitForDatabase(cfg.Logger, err)
+			reportDatabaseWait(cfg.Logger, err)
 		}
 		select {
 		case <-time.After(time.Second):
@@ -77,7 +77,7 @@ func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
 
 // hasInsecurePeer reports whether a peer responds to a request without credentials. It returns an error if a peer
 // demands them.
-func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
+func hasInsecurePeer(ctx context.Context, cfg node.Config) (bool, error) {
 	for _, peer := range cfg.Topology.Peers(cfg.Region) {
 		asking, cancel := context.WithTimeout(ctx, probe.Timeout)
 		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.DirectClient(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
@@ -93,7 +93,7 @@ func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
 	return false, nil
 }
 
-func waitForDatabase(log *slog.Logger, why error) {
+func reportDatabaseWait(log *slog.Logger, why error) {
 	log.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", why)
 	program.NotifySystemd(log)
 }
