@@ -40,14 +40,14 @@ func New() *cli.Command {
 		OnUsageError: program.UsageError,
 		Action: func(ctx context.Context, c *cli.Command) error {
 			if c.Bool("check") {
-				return check(ctx, c)
+				return checkReady(ctx, c)
 			}
 			return program.Serve(ctx, c, serve)
 		},
 	}
 }
 
-func check(ctx context.Context, c *cli.Command) error {
+func checkReady(ctx context.Context, c *cli.Command) error {
 	if address := c.String("console-only"); address != "" {
 		return probe.Ready(ctx, address)
 	}
@@ -60,7 +60,7 @@ func check(ctx context.Context, c *cli.Command) error {
 
 func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
 	if address := c.String("console-only"); address != "" {
-		return watch(ctx, c, address, log)
+		return serveConsoleOnly(ctx, c, address, log)
 	}
 	top, region, err := program.LoadRegion(c)
 	if err != nil {
@@ -75,17 +75,17 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	defer ln.Close()
-	p := &place{c: c, region: region, address: ln.Addr(), log: log, reloads: reloads}
-	r, err := p.router(top)
+	p := &routerBuilder{cmd: c, region: region, address: ln.Addr(), log: log, reloads: reloads}
+	r, err := p.build(top)
 	if err != nil {
 		return err
 	}
 	log.Info("serving", "address", ln.Addr())
 	program.NotifySystemd(log)
 	next := make(chan *router.Router)
-	return together(ctx,
+	return runAll(ctx,
 		func(ctx context.Context) error { return router.Serve(ctx, ln, r, next) },
-		func(ctx context.Context) error { return p.reload(ctx, next) })
+		func(ctx context.Context) error { return p.watchReloads(ctx, next) })
 }
 
 func listen(region topology.Region, file string) (net.Listener, error) {
@@ -101,7 +101,7 @@ func listen(region topology.Region, file string) (net.Listener, error) {
 }
 
 // runAll runs the actors concurrently and waits for them. The first error cancels the others, and is returned.
-func together(ctx context.Context, actors ...func(context.Context) error) error {
+func runAll(ctx context.Context, actors ...func(context.Context) error) error {
 	g, running := errgroup.WithContext(ctx)
 	for _, actor := range actors {
 		g.Go(func() error { return actor(running) })

@@ -20,7 +20,7 @@ import (
 
 // serveConsoleOnly serves the web console without a router. In containers each router can reach only its own region
 // directly, so the console runs as a separate process that can reach all regions.
-func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger) error {
+func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *slog.Logger) error {
 	if c.String("console-faults") != "" {
 		return errors.New("-console-faults needs the router of a stack on this machine: leave out -console-only")
 	}
@@ -40,14 +40,14 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 		return fmt.Errorf("listen for browsers: %w", err)
 	}
 	defer ln.Close()
-	page, err := console.New(console.Config{Links: wires(top), Listener: ln.Addr(), Trust: own, Log: log}, top)
+	page, err := console.New(console.Config{Links: linkStatusFetcher(top), Listener: ln.Addr(), Trust: own, Log: log}, top)
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: onlyConsole(page), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
+	server := &http.Server{Handler: consoleHandler(page), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	log.Info("serving the console", "address", ln.Addr())
 	program.NotifySystemd(log)
-	return together(ctx, page.Run, own.Watch,
+	return runAll(ctx, page.Run, own.Watch,
 		func(context.Context) error { return own.Serve(server, ln) },
 		func(ctx context.Context) error {
 			<-ctx.Done() // cancellation also makes the console close its event streams
@@ -65,7 +65,7 @@ func consoleTrust(c *cli.Command, top *topology.Topology, log *slog.Logger) (*tr
 }
 
 // consoleHandler serves page under /console, redirects / to it, and responds to health checks.
-func onlyConsole(page http.Handler) http.Handler {
+func consoleHandler(page http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/console", page)
 	mux.Handle("/console/", page)

@@ -21,17 +21,17 @@ import (
 )
 
 // routerBuilder builds a router for each version of topology.yaml. It holds the state that outlives a reload.
-type place struct {
-	c       *cli.Command
-	region  topology.Region // the region's configuration at startup
-	address net.Addr        // the address of the client listener
-	log     *slog.Logger
-	reloads *topology.Reloads
-	secured bool // whether any router built so far has required credentials
+type routerBuilder struct {
+	cmd                 *cli.Command
+	region              topology.Region // the region's configuration at startup
+	address             net.Addr        // the address of the client listener
+	log                 *slog.Logger
+	reloads             *topology.Reloads
+	requiredCredentials bool // whether any router built so far has required credentials
 }
 
 // watchReloads builds a router for each reloaded topology.yaml and sends it on next, until ctx is done.
-func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
+func (p *routerBuilder) watchReloads(ctx context.Context, next chan<- *router.Router) error {
 	for {
 		var top *topology.Topology
 		select {
@@ -39,7 +39,7 @@ func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
 		case <-ctx.Done():
 			return nil
 		}
-		r, err := p.changed(top)
+		r, err := p.rebuild(top)
 		if err != nil {
 			p.reloads.Refuse(p.log, err)
 			continue
@@ -54,23 +54,23 @@ func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
 
 // rebuild returns a router for the reloaded topology top. It fails if top changes the listen address, or drops TLS on a
 // non-loopback address without "insecure: true".
-func (p *place) changed(top *topology.Topology) (*router.Router, error) {
+func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) {
 	region, err := top.Region(p.region.Name)
 	if err != nil {
 		return nil, err
 	}
 	if next, now := region.Here().Router, p.region.Here().Router; next != now {
 		return nil, fmt.Errorf("the router address of %s is %s in %s, and this router listens on %s: to move it, restart it",
-			region.Name, next, p.c.String("topology"), now)
+			region.Name, next, p.cmd.String("topology"), now)
 	}
-	if exposed := top.Exposed(); exposed != "" && p.secured {
+	if exposed := top.Exposed(); exposed != "" && p.requiredCredentials {
 		return nil, fmt.Errorf("anybody could use %s: write the key trust again, or insecure: true", exposed)
 	}
-	return p.router(top)
+	return p.build(top)
 }
 
 // build returns a router, with its console, for the topology top.
-func (p *place) router(top *topology.Topology) (r *router.Router, err error) {
+func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err error) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: p.region.Name})
@@ -80,10 +80,10 @@ func (p *place) router(top *topology.Topology) (r *router.Router, err error) {
 		return nil, err
 	}
 	program.WarnIfExposed(p.log, top)
-	p.secured = p.secured || own.Strict()
+	p.requiredCredentials = p.requiredCredentials || own.Strict()
 	shown := console.Config{
-		Title: "router " + p.region.Name, Region: p.region.Name, Links: wires(top), Listener: p.address, Trust: own,
-		Chaos: p.c.String("console-faults"), Root: filepath.Dir(p.c.String("topology")), Log: p.log,
+		Title: "router " + p.region.Name, Region: p.region.Name, Links: linkStatusFetcher(top), Listener: p.address, Trust: own,
+		Chaos: p.cmd.String("console-faults"), Root: filepath.Dir(p.cmd.String("topology")), Log: p.log,
 		Pins: func() region.Pins { return r.Pins() }, // r is set before the console serves
 	}
 	if shown.Chaos != "" {
@@ -94,6 +94,6 @@ func (p *place) router(top *topology.Topology) (r *router.Router, err error) {
 		return nil, err
 	}
 	return router.New(router.Config{
-		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.c.String("policy"), top.Router.Policy)), Console: page, Reloads: p.reloads, Trust: own, Log: p.log,
+		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.cmd.String("policy"), top.Router.Policy)), Console: page, Reloads: p.reloads, Trust: own, Log: p.log,
 	}, top, reg)
 }

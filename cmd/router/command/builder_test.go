@@ -105,7 +105,7 @@ func reload(t *testing.T, file string) string {
 	command := New()
 	command.Action = func(ctx context.Context, c *cli.Command) error {
 		log := slog.New(slog.NewTextHandler(said, nil))
-		p := &place{c: c, region: topology.Region{Name: "us", Router: "127.0.0.1:8081"}, log: log}
+		p := &routerBuilder{cmd: c, region: topology.Region{Name: "us", Router: "127.0.0.1:8081"}, log: log}
 		ctx, stop := context.WithCancel(ctx)
 		p.reloads = program.ReloadOnSIGHUP(ctx, c, log)
 		hangUp(t)
@@ -116,7 +116,7 @@ func reload(t *testing.T, file string) string {
 			case <-time.After(10 * time.Second):
 			}
 		}()
-		err := p.reload(ctx, make(chan *router.Router)) // nobody takes a router
+		err := p.watchReloads(ctx, make(chan *router.Router)) // nobody takes a router
 		if len(p.reloads.Problems()) != 1 {
 			t.Error("the refusal is not reported as a problem")
 		}
@@ -243,8 +243,8 @@ func TestRouter_WarnsOfAWorldWithoutTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said strings.Builder
-		p := &place{c: New(), region: top.Regions[0], address: &net.TCPAddr{}, log: slog.New(slog.NewTextHandler(&said, nil))}
-		if _, err := p.router(top); err != nil || strings.Contains(said.String(), "no TLS") != warns {
+		p := &routerBuilder{cmd: New(), region: top.Regions[0], address: &net.TCPAddr{}, log: slog.New(slog.NewTextHandler(&said, nil))}
+		if _, err := p.build(top); err != nil || strings.Contains(said.String(), "no TLS") != warns {
 			t.Errorf("%s: the log says %q: %v", text, &said, err)
 		}
 	}

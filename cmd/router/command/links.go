@@ -13,7 +13,7 @@ import (
 
 // linkStatusFetcher returns a function that queries toxiproxy for the state of the links, or nil if top does not use
 // toxiproxy.
-func wires(top *topology.Topology) func(context.Context) ([]console.ProxyLink, error) {
+func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.ProxyLink, error) {
 	if len(top.Links.Listeners) == 0 {
 		return nil
 	}
@@ -26,7 +26,7 @@ func wires(top *topology.Topology) func(context.Context) ([]console.ProxyLink, e
 			if answer.Err != nil {
 				return nil, answer.Err
 			}
-			return directed(answer.Val.([]links.LinkState)), nil
+			return toConsoleLinks(answer.Val.([]links.LinkState)), nil
 		case <-ctx.Done():
 			return nil, fmt.Errorf("toxiproxy on %s does not respond in time", top.Links.API)
 		}
@@ -34,7 +34,7 @@ func wires(top *topology.Topology) func(context.Context) ([]console.ProxyLink, e
 }
 
 // toConsoleLinks converts link states to the console's type. Data flows from a link's target to its dialer.
-func directed(states []links.LinkState) []console.ProxyLink {
+func toConsoleLinks(states []links.LinkState) []console.ProxyLink {
 	var wires []console.ProxyLink
 	for _, s := range states {
 		wires = append(wires, console.ProxyLink{From: s.Target, To: s.Dialer, RTT: s.RTT, Jitter: s.Jitter, State: string(s.Health)})
