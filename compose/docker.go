@@ -13,28 +13,28 @@ import (
 )
 
 // grafanaProfileEnv enables the optional Compose profile that contains Grafana.
-const boards = "COMPOSE_PROFILES=boards"
+const grafanaProfileEnv = "COMPOSE_PROFILES=boards"
 
 // dockerCommand returns a command that runs docker with args in the root of the checkout.
-func (s *Stack) command(ctx context.Context, args ...string) *exec.Cmd {
+func (s *Stack) dockerCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Dir = s.root
-	cmd.Env = append([]string{boards}, os.Environ()...) // a value in the caller's environment comes later and takes precedence
+	cmd.Env = append([]string{grafanaProfileEnv}, os.Environ()...) // a value in the caller's environment comes later and takes precedence
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	return cmd
 }
 
 // composeArgs prefixes args with the docker arguments that select this checkout's Compose file.
-func (s *Stack) composed(args ...string) []string {
+func (s *Stack) composeArgs(args ...string) []string {
 	return append([]string{"compose", "--file", filepath.Join(s.root, "compose", "compose.yaml")}, args...)
 }
 
 // streamCompose runs docker compose with its output connected to out and errs.
-func (s *Stack) show(ctx context.Context, out, errs io.Writer, args ...string) error {
-	if err := s.usable(ctx); err != nil {
+func (s *Stack) streamCompose(ctx context.Context, out, errs io.Writer, args ...string) error {
+	if err := s.checkDocker(ctx); err != nil {
 		return err
 	}
-	cmd := s.command(ctx, s.composed(args...)...)
+	cmd := s.dockerCommand(ctx, s.composeArgs(args...)...)
 	cmd.Stdout, cmd.Stderr = out, errs
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("docker compose %s: %w", args[0], err)
@@ -43,9 +43,9 @@ func (s *Stack) show(ctx context.Context, out, errs io.Writer, args ...string) e
 }
 
 // runDocker runs docker and returns its standard output.
-func (s *Stack) ask(ctx context.Context, args ...string) (string, error) {
+func (s *Stack) runDocker(ctx context.Context, args ...string) (string, error) {
 	var errs bytes.Buffer
-	cmd := s.command(ctx, args...)
+	cmd := s.dockerCommand(ctx, args...)
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
 	if err != nil {
@@ -56,19 +56,19 @@ func (s *Stack) ask(ctx context.Context, args ...string) (string, error) {
 }
 
 // runCompose runs docker compose and returns its standard output.
-func (s *Stack) compose(ctx context.Context, args ...string) (string, error) {
-	return s.ask(ctx, s.composed(args...)...)
+func (s *Stack) runCompose(ctx context.Context, args ...string) (string, error) {
+	return s.runDocker(ctx, s.composeArgs(args...)...)
 }
 
 // checkDocker returns an error with instructions if Docker or Compose is missing, or the engine is stopped or too old.
-func (s *Stack) usable(ctx context.Context) error {
+func (s *Stack) checkDocker(ctx context.Context) error {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return errors.New("there is no docker: install Docker Engine 25 or newer with its plugin Compose, 2.24 or newer")
 	}
-	if _, err := s.ask(ctx, "compose", "version"); err != nil {
+	if _, err := s.runDocker(ctx, "compose", "version"); err != nil {
 		return fmt.Errorf("docker has no plugin Compose, install 2.24 or newer (%w)", err)
 	}
-	version, err := s.ask(ctx, "version", "--format", "{{.Server.APIVersion}}")
+	version, err := s.runDocker(ctx, "version", "--format", "{{.Server.APIVersion}}")
 	if err != nil {
 		return fmt.Errorf("start the Docker Engine, or set DOCKER_HOST to where it is (%w)", err)
 	}

@@ -34,7 +34,7 @@ func (s *Stack) CheckMounts() error {
 }
 
 // makeClockDir creates the directory for clock skew files, which would belong to root if Docker created it.
-func (s *Stack) makeClock() error {
+func (s *Stack) makeClockDir() error {
 	dir := filepath.Join(s.root, ".pangea", "clock")
 	err := os.MkdirAll(dir, 0o755)
 	if err == nil {

@@ -9,11 +9,11 @@ import (
 )
 
 // dockerTimeout bounds a docker command that queries or kills a container.
-const askWithin = 20 * time.Second
+const dockerTimeout = 20 * time.Second
 
 // startTimeout bounds the wait for a container to become healthy. It is long because a region may have to install a
 // snapshot.
-const startWithin = 15 * time.Minute
+const startTimeout = 15 * time.Minute
 
 // project is the prefix of all containers, networks and volumes, as in compose.yaml.
 const project = "pangea"
@@ -34,19 +34,19 @@ func (s *Stack) Exists(ctx context.Context) bool {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return false
 	}
-	ids, err := s.compose(ctx, "ps", "--all", "--quiet")
+	ids, err := s.runCompose(ctx, "ps", "--all", "--quiet")
 	return err == nil && ids != ""
 }
 
 // Kill sends SIGKILL to the named container, which Docker does not restart. Killing a dead container is not an error.
 func (s *Stack) Kill(part string) error {
-	state, err := s.state(part)
+	state, err := s.containerState(part)
 	if err != nil || !alive(state) {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	_, err = s.compose(ctx, "kill", part)
+	_, err = s.runCompose(ctx, "kill", part)
 	return err
 }
 
@@ -55,34 +55,34 @@ func (s *Stack) Pause(ctx context.Context, part string) error {
 	if s.Paused(part) {
 		return nil
 	}
-	_, err := s.compose(ctx, "pause", part)
+	_, err := s.runCompose(ctx, "pause", part)
 	return err
 }
 
 // Start starts or resumes the named container with its existing data, and waits until it is healthy.
 func (s *Stack) Start(ctx context.Context, part string) error {
 	if s.Paused(part) {
-		if _, err := s.compose(ctx, "unpause", part); err != nil {
+		if _, err := s.runCompose(ctx, "unpause", part); err != nil {
 			return err
 		}
 	}
-	if _, err := s.compose(ctx, "up", "--detach", "--no-deps", "--no-build", part); err != nil {
+	if _, err := s.runCompose(ctx, "up", "--detach", "--no-deps", "--no-build", part); err != nil {
 		return err
 	}
-	return s.serves(ctx, part)
+	return s.waitHealthy(ctx, part)
 }
 
 // waitHealthy waits until the container's health check succeeds. It runs the check itself, because Docker's cached
 // result can be minutes old.
-func (s *Stack) serves(ctx context.Context, part string) error {
-	ctx, cancel := context.WithTimeout(ctx, startWithin)
+func (s *Stack) waitHealthy(ctx context.Context, part string) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	check, err := s.check(ctx, part)
+	check, err := s.healthCheckArgs(ctx, part)
 	if err != nil {
 		return err
 	}
 	for {
-		_, err := s.ask(ctx, check...)
+		_, err := s.runDocker(ctx, check...)
 		if err == nil {
 			return nil
 		}
@@ -95,12 +95,12 @@ func (s *Stack) serves(ctx context.Context, part string) error {
 }
 
 // healthCheckArgs returns the docker arguments that run the health check of the named container.
-func (s *Stack) check(ctx context.Context, part string) ([]string, error) {
-	id, err := s.compose(ctx, "ps", "--all", "--quiet", part)
+func (s *Stack) healthCheckArgs(ctx context.Context, part string) ([]string, error) {
+	id, err := s.runCompose(ctx, "ps", "--all", "--quiet", part)
 	if err != nil {
 		return nil, err
 	}
-	test, err := s.ask(ctx, "inspect", "--format", "{{json .Config.Healthcheck.Test}}", id)
+	test, err := s.runDocker(ctx, "inspect", "--format", "{{json .Config.Healthcheck.Test}}", id)
 	if err != nil {
 		return nil, err
 	}
@@ -113,13 +113,13 @@ func (s *Stack) check(ctx context.Context, part string) ([]string, error) {
 
 // Alive reports whether the named container is running or paused. It returns false if Docker does not respond.
 func (s *Stack) Alive(part string) bool {
-	state, _ := s.state(part)
+	state, _ := s.containerState(part)
 	return alive(state)
 }
 
 // Paused reports whether the named container is suspended.
 func (s *Stack) Paused(part string) bool {
-	state, _ := s.state(part)
+	state, _ := s.containerState(part)
 	return state == "paused"
 }
 
@@ -129,10 +129,10 @@ func alive(state string) bool {
 
 // containerState returns Docker's state for the named container, such as "running", or "" if it does not exist. It
 // avoids docker compose, which is slower because it parses all files first.
-func (s *Stack) state(part string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+func (s *Stack) containerState(part string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	return s.ask(ctx, "ps", "--all", "--format", "{{.State}}",
+	return s.runDocker(ctx, "ps", "--all", "--format", "{{.State}}",
 		"--filter", "label=com.docker.compose.project="+project, "--filter", "label=com.docker.compose.service="+part)
 }
 
@@ -147,11 +147,11 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 			return err
 		}
 	}
-	if _, err := s.compose(ctx, append([]string{"rm", "--force"}, parts...)...); err != nil {
+	if _, err := s.runCompose(ctx, append([]string{"rm", "--force"}, parts...)...); err != nil {
 		return err
 	}
 	for _, volume := range volumes(region) {
-		if _, err := s.ask(ctx, "volume", "rm", "--force", volume); err != nil {
+		if _, err := s.runDocker(ctx, "volume", "rm", "--force", volume); err != nil {
 			return fmt.Errorf("remove the data of %s: %w", region, err)
 		}
 	}
@@ -160,9 +160,9 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 
 // HasData reports whether a region has a database, running or not.
 func (s *Stack) HasData(region string) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	_, err := s.ask(ctx, "volume", "inspect", volumes(region)[0])
+	_, err := s.runDocker(ctx, "volume", "inspect", volumes(region)[0])
 	return err == nil
 }
 

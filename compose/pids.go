@@ -13,23 +13,23 @@ import (
 // Pids returns the host pid of each running container's main process, by service name. The map is empty if Docker runs
 // in a virtual machine.
 func (s *Stack) Pids() (map[string]int, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	ids, err := s.ask(ctx, "ps", "--quiet", "--filter", "label=com.docker.compose.project="+project)
+	ids, err := s.runDocker(ctx, "ps", "--quiet", "--filter", "label=com.docker.compose.project="+project)
 	if err != nil || ids == "" {
 		return nil, err
 	}
 	const each = `{{index .Config.Labels "com.docker.compose.service"}} {{.State.Pid}} {{.Id}}`
-	found, err := s.ask(ctx, append([]string{"inspect", "--format", each}, strings.Fields(ids)...)...)
+	found, err := s.runDocker(ctx, append([]string{"inspect", "--format", each}, strings.Fields(ids)...)...)
 	if err != nil {
 		return nil, err
 	}
-	return s.pids(found, contains)
+	return s.parsePids(found, containerHasPid)
 }
 
 // parsePids parses one line per container, with service name, pid and container ID. A container that has just exited
 // has pid 0.
-func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[string]int, error) {
+func (s *Stack) parsePids(lines string, contains func(id string, pid int) bool) (map[string]int, error) {
 	pids := map[string]int{}
 	for line := range strings.Lines(lines) {
 		var service, id string
@@ -45,7 +45,7 @@ func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[
 }
 
 // containerHasPid reports whether the host process pid belongs to the container id.
-func contains(id string, pid int) bool {
+func containerHasPid(id string, pid int) bool {
 	groups, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cgroup")
 	return err == nil && bytes.Contains(groups, []byte(id))
 }

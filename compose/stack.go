@@ -37,12 +37,12 @@ func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
 	if s.topo.Trust != "" {
 		return errors.New("topology.yaml has the key trust, and the containers have no certificates: take the key out, or run this world with `pangea up`")
 	}
-	for _, prepare := range []func() error{s.CheckMounts, s.MakeSecrets, s.makeClock} {
+	for _, prepare := range []func() error{s.CheckMounts, s.MakeSecrets, s.makeClockDir} {
 		if err := prepare(); err != nil {
 			return err
 		}
 	}
-	return s.show(ctx, out, errs, "up", "--detach", "--build", "--wait")
+	return s.streamCompose(ctx, out, errs, "up", "--detach", "--build", "--wait")
 }
 
 // Down stops and removes the containers, and with deleteData their volumes.
@@ -51,5 +51,5 @@ func (s *Stack) Down(ctx context.Context, deleteData bool, out, errs io.Writer) 
 	if deleteData {
 		args = append(args, "--volumes")
 	}
-	return s.show(ctx, out, errs, args...)
+	return s.streamCompose(ctx, out, errs, args...)
 }
