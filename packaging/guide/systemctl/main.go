@@ -40,17 +40,17 @@ func systemctl(args []string) error {
 	verb, names := words[0], words[1:]
 	switch verb {
 	case "daemon-reload":
-		return generate()
+		return runGenerator()
 	case "enable", "disable", "is-enabled", "preset": // these verbs only touch files, so the real systemctl works without systemd
-		if err := offline(args); err != nil || !slices.Contains(args, "--now") {
+		if err := runRealSystemctl(args); err != nil || !slices.Contains(args, "--now") {
 			return err
 		}
 		verb = map[string]string{"enable": "start", "disable": "stop"}[verb]
 	}
-	return each(verb, names)
+	return applyVerb(verb, names)
 }
 
-func offline(args []string) error {
+func runRealSystemctl(args []string) error {
 	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "--now" })
 	c := exec.Command("/bin/systemctl.real", append([]string{"--root=/"}, args...)...)
 	c.Stdout, c.Stderr = os.Stdout, os.Stderr
@@ -58,16 +58,16 @@ func offline(args []string) error {
 }
 
 // runGenerator runs Postgres's systemd generator, which lists the clusters that belong to postgresql.service.
-func generate() error {
+func runGenerator() error {
 	const generator = "/lib/systemd/system-generators/postgresql-generator"
 	if _, err := os.Stat(generator); err != nil {
 		return nil
 	}
-	return errors.Join(os.RemoveAll(generated), os.MkdirAll(generated, 0o755), exec.Command(generator, generated).Run())
+	return errors.Join(os.RemoveAll(generatorDir), os.MkdirAll(generatorDir, 0o755), exec.Command(generator, generatorDir).Run())
 }
 
 // applyVerb applies a systemctl verb to the named units. A glob pattern matches the units that have been started.
-func each(verb string, names []string) error {
+func applyVerb(verb string, names []string) error {
 	do := map[string]func(unit) error{
 		"start": unit.start, "stop": unit.stop, "restart": unit.restart, "try-restart": unit.tryRestart,
 		"reload": unit.reload, "is-active": unit.isActive,
@@ -75,7 +75,7 @@ func each(verb string, names []string) error {
 	if do == nil {
 		return fmt.Errorf("the stand-in for systemctl cannot %s", verb)
 	}
-	for _, name := range expand(state, names) {
+	for _, name := range expandUnitNames(stateDir, names) {
 		u, err := load(name)
 		if err == nil {
 			err = do(u)
@@ -89,7 +89,7 @@ func each(verb string, names []string) error {
 
 // expandUnitNames adds ".service" to names without a unit suffix, and replaces glob patterns by the matching files in
 // folder.
-func expand(folder string, patterns []string) (names []string) {
+func expandUnitNames(folder string, patterns []string) (names []string) {
 	for _, name := range patterns {
 		if !strings.HasSuffix(name, "*") && !slices.Contains([]string{".service", ".timer", ".target"}, filepath.Ext(name)) {
 			name += ".service"
@@ -121,7 +121,7 @@ func journalctl(args []string) error {
 			return fmt.Errorf("the stand-in for journalctl does not know %s", pair[0])
 		}
 	}
-	c := exec.Command("tail", append([]string{"-q", "-n", lines}, expand(journal, units)...)...)
-	c.Dir, c.Stdout, c.Stderr = journal, os.Stdout, os.Stderr
+	c := exec.Command("tail", append([]string{"-q", "-n", lines}, expandUnitNames(journalDir, units)...)...)
+	c.Dir, c.Stdout, c.Stderr = journalDir, os.Stdout, os.Stderr
 	return c.Run()
 }

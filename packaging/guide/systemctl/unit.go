@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	generated = "/run/systemd/generator"
-	state     = "/run/units" // one file per started unit, holding the pid of its main process, if any
-	journal   = "/var/log/units"
+	generatorDir = "/run/systemd/generator"
+	stateDir     = "/run/units" // one file per started unit, holding the pid of its main process, if any
+	journalDir   = "/var/log/units"
 )
 
 type unit struct {
@@ -41,7 +41,7 @@ func load(name string) (unit, error) {
 			u.keys[key] = append(u.keys[key], specifiers.Replace(value))
 		}
 	}
-	return u, errors.Join(err, os.MkdirAll(state, 0o755), os.MkdirAll(journal, 0o755))
+	return u, errors.Join(err, os.MkdirAll(stateDir, 0o755), os.MkdirAll(journalDir, 0o755))
 }
 
 func (u unit) get(key string) string {
@@ -52,13 +52,13 @@ func (u unit) get(key string) string {
 }
 
 // wantedUnits returns the units that a generator has added as dependencies of u.
-func (u unit) parts() []string {
-	return expand(filepath.Join(generated, u.name+".wants"), []string{"*"})
+func (u unit) wantedUnits() []string {
+	return expandUnitNames(filepath.Join(generatorDir, u.name+".wants"), []string{"*"})
 }
 
 // pid returns the pid of the unit's main process, or 0 if none is running.
 func (u unit) pid() int {
-	text, _ := os.ReadFile(cmp.Or(u.get("PIDFile"), filepath.Join(state, u.name)))
+	text, _ := os.ReadFile(cmp.Or(u.get("PIDFile"), filepath.Join(stateDir, u.name)))
 	pid, _ := strconv.Atoi(strings.TrimSpace(string(text)))
 	if pid <= 0 || syscall.Kill(pid, 0) != nil {
 		return 0
@@ -67,7 +67,7 @@ func (u unit) pid() int {
 }
 
 func (u unit) active() bool {
-	text, err := os.ReadFile(filepath.Join(state, u.name))
+	text, err := os.ReadFile(filepath.Join(stateDir, u.name))
 	return err == nil && (u.pid() != 0 || len(text) == 0 && u.get("PIDFile") == "")
 }
 
@@ -88,7 +88,7 @@ func (u unit) command(line string) (*exec.Cmd, error) {
 	}
 	script = append(script, "cd "+cmp.Or(u.get("WorkingDirectory"), "/"), "umask "+cmp.Or(u.get("UMask"), "022"),
 		fmt.Sprintf("exec setpriv --reuid=%s --regid=%[1]s --init-groups %s", owner, strings.TrimPrefix(line, "-")))
-	log, err := os.OpenFile(filepath.Join(journal, u.name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	log, err := os.OpenFile(filepath.Join(journalDir, u.name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	c := exec.Command("sh", "-ec", strings.Join(script, "\n"))
 	c.Env = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "MAINPID=" + strconv.Itoa(u.pid())}
 	c.Stdout, c.Stderr, c.SysProcAttr = log, log, &syscall.SysProcAttr{Setsid: true}

@@ -15,10 +15,10 @@ import (
 )
 
 // unitTimeout is systemd's default timeout for starting or stopping a unit.
-const within = 90 * time.Second
+const unitTimeout = 90 * time.Second
 
 func (u unit) start() error {
-	if err := each("start", u.parts()); err != nil || u.active() {
+	if err := applyVerb("start", u.wantedUnits()); err != nil || u.active() {
 		return err
 	}
 	if err := u.run("ExecStartPre"); err != nil {
@@ -31,7 +31,7 @@ func (u unit) start() error {
 	if err := u.run("ExecStart"); err != nil || kind == "oneshot" && u.get("RemainAfterExit") == "" {
 		return err
 	}
-	return os.WriteFile(filepath.Join(state, u.name), nil, 0o644)
+	return os.WriteFile(filepath.Join(stateDir, u.name), nil, 0o644)
 }
 
 // spawn starts the unit's main process. With Type=notify it waits for the process to send READY=1.
@@ -49,7 +49,7 @@ func (u unit) spawn() error {
 	if err := c.Start(); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(state, u.name), []byte(strconv.Itoa(c.Process.Pid)), 0o644); err != nil || u.get("Type") != "notify" {
+	if err := os.WriteFile(filepath.Join(stateDir, u.name), []byte(strconv.Itoa(c.Process.Pid)), 0o644); err != nil || u.get("Type") != "notify" {
 		return err
 	}
 	result := make(chan error, 2)
@@ -59,7 +59,7 @@ func (u unit) spawn() error {
 }
 
 func awaitReady(socket *net.UnixConn) error {
-	err := socket.SetReadDeadline(time.Now().Add(within))
+	err := socket.SetReadDeadline(time.Now().Add(unitTimeout))
 	for message := make([]byte, 4096); err == nil; {
 		var n int
 		if n, err = socket.Read(message); strings.Contains(string(message[:n]), "READY=1") {
@@ -71,7 +71,7 @@ func awaitReady(socket *net.UnixConn) error {
 
 // stop stops the unit. On a timeout it returns an error, where systemd would send SIGKILL.
 func (u unit) stop() error {
-	if err := each("stop", u.parts()); err != nil || !u.active() {
+	if err := applyVerb("stop", u.wantedUnits()); err != nil || !u.active() {
 		return err
 	}
 	if err := u.run("ExecStop"); err != nil {
@@ -81,11 +81,11 @@ func (u unit) stop() error {
 		_ = syscall.Kill(pid, syscall.SIGTERM) // the process may already have exited
 	}
 	for begun := time.Now(); u.pid() != 0; time.Sleep(20 * time.Millisecond) {
-		if time.Since(begun) > within {
-			return fmt.Errorf("it has not ended within %v", within)
+		if time.Since(begun) > unitTimeout {
+			return fmt.Errorf("it has not ended within %v", unitTimeout)
 		}
 	}
-	return os.Remove(filepath.Join(state, u.name))
+	return os.Remove(filepath.Join(stateDir, u.name))
 }
 
 func (u unit) restart() error {
