@@ -43,7 +43,7 @@ func Experiments() experiment.Suite {
 // Command returns the root command of the lab program, which combines the experiments with the commands that manage a
 // local world.
 func Command() *cli.Command {
-	inContainers := local.Compose()
+	inContainers := local.ComposeCommands()
 	for _, c := range inContainers {
 		c.Name = "compose-" + c.Name
 	}

@@ -39,30 +39,30 @@ func runBoards(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !running.Any(s) {
 		return errors.New("the stack is down, and there is nothing to watch: start it with `pangea up`")
 	}
-	server, err := watcher(ctx, c, s)
+	server, err := newPrometheus(ctx, c, s)
 	if err != nil {
 		return err
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return server.Run(ctx) })
 	g.Go(func() error {
-		if err := untilReady(ctx, server); err != nil || ctx.Err() != nil {
+		if err := waitForPrometheus(ctx, server); err != nil || ctx.Err() != nil {
 			return err
 		}
-		fmt.Fprintf(c.Root().Writer, watching, server.URL())
+		fmt.Fprintf(c.Root().Writer, prometheusBanner, server.URL())
 		return nil
 	})
 	return g.Wait()
 }
 
-const watching = `Prometheus watches the stack until Ctrl-C:
+const prometheusBanner = `Prometheus watches the stack until Ctrl-C:
   %[1]s/targets  scrape targets
   %[1]s/alerts   active alerts
   %[1]s/graph    any expression of dashboards/grafana
 `
 
 // newPrometheus returns a Prometheus server configured to scrape s. It does not start the server.
-func watcher(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.Server, error) {
+func newPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.Server, error) {
 	address := c.String("listen")
 	if err := process.CheckFree(ctx, address); err != nil {
 		return nil, fmt.Errorf("prometheus cannot start: %w: end that process, or choose another -listen", err)
@@ -83,11 +83,11 @@ func watcher(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.S
 }
 
 // prometheusStartTimeout bounds the startup of Prometheus, which includes loading its stored data.
-const readyWithin = time.Minute
+const prometheusStartTimeout = time.Minute
 
 // waitForPrometheus waits until server is ready. It returns nil if ctx is canceled.
-func untilReady(ctx context.Context, server *prometheus.Server) error {
-	waiting, cancel := context.WithTimeout(ctx, readyWithin)
+func waitForPrometheus(ctx context.Context, server *prometheus.Server) error {
+	waiting, cancel := context.WithTimeout(ctx, prometheusStartTimeout)
 	defer cancel()
 	var reason error
 	err := poll.Until(waiting, 100*time.Millisecond, func() (bool, error) {

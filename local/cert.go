@@ -64,15 +64,15 @@ func certCommand() *cli.Command {
 		if c.Args().Present() {
 			return unknown(ctx, c)
 		}
-		return withCerts(completeCerts)(ctx, c)
+		return withCerts(createMissingCerts)(ctx, c)
 	}
 	return command
 }
 
 func daysFlag() cli.Flag {
 	return &cli.IntFlag{Name: "days", Usage: "validity period, in days", Value: int(trust.CertificateLife / day), Validator: func(days int) error {
-		if most := int(trust.AuthorityLife / day); days < 1 || days > most {
-			return fmt.Errorf("want 1 to %d", most)
+		if limit := int(trust.AuthorityLife / day); days < 1 || days > limit {
+			return fmt.Errorf("want 1 to %d", limit)
 		}
 		return nil
 	}}
@@ -104,13 +104,13 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 		t.SetStyle(table.StyleLight)
 		t.AppendHeader(table.Row{"holder", "serial", "hosts", "expires", "state"})
 		for _, one := range list {
-			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), date(one.Expires), one.Condition()})
+			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.Condition()})
 		}
 		t.Render()
 	})
 }
 
-func date(t time.Time) string {
+func formatDate(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
@@ -118,12 +118,12 @@ func date(t time.Time) string {
 }
 
 // formatExpiry returns the expiry date of c, followed by c.Reason, such as a CA that expires earlier.
-func until(c cert.Certificate) string {
-	return strings.TrimSuffix(date(c.Expires)+" ("+c.Reason+")", " ()")
+func formatExpiry(c cert.Certificate) string {
+	return strings.TrimSuffix(formatDate(c.Expires)+" ("+c.Reason+")", " ()")
 }
 
 func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
-	chosen, err := toRenew(c, d)
+	chosen, err := certsToRenew(c, d)
 	if err != nil {
 		return err
 	}
@@ -133,10 +133,10 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, until(next), typed(next.File))
+		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), shellPath(next.File))
 		if former.State == cert.Valid || former.State == cert.Due || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
-				former.Serial, date(former.Expires), typed(trust.RevokedFile(world.TrustDir())))
+				former.Serial, formatDate(former.Expires), shellPath(trust.RevokedFile(world.TrustDir())))
 		}
 	}
 	if len(chosen) == 0 {
@@ -147,7 +147,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 
 // certsToRenew returns the certificates named in the arguments, or else all that need renewal. A revoked certificate is
 // renewed only if it is named.
-func toRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, err error) {
+func certsToRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, err error) {
 	for _, name := range c.Args().Slice() {
 		one, err := d.Find(name)
 		if err != nil {
@@ -176,7 +176,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is valid until %s. Its file has its key too:\n  curl --cacert %s --cert %s https://%s/status\n",
-		made.Name, until(made), typed(trust.AuthorityFile(world.TrustDir())), typed(made.File), world.Regions[0].Router)
+		made.Name, formatExpiry(made), shellPath(trust.AuthorityFile(world.TrustDir())), shellPath(made.File), world.Regions[0].Router)
 	return nil
 }
 
@@ -191,7 +191,7 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	if err := d.Revoke(one); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, typed(trust.RevokedFile(world.TrustDir())))
+	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, shellPath(trust.RevokedFile(world.TrustDir())))
 	if one.ID != one.Serial {
 		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
 	}

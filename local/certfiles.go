@@ -19,17 +19,17 @@ import (
 )
 
 // createMissingCerts creates the missing certificates and tokens, and prints which files to copy to each machine.
-func completeCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
+func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
 	made, err := stack.MakeCredentials(world)
 	if err == nil {
-		err = checkParts(world, d)
+		err = checkServerCerts(world, d)
 	}
 	if err == nil && !d.Signs() { // the certificates exist, and tokens can be created without the CA key
 		made, err = trust.Complete(world)
 	}
 	out := c.Root().Writer
 	for _, file := range made {
-		fmt.Fprintln(out, "made", typed(file))
+		fmt.Fprintln(out, "made", shellPath(file))
 	}
 	if err != nil {
 		return err
@@ -37,12 +37,12 @@ func completeCerts(c *cli.Command, world *topology.Topology, d cert.Directory) e
 	if len(made) == 0 {
 		fmt.Fprintln(out, "Nothing is missing.")
 	}
-	distribute(out, world)
+	printDistribution(out, world)
 	return nil
 }
 
 // checkServerCerts returns an error with instructions if a region, router or witness has no usable certificate.
-func checkParts(world *topology.Topology, d cert.Directory) error {
+func checkServerCerts(world *topology.Topology, d cert.Directory) error {
 	list, err := d.List()
 	if err != nil {
 		return err
@@ -65,8 +65,8 @@ func checkParts(world *topology.Topology, d cert.Directory) error {
 }
 
 // printDistribution prints which credential files to copy to each machine.
-func distribute(out io.Writer, world *topology.Topology) {
-	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", typed(world.TrustDir()))
+func printDistribution(out io.Writer, world *topology.Topology) {
+	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", shellPath(world.TrustDir()))
 	files := filesByMachine(world)
 	for _, machine := range slices.Sorted(maps.Keys(files)) {
 		fmt.Fprintf(out, "  %s: %s\n", machine, strings.Join(files[machine], " "))

@@ -44,12 +44,12 @@ func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.A
 
 // localOnlyError returns the error for a command that needs a local stack but was run on a deployed world. instead
 // describes the alternative.
-func deployed(instead string) error {
+func localOnlyError(instead string) error {
 	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + instead)
 }
 
 // WithInitializedStack is like WithStack, but first writes topology.yaml if it is missing, and applies --ports to it.
-func Founding(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
+func WithInitializedStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
 	open := WithStack(do)
 	return func(ctx context.Context, c *cli.Command) error {
 		written, err := stack.Found(c.String("root"), c.Int("ports"))

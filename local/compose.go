@@ -17,7 +17,7 @@ import (
 )
 
 // ComposeCommands returns the subcommands of `pangea compose`.
-func Compose() []*cli.Command {
+func ComposeCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name:  "up",
@@ -48,7 +48,7 @@ func composeUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "Pangea is up in containers after %.1fs.\n", time.Since(begun).Seconds())
-	composeWelcome(c.Root().Writer, s.Topology())
+	printComposeWelcome(c.Root().Writer, s.Topology())
 	return nil
 }
 
@@ -68,7 +68,7 @@ func composeDown(ctx context.Context, c *cli.Command, _ *stack.Stack) error {
 	return nil
 }
 
-func composeWelcome(out io.Writer, topo *topology.Topology) {
+func printComposeWelcome(out io.Writer, topo *topology.Topology) {
 	first := topo.Regions[0]
 	fmt.Fprintf(out, `%s
 Watch: http://127.0.0.1:8080/console
@@ -79,5 +79,5 @@ Try:
   pangea gen run -rate 500 -duration 10s
   pangea verify
   docker compose -f compose/compose.yaml ps
-`, addresses(topo), first.Router)
+`, addressTable(topo), first.Router)
 }

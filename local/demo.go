@@ -24,7 +24,7 @@ func demoCommand() *cli.Command {
 			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too"},
 			&cli.BoolFlag{Name: "no-browser", Usage: "only print the address"},
 		},
-		Action: Founding(demo),
+		Action: WithInitializedStack(demo),
 	}
 }
 
@@ -35,10 +35,10 @@ func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	world, out := s.Topology(), c.Root().Writer
 	address := world.Scheme() + "://" + world.Regions[0].Router + "/"
 	fmt.Fprintf(out, "The console and its tour: %s\n", address)
-	logIn(out, world)
+	printLoginHint(out, world)
 	fmt.Fprintln(out, "`pangea down` stops the world, and `pangea clean` deletes it too.")
-	if opener := browser(); opener != "" && !c.Bool("no-browser") {
-		if err := detach(exec.Command(opener, address)); err != nil {
+	if opener := browserProgram(); opener != "" && !c.Bool("no-browser") {
+		if err := startDetached(exec.Command(opener, address)); err != nil {
 			fmt.Fprintf(program.ProgressWriter(c), "Open the address yourself: %v\n", err)
 		}
 	}
@@ -46,7 +46,7 @@ func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // browserProgram returns the program that opens a URL, or "" on a machine without a display.
-func browser() string {
+func browserProgram() string {
 	switch {
 	case os.Getenv("BROWSER") != "":
 		return os.Getenv("BROWSER")
@@ -59,7 +59,7 @@ func browser() string {
 }
 
 // startDetached starts cmd in a new session, so that it survives this process and its terminal.
-func detach(cmd *exec.Cmd) error {
+func startDetached(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return err

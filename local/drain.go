@@ -22,7 +22,7 @@ import (
 )
 
 // drainTimeout bounds the wait for active requests to finish. It matches the router's own request timeout.
-const drainedWithin = 75 * time.Second
+const drainTimeout = 75 * time.Second
 
 func drainCommand() *cli.Command {
 	return &cli.Command{
@@ -45,7 +45,7 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	all := routers{trust.Direct(s.Topology()), s.Topology().Regions}
+	all := routerSet{trust.Direct(s.Topology()), s.Topology().Regions}
 	responding, err := all.responding(ctx, c.Root().ErrWriter)
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		scope = fmt.Sprintf(" in %d of %d routers", len(responding.regions), len(all.regions))
 	}
 	if c.Bool("undo") {
-		if _, errs := responding.ask(ctx, http.MethodDelete, "/router/drain/"+region.Name); errors.Join(errs...) != nil {
+		if _, errs := responding.broadcast(ctx, http.MethodDelete, "/router/drain/"+region.Name); errors.Join(errs...) != nil {
 			return fmt.Errorf("%s is still drained in some routers, so repeat the command: %w", region.Name, errors.Join(errs...))
 		}
 		fmt.Fprintf(c.Root().Writer, "%s is no longer drained%s: clients near it return as soon as it has what they have seen\n", region.Name, scope)
@@ -72,14 +72,14 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // routerSet sends administrative requests to the routers of the listed regions.
-type routers struct {
-	via     *http.Client
+type routerSet struct {
+	client  *http.Client
 	regions []topology.Region
 }
 
 // filter returns the routers for whose index keep returns true.
-func (r routers) where(keep func(i int) bool) routers {
-	some := routers{via: r.via}
+func (r routerSet) filter(keep func(i int) bool) routerSet {
+	some := routerSet{client: r.client}
 	for i, region := range r.regions {
 		if keep(i) {
 			some.regions = append(some.regions, region)
@@ -89,12 +89,12 @@ func (r routers) where(keep func(i int) bool) routers {
 }
 
 // responding returns the routers that respond, and warns of the others. It fails if none responds.
-func (r routers) responding(ctx context.Context, warnings io.Writer) (routers, error) {
-	_, errs := r.ask(ctx, http.MethodGet, "/router/status")
+func (r routerSet) responding(ctx context.Context, warnings io.Writer) (routerSet, error) {
+	_, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	if !slices.Contains(errs, nil) {
 		return r, fmt.Errorf("no router was changed, and `pangea status` shows what runs: %w", errors.Join(errs...))
 	}
-	return r.where(func(i int) bool {
+	return r.filter(func(i int) bool {
 		silent := errors.Is(errs[i], errNoResponse)
 		if silent {
 			fmt.Fprintf(warnings, "Warning: %v. It is not changed: repeat the command when it is back.\n", errs[i])
@@ -104,30 +104,30 @@ func (r routers) responding(ctx context.Context, warnings io.Writer) (routers, e
 }
 
 // drain drains region in all routers. If a router refuses, drain rolls back the routers that it has changed.
-func (r routers) drain(ctx context.Context, region string) error {
-	before, errs := r.ask(ctx, http.MethodGet, "/router/status")
+func (r routerSet) drain(ctx context.Context, region string) error {
+	before, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("the drain of %s was not begun: %w", region, err)
 	}
-	others := r.where(func(i int) bool { return !before[i].of(region).Drained })
-	_, errs = others.ask(ctx, http.MethodPost, "/router/drain/"+region)
+	others := r.filter(func(i int) bool { return !before[i].forRegion(region).Drained })
+	_, errs = others.broadcast(ctx, http.MethodPost, "/router/drain/"+region)
 	refused := errors.Join(errs...)
 	if refused == nil {
 		return nil
 	}
-	drained := others.where(func(i int) bool { return errs[i] == nil || errors.Is(errs[i], errNoResponse) })
-	if _, errs := drained.ask(ctx, http.MethodDelete, "/router/drain/"+region); errors.Join(errs...) != nil {
+	drained := others.filter(func(i int) bool { return errs[i] == nil || errors.Is(errs[i], errNoResponse) })
+	if _, errs := drained.broadcast(ctx, http.MethodDelete, "/router/drain/"+region); errors.Join(errs...) != nil {
 		return errors.Join(fmt.Errorf("some routers have drained %s and some have not, repeat it or undo it: %w", region, refused), errors.Join(errs...))
 	}
 	return fmt.Errorf("the drain of %s is undone: %w", region, refused)
 }
 
-func (r routers) awaitDrained(ctx context.Context, out io.Writer, region string) error {
-	waiting, cancel := context.WithTimeout(ctx, drainedWithin)
+func (r routerSet) awaitDrained(ctx context.Context, out io.Writer, region string) error {
+	waiting, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
 	left, noted := 0, time.Now()
 	err := poll.Until(waiting, 100*time.Millisecond, func() (bool, error) {
-		n, err := r.underWay(waiting, region)
+		n, err := r.countPending(waiting, region)
 		if err != nil || n == 0 {
 			return true, err
 		}
@@ -146,30 +146,30 @@ func (r routers) awaitDrained(ctx context.Context, out io.Writer, region string)
 
 // countPending returns the number of active requests to region across all routers. It adds one for each router that
 // still uses region because no other region has caught up.
-func (r routers) underWay(ctx context.Context, region string) (n int, err error) {
-	responses, errs := r.ask(ctx, http.MethodGet, "/router/status")
+func (r routerSet) countPending(ctx context.Context, region string) (n int, err error) {
+	responses, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	for _, status := range responses {
-		if status.Current == region {
+		if status.CurrentRegion == region {
 			n++
 		}
-		n += status.of(region).UnderWay
+		n += status.forRegion(region).ActiveRequests
 	}
 	return n, errors.Join(errs...)
 }
 
 // routerStatus is the subset of the /router/status response that drain needs.
 type routerStatus struct {
-	Current string         `json:"current"`
-	Regions []regionStatus `json:"regions"`
+	CurrentRegion string         `json:"current"`
+	Regions       []regionStatus `json:"regions"`
 }
 
 type regionStatus struct {
-	Region   string `json:"region"`
-	Drained  bool   `json:"drained"`
-	UnderWay int    `json:"requests_under_way"`
+	Region         string `json:"region"`
+	Drained        bool   `json:"drained"`
+	ActiveRequests int    `json:"requests_under_way"`
 }
 
-func (s routerStatus) of(region string) (found regionStatus) {
+func (s routerStatus) forRegion(region string) (found regionStatus) {
 	for _, r := range s.Regions {
 		if r.Region == region {
 			found = r
@@ -179,11 +179,11 @@ func (s routerStatus) of(region string) (found regionStatus) {
 }
 
 // broadcast sends a request to all routers concurrently, and returns each router's response and error.
-func (r routers) ask(ctx context.Context, method, path string) ([]routerStatus, []error) {
+func (r routerSet) broadcast(ctx context.Context, method, path string) ([]routerStatus, []error) {
 	responses, errs := make([]routerStatus, len(r.regions)), make([]error, len(r.regions))
 	var asking sync.WaitGroup
 	for i, region := range r.regions {
-		asking.Go(func() { responses[i], errs[i] = askRouter(ctx, r.via, region, method, path) })
+		asking.Go(func() { responses[i], errs[i] = callRouter(ctx, r.client, region, method, path) })
 	}
 	asking.Wait()
 	return responses, errs
@@ -191,7 +191,7 @@ func (r routers) ask(ctx context.Context, method, path string) ([]routerStatus, 
 
 var errNoResponse = errors.New("does not respond")
 
-func askRouter(ctx context.Context, via *http.Client, r topology.Region, method, path string) (status routerStatus, err error) {
+func callRouter(ctx context.Context, via *http.Client, r topology.Region, method, path string) (status routerStatus, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	err = request.Tell(ctx, via, method, "http://"+r.Router, path, &status)

@@ -49,7 +49,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.Bool("dry-run") && len(ids) > 0 {
 		return errors.New("--dry-run takes prefixes and keys: leave it out to ask about an erasure with --id")
 	}
-	all, err := terms(c)
+	all, err := parseSelectors(c)
 	if err != nil {
 		return fmt.Errorf("nothing was ordered: %w", err)
 	}
@@ -57,9 +57,9 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		fmt.Fprintln(program.ProgressWriter(c), "the list is empty: nothing was ordered")
 	}
 	if c.Bool("dry-run") {
-		return previewAll(ctx, c, s.Topology(), orders(all, s.Topology().Pins))
+		return previewErasures(ctx, c, s.Topology(), splitIntoRequests(all, s.Topology().Pins))
 	}
-	ordered, err := orderAll(ctx, program.ProgressWriter(c), s.Topology(), orders(all, s.Topology().Pins))
+	ordered, err := submitErasures(ctx, program.ProgressWriter(c), s.Topology(), splitIntoRequests(all, s.Topology().Pins))
 	switch {
 	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // waiting for completion gives a stronger guarantee
 		fmt.Fprintln(program.ProgressWriter(c), err)
@@ -70,7 +70,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // newRegionClient returns a client for the region home, or for all regions if home is empty.
-func regionsOf(topo *topology.Topology, home string) (*client.Client, error) {
+func newRegionClient(topo *topology.Topology, home string) (*client.Client, error) {
 	cfg := client.Config{HTTP: trust.Direct(topo)}
 	for _, r := range topo.Regions {
 		if home == "" || r.Name == home {
@@ -83,9 +83,9 @@ func regionsOf(topo *topology.Topology, home string) (*client.Client, error) {
 // submitErasures submits each request and prints its erasure ID. Keys pinned to a region are sent only to that region
 // (I11). It returns the IDs with client.ErrNotAcknowledged if all requests took effect, but one may be stored in a
 // single region only.
-func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all []order) (ids []string, lonely error) {
+func submitErasures(ctx context.Context, out io.Writer, topo *topology.Topology, all []erasureRequest) (ids []string, notAcknowledged error) {
 	for i, o := range all {
-		regions, err := regionsOf(topo, o.home)
+		regions, err := newRegionClient(topo, o.home)
 		if err != nil {
 			return nil, err
 		}
@@ -95,17 +95,17 @@ func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all [
 		}
 		fmt.Fprintf(out, "erasure %s is ordered: %s\n", id, o)
 		if ids = append(ids, id); err != nil {
-			lonely = fmt.Errorf("erasure %s: %w", id, err)
+			notAcknowledged = fmt.Errorf("erasure %s: %w", id, err)
 		}
 	}
-	return ids, lonely
+	return ids, notAcknowledged
 }
 
 // previewErasures prints how many records and handles each request would erase.
-func previewAll(ctx context.Context, c *cli.Command, topo *topology.Topology, all []order) error {
+func previewErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, all []erasureRequest) error {
 	found := make([]client.Matched, len(all))
 	for i, o := range all {
-		regions, err := regionsOf(topo, o.home)
+		regions, err := newRegionClient(topo, o.home)
 		if err == nil {
 			found[i], err = regions.PreviewErasure(ctx, o.Subject)
 		}
@@ -121,7 +121,7 @@ func showMatched(out io.Writer, lead string, m region.Matched) {
 	if m.More {
 		lead += " at least"
 	}
-	fmt.Fprintln(out, lead, counted(m.Records, "record", "records"), "and", counted(m.Handles, "handle", "handles"))
+	fmt.Fprintln(out, lead, pluralize(m.Records, "record", "records"), "and", pluralize(m.Handles, "handle", "handles"))
 	if warning := m.Warning(); warning != "" {
 		fmt.Fprintln(out, "warning:", warning)
 	}
@@ -129,7 +129,7 @@ func showMatched(out io.Writer, lead string, m region.Matched) {
 
 // showErasures shows the status of each erasure, and with --wait each change until it is done.
 func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, ids []string) error {
-	regions, err := regionsOf(topo, "")
+	regions, err := newRegionClient(topo, "")
 	if err != nil {
 		return err
 	}
@@ -139,13 +139,13 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
 				showMatched(program.ProgressWriter(c), "erasure "+id+" matched", region.Matched(*e.Matched))
 			}
-			if line := describe(e); line != describe(found[i]) {
+			if line := describeErasure(e); line != describeErasure(found[i]) {
 				fmt.Fprintln(program.ProgressWriter(c), line)
 			}
 			found[i] = e
 		}
-		if err := follow(ctx, regions, id, c.Bool("wait"), show); err != nil {
-			return whyNotShown(ctx, c, ids[i:], err)
+		if err := followErasure(ctx, regions, id, c.Bool("wait"), show); err != nil {
+			return erasureStatusError(ctx, c, ids[i:], err)
 		}
 	}
 	return program.PrintResult(c, found, func(io.Writer) {})
@@ -153,7 +153,7 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 
 // followErasure passes the status of erasure id to show and, if wait is set, each update until the erasure is done. It
 // fails if no region responds to the first request, but retries during later outages.
-func follow(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
+func followErasure(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
 	e, err := regions.Erasure(ctx, id)
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func follow(ctx context.Context, regions *client.Client, id string, wait bool, s
 	return regions.AwaitErasure(ctx, id, show)
 }
 
-func describe(e client.Erasure) string {
+func describeErasure(e client.Erasure) string {
 	switch {
 	case e.Done:
 		return fmt.Sprintf("erasure %s is done", e.ID)
@@ -176,8 +176,8 @@ func describe(e client.Erasure) string {
 
 // erasureStatusError explains why the status of erasure remaining[0] could not be read. After an interrupt, it gives
 // the command that resumes waiting for all remaining IDs.
-func whyNotShown(ctx context.Context, c *cli.Command, left []string, err error) error {
-	again := "pangea erase --wait --id " + strings.Join(left, ",")
+func erasureStatusError(ctx context.Context, c *cli.Command, remaining []string, err error) error {
+	again := "pangea erase --wait --id " + strings.Join(remaining, ",")
 	if root := c.String("root"); root != "." {
 		again += fmt.Sprintf(" --root %q", root)
 	}
@@ -185,7 +185,7 @@ func whyNotShown(ctx context.Context, c *cli.Command, left []string, err error) 
 	case ctx.Err() != nil:
 		return fmt.Errorf("the erasure goes on without this command; to follow it: %s", again)
 	case errors.Is(err, client.ErrNotFound):
-		return fmt.Errorf("no region that responds knows the erasure %q: check the id, or order it again", left[0])
+		return fmt.Errorf("no region that responds knows the erasure %q: check the id, or order it again", remaining[0])
 	}
-	return fmt.Errorf("ask about erasure %q: %w", left[0], err)
+	return fmt.Errorf("ask about erasure %q: %w", remaining[0], err)
 }

@@ -41,7 +41,7 @@ func logsCommand() *cli.Command {
 
 func logs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if s.Deployed() {
-		return deployed("`journalctl -u 'pangea-*'` on each of them shows its logs")
+		return localOnlyError("`journalctl -u 'pangea-*'` on each of them shows its logs")
 	}
 	names, err := s.Select(c.Args().Slice())
 	if err != nil {
@@ -62,11 +62,11 @@ func logView(c *cli.Command, sources []logview.Source) *logview.View {
 	if c.Bool("json") {
 		return logview.NewJSON(out, c.Int("n"), sources)
 	}
-	return logview.New(out, colored(out), c.Int("n"), sources)
+	return logview.New(out, useColor(out), c.Int("n"), sources)
 }
 
 // useColor reports whether out is a terminal and NO_COLOR is unset (https://no-color.org).
-func colored(out io.Writer) bool {
+func useColor(out io.Writer) bool {
 	f, ok := out.(*os.File)
 	return ok && os.Getenv("NO_COLOR") == "" && term.IsTerminal(int(f.Fd()))
 }

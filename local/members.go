@@ -16,7 +16,7 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 	if c.NArg() != 1 {
 		return errors.New("name one new region, such as sa: pangea world add sa")
 	}
-	s, err := openMembers(c)
+	s, err := openLocalStack(c)
 	if err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func upEmpty(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 func removeRegion(ctx context.Context, c *cli.Command) error {
-	s, name, err := existing(c)
+	s, name, err := openWithRegionArg(c)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func removeRegion(ctx context.Context, c *cli.Command) error {
 // replaceRegion deletes a region's data and restarts it. A running region is decommissioned first, so that no write is
 // lost.
 func replaceRegion(ctx context.Context, c *cli.Command) error {
-	s, name, err := existing(c)
+	s, name, err := openWithRegionArg(c)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	if len(lost) == 0 {
 		return errors.New("name the regions that are lost for good: pangea world recover eu ap")
 	}
-	s, err := openMembers(c)
+	s, err := openLocalStack(c)
 	if err != nil {
 		return err
 	}
@@ -101,17 +101,17 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 }
 
 // openLocalStack opens the stack in --root. It fails for a world deployed on other machines.
-func openMembers(c *cli.Command) (*stack.Stack, error) {
+func openLocalStack(c *cli.Command) (*stack.Stack, error) {
 	s, err := stack.Open(c.String("root"))
 	if err == nil && s.Deployed() {
-		return nil, deployed("change that file by hand, copy it to them, and reload their services, as docs/reference.md says")
+		return nil, localOnlyError("change that file by hand, copy it to them, and reload their services, as docs/reference.md says")
 	}
 	return s, err
 }
 
 // openWithRegionArg opens the local stack and returns the command's only argument, which must name an existing region.
-func existing(c *cli.Command) (s *stack.Stack, name string, err error) {
-	if s, err = openMembers(c); err != nil {
+func openWithRegionArg(c *cli.Command) (s *stack.Stack, name string, err error) {
+	if s, err = openLocalStack(c); err != nil {
 		return nil, "", err
 	}
 	names := s.Topology().Names()

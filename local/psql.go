@@ -57,7 +57,7 @@ func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	switch {
 	case write || !term.IsTerminal(syscall.Stdin) || !term.IsTerminal(syscall.Stdout):
-	case !isTyped(args):
+	case !isInteractive(args):
 		fmt.Fprintln(os.Stderr, "This session can write, because a script or another program has started it. Changes by SQL are not replicated.")
 	default:
 		fmt.Fprintf(os.Stderr, "This session is read-only, because changes by SQL are not replicated. To write anyway: pangea psql --write %s\n", region)
@@ -72,7 +72,7 @@ func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	r, _ := s.Topology().Region(region)
 	switch {
 	case s.Deployed() && s.DatabaseIsAway(region):
-		return nil, deployed("open the database of " + region + " on its own machine, such as by `sudo -iu postgres psql pangea`")
+		return nil, localOnlyError("open the database of " + region + " on its own machine, such as by `sudo -iu postgres psql pangea`")
 	case r.External():
 		return os.Environ(), nil
 	case !s.Alive("postgres-" + region):
@@ -97,7 +97,7 @@ func findPsql(ctx context.Context) (string, error) {
 // isInteractive reports whether a person, rather than a script, supplies the SQL statements. A terminal alone does not
 // show that, because scripts inherit it. But an interactive shell makes each command the leader of the foreground
 // process group, and a script does not.
-func isTyped(args []string) bool {
+func isInteractive(args []string) bool {
 	hasStatements := slices.ContainsFunc(args, regexp.MustCompile(`^(--command|--file|-[aAbeEHnqsStwWxXz01]*[cf])`).MatchString)
 	leader, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)
 	return !hasStatements || err != nil || leader == os.Getpid()

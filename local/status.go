@@ -42,15 +42,15 @@ func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...sta
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
 		parts, err = s.Status(ctx)
-		return countIn(parts, accepted...) == len(parts) || !time.Now().Before(until), err
+		return countInStates(parts, accepted...) == len(parts) || !time.Now().Before(until), err
 	})
 	if parts == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
 		return err
 	}
-	err = program.PrintResult(c, parts, func(out io.Writer) { tabulate(out, parts) })
-	ready, degraded := countIn(parts, stack.StateReady), countIn(parts, stack.StateDegraded)
+	err = program.PrintResult(c, parts, func(out io.Writer) { printStatusTable(out, parts) })
+	ready, degraded := countInStates(parts, stack.StateReady), countInStates(parts, stack.StateDegraded)
 	switch {
-	case err != nil || countIn(parts, accepted...) == len(parts):
+	case err != nil || countInStates(parts, accepted...) == len(parts):
 		return err
 	case ready+degraded == len(parts):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
@@ -60,7 +60,7 @@ func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...sta
 	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(parts))
 }
 
-func countIn(parts []stack.PartStatus, states ...stack.State) (n int) {
+func countInStates(parts []stack.PartStatus, states ...stack.State) (n int) {
 	for _, p := range parts {
 		if slices.Contains(states, p.State) {
 			n++
@@ -69,7 +69,7 @@ func countIn(parts []stack.PartStatus, states ...stack.State) (n int) {
 	return n
 }
 
-func tabulate(out io.Writer, parts []stack.PartStatus) {
+func printStatusTable(out io.Writer, parts []stack.PartStatus) {
 	t := table.NewWriter()
 	t.SetOutputMirror(out)
 	t.SetStyle(table.StyleLight)
@@ -80,14 +80,14 @@ func tabulate(out io.Writer, parts []stack.PartStatus) {
 		if p.Pid != 0 {
 			pid = fmt.Sprint(p.Pid)
 		}
-		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, withoutControls(p.Reason)})
+		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, replaceControlChars(p.Reason)})
 	}
 	t.Render()
-	advise(out, parts)
+	printRemedies(out, parts)
 }
 
 // printRemedies prints each distinct remedy once, with the processes that need it.
-func advise(out io.Writer, parts []stack.PartStatus) {
+func printRemedies(out io.Writer, parts []stack.PartStatus) {
 	var remedies []string
 	needs := map[string][]string{}
 	for _, p := range parts {
@@ -102,13 +102,13 @@ func advise(out io.Writer, parts []stack.PartStatus) {
 		fmt.Fprintln(out, "What to do:")
 	}
 	for _, remedy := range remedies {
-		fmt.Fprintf(out, "  %s: %s\n", strings.Join(slices.Compact(needs[remedy]), ", "), withoutControls(remedy))
+		fmt.Fprintf(out, "  %s: %s\n", strings.Join(slices.Compact(needs[remedy]), ", "), replaceControlChars(remedy))
 	}
 }
 
 // replaceControlChars replaces non-printable characters with spaces. A Postgres error may quote a user's key, which
 // must not be interpreted by the terminal.
-func withoutControls(s string) string {
+func replaceControlChars(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsGraphic(r) {
 			return r

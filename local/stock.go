@@ -63,8 +63,8 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxPieces {
 		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
-	shop := newShop(s.Topology(), program.ProgressWriter(c))
-	releaser := shop.regionsOf(key)[:1]
+	shop := newStockClient(s.Topology(), program.ProgressWriter(c))
+	releaser := shop.regionsForKey(key)[:1]
 	before, err := shop.read(ctx, releaser, key)
 	switch {
 	case err != nil:
@@ -72,9 +72,9 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	case before.Frozen == 0:
 		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
-	answer, err := shop.ask(ctx, releaser, request.ReleaseStock(key, n))
+	answer, err := shop.send(ctx, releaser, request.ReleaseStock(key, n))
 	if err != nil {
-		return whyNotChanged(err, "released")
+		return stockWriteError(err, "released")
 	}
 	done := struct {
 		Key      string `json:"key"`
@@ -95,8 +95,8 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	if _, err := newShop(s.Topology(), program.ProgressWriter(c)).ask(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
-		return whyNotChanged(err, "frozen")
+	if _, err := newStockClient(s.Topology(), program.ProgressWriter(c)).send(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
+		return stockWriteError(err, "frozen")
 	}
 	return program.PrintResult(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
 		fmt.Fprintf(w, "the units that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have received the change\n", r.Name)
@@ -104,7 +104,7 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // stockWriteError wraps err with a message that says whether the write certainly failed or may have taken effect.
-func whyNotChanged(err error, what string) error {
+func stockWriteError(err error, what string) error {
 	p, answered := errors.AsType[*request.Problem](err)
 	refused := answered && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
 	if dial, ok := errors.AsType[*net.OpError](err); refused || ok && dial.Op == "dial" {

@@ -24,19 +24,19 @@ import (
 )
 
 const (
-	maxTerms   = state.MaxActivePatterns // prefixes and keys per list; regions refuse to erase more at a time
-	maxTerm    = 256                     // length limit of one prefix or key
-	orderBytes = 63 << 10                // JSON size of one request's prefixes and keys; the body limit is 64 KiB
+	maxSelectors           = state.MaxActivePatterns // prefixes and keys per list; regions refuse to erase more at a time
+	maxSelectorBytes       = 256                     // length limit of one prefix or key
+	maxErasureRequestBytes = 63 << 10                // JSON size of one request's prefixes and keys; the body limit is 64 KiB
 )
 
 // parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.
-func terms(c *cli.Command) ([]string, error) {
+func parseSelectors(c *cli.Command) ([]string, error) {
 	args := c.Args().Slice()
 	for _, arg := range args {
 		if strings.IndexAny(arg, "-–—") == 0 { // probably a flag that follows --, or whose dashes a word processor changed
 			return nil, fmt.Errorf("%q looks like a flag: give a key that begins with - in a list, and standard input as --from -", arg)
 		}
-		if err := checkTerm(arg); err != nil {
+		if err := checkSelector(arg); err != nil {
 			return nil, err
 		}
 	}
@@ -52,7 +52,7 @@ func terms(c *cli.Command) ([]string, error) {
 		defer file.Close()
 		list, name = file, file.Name()
 	}
-	listed, err := readTerms(list, c.Bool("literal"))
+	listed, err := readSelectors(list, c.Bool("literal"))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -61,7 +61,7 @@ func terms(c *cli.Command) ([]string, error) {
 
 // suspiciousLinePattern matches input lines that probably contain more than a bare prefix or key. The name of the
 // matching group is used in the error message.
-const mistakes = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
+const suspiciousLinePattern = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
 	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
 	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
@@ -70,9 +70,9 @@ const mistakes = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x
 // readSelectors reads one prefix or key from each non-blank line of list, in UTF-8 or UTF-16. It rejects surrounding
 // white space and, unless literal is set, other likely mistakes. Such a line would name a different key, so the erasure
 // would succeed while the person's data remained.
-func readTerms(list io.Reader, literal bool) (terms []string, err error) {
+func readSelectors(list io.Reader, literal bool) (terms []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
-	mistake := regexp.MustCompile(mistakes)
+	mistake := regexp.MustCompile(suspiciousLinePattern)
 	for ; lines.Scan(); n++ {
 		line := strings.TrimPrefix(lines.Text(), "\ufeff") // concatenated files may each begin with a byte order mark
 		switch trimmed := strings.TrimSpace(line); {
@@ -80,10 +80,10 @@ func readTerms(list io.Reader, literal bool) (terms []string, err error) {
 			continue
 		case trimmed != line:
 			return nil, fmt.Errorf("line %d: %.300q has white space at an end: remove it, or give the key as an argument", n, line)
-		case len(terms) == maxTerms:
-			return nil, fmt.Errorf("it has over %d prefixes and keys: divide it", maxTerms)
+		case len(terms) == maxSelectors:
+			return nil, fmt.Errorf("it has over %d prefixes and keys: divide it", maxSelectors)
 		}
-		if err := checkTerm(line); err != nil {
+		if err := checkSelector(line); err != nil {
 			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
 		if groups := mistake.FindStringSubmatch(line); groups != nil && !literal {
@@ -98,10 +98,10 @@ func readTerms(list io.Reader, literal bool) (terms []string, err error) {
 	return terms, nil
 }
 
-func checkTerm(term string) error {
+func checkSelector(term string) error {
 	switch {
-	case term == "" || len(term) > maxTerm || !utf8.ValidString(term) || strings.ContainsFunc(term, unicode.IsControl):
-		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", term, maxTerm)
+	case term == "" || len(term) > maxSelectorBytes || !utf8.ValidString(term) || strings.ContainsFunc(term, unicode.IsControl):
+		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", term, maxSelectorBytes)
 	case term == "/":
 		return errors.New("/ alone is no prefix: name one such as person/42/")
 	}
@@ -109,14 +109,14 @@ func checkTerm(term string) error {
 }
 
 // erasureRequest holds the prefixes and keys of one erasure. home is the region they are pinned to, or empty.
-type order struct {
+type erasureRequest struct {
 	client.Subject
 	home string
 }
 
 // splitIntoRequests groups prefixes and keys by the region they are pinned to, and packs each group into as few
 // requests as the size limits allow.
-func orders(terms []string, pins region.Pins) (all []order) {
+func splitIntoRequests(terms []string, pins region.Pins) (all []erasureRequest) {
 	byHome := map[string][]string{}
 	for _, term := range slices.Compact(slices.Sorted(slices.Values(terms))) {
 		_, home := pins.Find(term)
@@ -126,8 +126,8 @@ func orders(terms []string, pins region.Pins) (all []order) {
 		count, size := 0, 0
 		for i, term := range byHome[home] {
 			quoted, _ := json.Marshal(term) // encoding a string cannot fail
-			if i == 0 || count == region.MaxSubjectPatterns || size+len(quoted) > orderBytes {
-				all, count, size = append(all, order{home: home}), 0, 0
+			if i == 0 || count == region.MaxSubjectPatterns || size+len(quoted) > maxErasureRequestBytes {
+				all, count, size = append(all, erasureRequest{home: home}), 0, 0
 			}
 			all[len(all)-1].add(term)
 			count, size = count+1, size+len(quoted)+len(",")
@@ -136,7 +136,7 @@ func orders(terms []string, pins region.Pins) (all []order) {
 	return all
 }
 
-func (o *order) add(term string) {
+func (o *erasureRequest) add(term string) {
 	if region.IsErasurePrefix(term) {
 		o.Prefixes = append(o.Prefixes, term)
 	} else {
@@ -145,15 +145,15 @@ func (o *order) add(term string) {
 }
 
 // String returns the number of prefixes and keys. It omits their values, because the output may end up in logs.
-func (o order) String() string {
-	text := counted(len(o.Prefixes), "prefix", "prefixes") + " and " + counted(len(o.Keys), "key", "keys")
+func (o erasureRequest) String() string {
+	text := pluralize(len(o.Prefixes), "prefix", "prefixes") + " and " + pluralize(len(o.Keys), "key", "keys")
 	if o.home != "" {
 		text += ", pinned to " + o.home
 	}
 	return text
 }
 
-func counted(n int, one, many string) string {
+func pluralize(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}

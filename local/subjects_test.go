@@ -14,16 +14,16 @@ import (
 )
 
 func TestReadTerms(t *testing.T) {
-	got, err := readTerms(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"), true)
+	got, err := readSelectors(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"), true)
 	if want := []string{"person/4/", "# no comment", "-1", "cart:4"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 	for _, bad := range []string{"person/4/ ", " cart:4", "a\tb", "/", "\xff", strings.Repeat("a", 257), strings.Repeat("a", 1<<20)} {
-		if got, err := readTerms(strings.NewReader("a\n\n"+bad+"\nb\n"), true); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
+		if got, err := readSelectors(strings.NewReader("a\n\n"+bad+"\nb\n"), true); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
 			t.Errorf("%.20q: got %d terms, %v", bad, len(got), err)
 		}
 	}
-	if _, err := readTerms(strings.NewReader(strings.Repeat("a\n", maxTerms+1)), false); err == nil {
+	if _, err := readSelectors(strings.NewReader(strings.Repeat("a\n", maxSelectors+1)), false); err == nil {
 		t.Error("a list has no limit")
 	}
 }
@@ -42,7 +42,7 @@ func TestReadTerms_RefusesLikelyMistakes(t *testing.T) {
 		"an invisible":     {"person/5/\u200b", "Zo\ufffd/"},
 	} {
 		for _, line := range lines {
-			_, err := readTerms(strings.NewReader("a\n\n"+line), false)
+			_, err := readSelectors(strings.NewReader("a\n\n"+line), false)
 			if want := fmt.Sprintf("line 3: %q seems to have %s", line, what); err == nil || !strings.HasPrefix(err.Error(), want) {
 				t.Errorf("got %v, want %s", err, want)
 			}
@@ -50,7 +50,7 @@ func TestReadTerms_RefusesLikelyMistakes(t *testing.T) {
 	}
 	keys := []string{"person/4/", "USER#42", "auth0|42/", "Zoë O'Brien/", "ada+x@example.com", "{user:4}:cart", "sale:50%", "-1", "顧客/4/"}
 	saved, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.Join(keys, "\r\n"))
-	if got, err := readTerms(strings.NewReader(saved), false); err != nil || !slices.Equal(got, keys) {
+	if got, err := readSelectors(strings.NewReader(saved), false); err != nil || !slices.Equal(got, keys) {
 		t.Errorf("got %q, %v, want %q", got, err, keys)
 	}
 }
@@ -63,7 +63,7 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 		terms = append(terms, fmt.Sprintf("person/%d/", i), fmt.Sprintf("eu/%s%d", strings.Repeat("<", 240), i))
 	}
 	var sent []string
-	for _, o := range orders(append(terms, terms[:10]...), pins) {
+	for _, o := range splitIntoRequests(append(terms, terms[:10]...), pins) {
 		body := request.Erase(o.Prefixes, o.Keys).Body
 		subject, ok := api.SubjectIn(body)
 		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {

@@ -40,7 +40,7 @@ func showTrace(c *cli.Command) error {
 		defer f.Close()
 		inputs = append(inputs, logview.Input{Name: name, Reader: f})
 	}
-	return explainTrace(logView(c, nil).ShowTrace(id, inputs), id, inputs)
+	return explainTraceError(logView(c, nil).ShowTrace(id, inputs), id, inputs)
 }
 
 // traceID extracts the trace ID from a bare ID, a traceparent value, or a full traceparent header line.
@@ -81,7 +81,7 @@ func traceFiles(c *cli.Command) ([]string, error) {
 	return files, nil
 }
 
-func explainTrace(err error, id string, inputs []logview.Input) error {
+func explainTraceError(err error, id string, inputs []logview.Input) error {
 	if !errors.Is(err, logview.ErrNoTrace) {
 		return err
 	}

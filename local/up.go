@@ -33,7 +33,7 @@ func TryCommands() []*cli.Command {
 				&cli.BoolFlag{Name: "secure", Usage: "use TLS and tokens, from now on"},
 				program.JSONFlag(),
 			},
-			Action: Founding(upAsAsked),
+			Action: WithInitializedStack(upWithFlags),
 		},
 		demoCommand(),
 		{Name: "down", Usage: "stop everything in order; data and logs are kept", Action: WithStack(down)},
@@ -44,7 +44,7 @@ func TryCommands() []*cli.Command {
 }
 
 // upWithFlags enables TLS if --secure is set, and then starts the stack.
-func upAsAsked(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func upWithFlags(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !c.Bool("secure") {
 		return up(ctx, c, s)
 	}
@@ -61,7 +61,7 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.Bool("json") {
 		return status(ctx, c, s, stack.StateReady, stack.StateDegraded)
 	}
-	welcome(c.Root().Writer, s)
+	printWelcome(c.Root().Writer, s)
 	return nil
 }
 
@@ -119,7 +119,7 @@ func down(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 // stop runs Down or Clean of a stack with a progress bar.
 func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.Report) error) error {
 	if s.Deployed() {
-		return deployed("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
+		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}
 	p := progress.StartParts(c.Root().Writer, len(s.PartNames()), stack.Stopping, stack.Stopped)
 	defer p.End()

@@ -17,7 +17,7 @@ import (
 )
 
 // addressTable renders a table of the addresses that clients and operators use.
-func addresses(topo *topology.Topology) string {
+func addressTable(topo *topology.Topology) string {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"", "router", "region", "nats", "nats monitor", "postgres"})
@@ -32,18 +32,18 @@ func addresses(topo *topology.Topology) string {
 }
 
 // printWelcome prints the endpoints and some commands to try.
-func welcome(out io.Writer, s *stack.Stack) {
+func printWelcome(out io.Writer, s *stack.Stack) {
 	world := s.Topology()
 	first, last := world.Regions[0], world.Regions[len(world.Regions)-1]
 	near, far := world.Scheme()+"://"+first.Router, world.Scheme()+"://"+last.Router
-	fmt.Fprintf(out, "%s\nWatch: %s/console\n", addresses(world), near)
-	logIn(out, world)
+	fmt.Fprintf(out, "%s\nWatch: %s/console\n", addressTable(world), near)
+	printLoginHint(out, world)
 	fmt.Fprintf(out, `Try:
   %[1]s -X POST %[3]s/counter/a/incr
   %[2]s %[4]s/counter/a
   %[1]s -X PUT %[3]s/profile/ada -d '{"name":"Ada"}'
   pangea psql %[5]s -c "select * from counter_value"
-`, curl(world, trust.Writer), curl(world, trust.Reader), near, far, last.Name)
+`, curlCommand(world, trust.Writer), curlCommand(world, trust.Reader), near, far, last.Name)
 	if first != last {
 		fmt.Fprintf(out, "  pangea chaos partition %s %s\n", first.Name, last.Name)
 	}
@@ -54,33 +54,33 @@ func welcome(out io.Writer, s *stack.Stack) {
 }
 
 // printLoginHint prints how to log in to the console from a browser, if the world uses TLS.
-func logIn(out io.Writer, world *topology.Topology) {
+func printLoginHint(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
-			typed(trust.AuthorityFile(dir)), typed(filepath.Dir(trust.TokenFile(dir, trust.Reader))))
+			shellPath(trust.AuthorityFile(dir)), shellPath(filepath.Dir(trust.TokenFile(dir, trust.Reader))))
 	}
 }
 
 // curlCommand returns the start of a curl command line, with the CA and role's token if the world uses TLS.
-func curl(world *topology.Topology, role trust.Role) string {
+func curlCommand(world *topology.Topology, role trust.Role) string {
 	dir := world.TrustDir()
 	if dir == "" {
 		return "curl"
 	}
-	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, typed(trust.AuthorityFile(dir)), typed(trust.TokenFile(dir, role)))
+	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, shellPath(trust.AuthorityFile(dir)), shellPath(trust.TokenFile(dir, role)))
 }
 
-var plainPath = regexp.MustCompile(`^[\w./][\w./-]*$`)
+var shellSafePath = regexp.MustCompile(`^[\w./][\w./-]*$`)
 
 // shellPath formats path for pasting into a shell: relative to the working directory if it is below it, and quoted if
 // necessary.
-func typed(path string) string {
+func shellPath(path string) string {
 	if here, err := os.Getwd(); err == nil {
 		if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
 			path = below
 		}
 	}
-	if plainPath.MatchString(path) {
+	if shellSafePath.MatchString(path) {
 		return path
 	}
 	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"

@@ -63,10 +63,10 @@ func worldCommand() *cli.Command {
 }
 
 // worldStatusTimeout bounds the total time for fetching /world from all regions.
-const askedFor = 5 * time.Second
+const worldStatusTimeout = 5 * time.Second
 
 func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	ctx, cancel := context.WithTimeout(ctx, askedFor)
+	ctx, cancel := context.WithTimeout(ctx, worldStatusTimeout)
 	defer cancel()
 	var answers []region.WorldStatus
 	var troubles []error

@@ -65,7 +65,7 @@ func rootCommand() *cli.Command {
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
 			inCategory("1. Try a world on this machine", append(local.TryCommands(),
-				commandGroup("compose", "run the world in containers; needs a checkout", local.Compose()))...),
+				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
 			inCategory("2. Operate a world, local or deployed", local.OperateCommands()...),
 			inCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
 			inCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),

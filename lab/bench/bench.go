@@ -77,7 +77,7 @@ func Command() *cli.Command {
 			&cli.BoolFlag{Name: "secure", Usage: "measure with TLS and tokens", DefaultText: "as in topology.yaml"},
 			&cli.StringFlag{Name: "json", Usage: "`FILE` to leave all figures in, - for stdout"},
 		},
-		Action: local.Founding(run),
+		Action: local.WithInitializedStack(run),
 	}
 }
 

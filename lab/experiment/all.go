@@ -41,7 +41,7 @@ func (t Suite) Commands() []*cli.Command {
 			&cli.StringFlag{Name: "out", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"},
 			&cli.StringSliceFlag{Name: "only", Usage: "run only the experiments with these `NAMES`", DefaultText: "all"},
 		},
-		Action: local.Founding(t.run),
+		Action: local.WithInitializedStack(t.run),
 	}
 	commands := []*cli.Command{all}
 	for _, x := range t {

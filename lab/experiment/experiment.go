@@ -55,7 +55,7 @@ func (x Experiment) Command() *cli.Command {
 	}
 	return &cli.Command{
 		Name: x.Name, Aliases: x.Aliases, Usage: x.Usage, Description: x.Help, Flags: flags,
-		Action: local.Founding(x.run),
+		Action: local.WithInitializedStack(x.run),
 	}
 }
 

@@ -72,7 +72,7 @@ func Command() *cli.Command {
 			&cli.BoolFlag{Name: "erase", Usage: "erase people in every world, or with --erase=false in none", DefaultText: "in a third, and in those of one region"},
 			&cli.IntFlag{Name: "times", Value: 1, Usage: "play FILE this many times, or until a promise is broken"},
 		},
-		Action: local.Founding(run),
+		Action: local.WithInitializedStack(run),
 	}
 }
 

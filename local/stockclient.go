@@ -23,33 +23,33 @@ import (
 )
 
 // stockTimeout bounds one stock request. It exceeds the time after which a region itself rejects the request.
-const stockWithin = 15 * time.Second
+const stockTimeout = 15 * time.Second
 
 // stockClient sends stock requests directly to regions, bypassing the routers.
-type shop struct {
-	topo   *topology.Topology
-	via    *http.Client
-	notes  io.Writer
-	passed map[string]bool // regions whose request failed; they are retried only as the last resort
+type stockClient struct {
+	topo          *topology.Topology
+	client        *http.Client
+	warnings      io.Writer
+	failedRegions map[string]bool // regions whose request failed; they are retried only as the last resort
 }
 
 // stockRow is one region's view of a stock record.
 type stockRow struct {
-	Key      string           `json:"key"`
-	Left     int64            `json:"left"`
-	Frozen   int64            `json:"frozen"`
-	Shares   map[string]int64 `json:"shares"`
-	FrozenIn map[string]int64 `json:"frozen_in"`
-	Region   string           `json:"region"`
+	Key            string           `json:"key"`
+	Remaining      int64            `json:"left"`
+	Frozen         int64            `json:"frozen"`
+	Shares         map[string]int64 `json:"shares"`
+	FrozenByRegion map[string]int64 `json:"frozen_in"`
+	Region         string           `json:"region"`
 }
 
-func newShop(topo *topology.Topology, notes io.Writer) *shop {
-	return &shop{topo: topo, via: trust.Direct(topo), notes: notes, passed: map[string]bool{}}
+func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
+	return &stockClient{topo: topo, client: trust.Direct(topo), warnings: notes, failedRegions: map[string]bool{}}
 }
 
 // regionsForKey returns the regions that may receive key: its home region if it is pinned (I11), or else all. The first
 // region in the result is responsible for releasing frozen units.
-func (s *shop) regionsOf(key string) []string {
+func (s *stockClient) regionsForKey(key string) []string {
 	if _, home := s.topo.Pins.Find(key); home != "" {
 		return []string{home}
 	}
@@ -57,14 +57,14 @@ func (s *shop) regionsOf(key string) []string {
 }
 
 // send tries r on each region in turn, until one succeeds or returns a client error.
-func (s *shop) ask(ctx context.Context, regions []string, r request.Request) (answer request.Answer, err error) {
+func (s *stockClient) send(ctx context.Context, regions []string, r request.Request) (answer request.Answer, err error) {
 	for i, name := range regions {
 		last := i == len(regions)-1
-		if s.passed[name] && !last {
+		if s.failedRegions[name] && !last {
 			continue
 		}
-		patient, cancel := context.WithTimeout(ctx, stockWithin)
-		answer, err = request.Do(patient, s.via, s.topo.URLs()[name], r)
+		patient, cancel := context.WithTimeout(ctx, stockTimeout)
+		answer, err = request.Do(patient, s.client, s.topo.URLs()[name], r)
 		if cancel(); err == nil {
 			break
 		}
@@ -72,23 +72,23 @@ func (s *shop) ask(ctx context.Context, regions []string, r request.Request) (an
 		if err = fmt.Errorf("%s: %w", name, err); last || ctx.Err() != nil || answered && p.Status < 500 {
 			break
 		}
-		s.passed[name] = true
-		fmt.Fprintf(s.notes, "%v; asking the next region\n", err)
+		s.failedRegions[name] = true
+		fmt.Fprintf(s.warnings, "%v; asking the next region\n", err)
 	}
 	return answer, err
 }
 
-func (s *shop) read(ctx context.Context, regions []string, key string) (stockRow, error) {
-	a, err := s.ask(ctx, regions, request.Read("stock", key))
+func (s *stockClient) read(ctx context.Context, regions []string, key string) (stockRow, error) {
+	a, err := s.send(ctx, regions, request.Read("stock", key))
 	return stockRow{key, a.Left, a.Frozen, a.Shares, a.FrozenIn, a.Region}, err
 }
 
 // listFrozen returns the stocks that have frozen units. On error it also returns the stocks found so far.
-func (s *shop) frozen(ctx context.Context) ([]stockRow, error) {
+func (s *stockClient) listFrozen(ctx context.Context) ([]stockRow, error) {
 	found := map[string]stockRow{}
-	err := s.list(ctx, "", found)
+	err := s.collectFrozen(ctx, "", found)
 	for _, prefix := range slices.Sorted(maps.Keys(s.topo.Pins.Overlapping(""))) {
-		err = errors.Join(err, s.list(ctx, prefix, found))
+		err = errors.Join(err, s.collectFrozen(ctx, prefix, found))
 	}
 	rows := make([]stockRow, 0, len(found))
 	for _, key := range slices.Sorted(maps.Keys(found)) {
@@ -98,13 +98,13 @@ func (s *shop) frozen(ctx context.Context) ([]stockRow, error) {
 }
 
 // collectFrozen adds to found every stock under prefix that has frozen units.
-func (s *shop) list(ctx context.Context, prefix string, found map[string]stockRow) error {
+func (s *stockClient) collectFrozen(ctx context.Context, prefix string, found map[string]stockRow) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
-		regions := s.regionsOf(prefix)
-		if home := s.regionsOf(rest.After); len(home) == 1 {
+		regions := s.regionsForKey(prefix)
+		if home := s.regionsForKey(rest.After); len(home) == 1 {
 			regions = home
 		}
-		page, err := s.ask(ctx, regions, request.List("stock", rest))
+		page, err := s.send(ctx, regions, request.List("stock", rest))
 		var rows []stockRow
 		if err == nil {
 			err = json.Unmarshal(page.Items, &rows)
@@ -121,16 +121,16 @@ func (s *shop) list(ctx context.Context, prefix string, found map[string]stockRo
 }
 
 func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error) {
-	shop, rows := newShop(s.Topology(), program.ProgressWriter(c)), []stockRow{}
+	shop, rows := newStockClient(s.Topology(), program.ProgressWriter(c)), []stockRow{}
 	for _, key := range c.Args().Slice() {
-		row, err := shop.read(ctx, shop.regionsOf(key), key)
+		row, err := shop.read(ctx, shop.regionsForKey(key), key)
 		if err != nil {
 			return fmt.Errorf("read the stock %.80q: %w", key, err)
 		}
 		rows = append(rows, row)
 	}
 	if !c.Args().Present() {
-		if rows, err = shop.frozen(ctx); err != nil {
+		if rows, err = shop.listFrozen(ctx); err != nil {
 			err = fmt.Errorf("the list may lack stocks: %w", err)
 		}
 	}
@@ -148,7 +148,7 @@ func writeStocks(w io.Writer, rows []stockRow) {
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"key", "left", "on sale", "frozen", "as known to"})
 	for _, r := range rows {
-		t.AppendRow(table.Row{r.Key, r.Left, byRegion(r.Shares), byRegion(r.FrozenIn), r.Region})
+		t.AppendRow(table.Row{r.Key, r.Remaining, formatByRegion(r.Shares), formatByRegion(r.FrozenByRegion), r.Region})
 	}
 	fmt.Fprintln(w, t.Render())
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.Frozen > 0 }) {
@@ -157,7 +157,7 @@ func writeStocks(w io.Writer, rows []stockRow) {
 }
 
 // formatByRegion formats unit counts per region, as in "eu 2, us 3".
-func byRegion(pieces map[string]int64) string {
+func formatByRegion(pieces map[string]int64) string {
 	if len(pieces) == 0 {
 		return "-"
 	}
