@@ -18,7 +18,7 @@ func Unpack(ctx context.Context, dir, name string) (err error) {
 	if _, err := exec.LookPath("apt-get"); err != nil {
 		return fmt.Errorf("%s must be installed, and there is no apt-get to fetch it with: install it and repeat", name)
 	}
-	if Allowed() {
+	if CanInstall() {
 		if err := Update(ctx); err != nil {
 			return err
 		}
@@ -28,7 +28,7 @@ func Unpack(ctx context.Context, dir, name string) (err error) {
 		return fmt.Errorf("create a directory for %s: %w", name, err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
-	if err := run(ctx, work, "download", "-q", name); err != nil {
+	if err := runAptGet(ctx, work, "download", "-q", name); err != nil {
 		return err
 	}
 	packages, err := filepath.Glob(filepath.Join(work, "*.deb"))

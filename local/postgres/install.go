@@ -41,7 +41,7 @@ func Ensure(ctx context.Context, say func(string)) (Binaries, error) {
 
 func install(ctx context.Context, say func(string)) (Binaries, error) {
 	var failed []error
-	if apt.Allowed() && apt.Update(ctx) == nil && aptVersion(ctx) >= minVersion {
+	if apt.CanInstall() && apt.Update(ctx) == nil && aptVersion(ctx) >= minVersion {
 		say("installing PostgreSQL with apt-get (a minute or two)")
 		if err := aptInstall(ctx); err != nil {
 			failed = append(failed, err)
