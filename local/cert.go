@@ -104,7 +104,7 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 		t.SetStyle(table.StyleLight)
 		t.AppendHeader(table.Row{"holder", "serial", "hosts", "expires", "state"})
 		for _, one := range list {
-			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.Condition()})
+			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.StateWithReason()})
 		}
 		t.Render()
 	})
@@ -134,7 +134,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 			return err
 		}
 		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), shellPath(next.File))
-		if former.State == cert.Valid || former.State == cert.Due || former.State == cert.WrongHost {
+		if former.State == cert.Valid || former.State == cert.RenewalDue || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
 				former.Serial, formatDate(former.Expires), shellPath(trust.RevokedFile(world.TrustDir())))
 		}
@@ -163,7 +163,7 @@ func certsToRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, 
 	}
 	chosen, err = d.List()
 	return slices.DeleteFunc(chosen, func(one cert.Certificate) bool {
-		return one.Holder == trust.Holder{} || one.State != cert.Due && one.State != cert.Expired && one.State != cert.WrongHost
+		return one.Holder == trust.Holder{} || one.State != cert.RenewalDue && one.State != cert.Expired && one.State != cert.WrongHost
 	}), err
 }
 

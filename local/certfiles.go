@@ -24,7 +24,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 	if err == nil {
 		err = checkServerCerts(world, d)
 	}
-	if err == nil && !d.Signs() { // the certificates exist, and tokens can be created without the CA key
+	if err == nil && !d.CanSign() { // the certificates exist, and tokens can be created without the CA key
 		made, err = trust.Complete(world)
 	}
 	out := c.Root().Writer
@@ -49,15 +49,15 @@ func checkServerCerts(world *topology.Topology, d cert.Directory) error {
 	}
 	var bad, requests []string
 	for _, c := range list {
-		if hosts, needed := trust.Parts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.Due {
-			bad = append(bad, c.Name+" is "+c.Condition())
-			requests = append(requests, d.Request(c.Holder, hosts))
+		if hosts, needed := trust.Parts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.RenewalDue {
+			bad = append(bad, c.Name+" is "+c.StateWithReason())
+			requests = append(requests, d.DescribeSigningRequest(c.Holder, hosts))
 		}
 	}
 	switch {
 	case len(bad) == 0:
 		return nil
-	case d.Signs():
+	case d.CanSign():
 		return fmt.Errorf("%s. `pangea cert renew NAME` makes a new certificate", strings.Join(bad, "; "))
 	}
 	return fmt.Errorf("%s. There is no ca.key here: run this where it is, or ask the authority of ca.pem for these, "+

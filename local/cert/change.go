@@ -19,13 +19,13 @@ import (
 func Subject(h trust.Holder) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
 
 // CanSign reports whether the directory contains the CA's private key.
-func (d Directory) Signs() bool {
+func (d Directory) CanSign() bool {
 	_, err := os.Stat(trust.AuthorityKeyFile(d.path))
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
 // DescribeSigningRequest describes the certificate that an external CA must issue for h.
-func (d Directory) Request(h trust.Holder, hosts []string) string {
+func (d Directory) DescribeSigningRequest(h trust.Holder, hosts []string) string {
 	usages := "clientAuth"
 	if h.Serves() {
 		usages = "serverAuth and clientAuth, alternative names " + strings.Join(hosts, ", ")
@@ -73,25 +73,25 @@ func (d Directory) Issue(role, name string, life time.Duration) (Certificate, er
 
 // Renew replaces previous with a new certificate and key. The new certificate covers the hosts of previous, the
 // holder's hosts in topology.yaml, and extraHosts.
-func (d Directory) Renew(former Certificate, more []string, life time.Duration) (Certificate, error) {
-	for _, host := range more {
+func (d Directory) Renew(previous Certificate, extraHosts []string, life time.Duration) (Certificate, error) {
+	for _, host := range extraHosts {
 		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
-			return former, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
+			return previous, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
 		}
 	}
-	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(former.Hosts, trust.Parts(d.world)[former.Holder], more))))
+	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(previous.Hosts, trust.Parts(d.world)[previous.Holder], extraHosts))))
 	if _, err := d.List(); err != nil {
-		return former, err
+		return previous, err
 	}
-	if !d.Signs() {
-		return former, fmt.Errorf("there is no %s: run this where it is, or ask your authority for %s", trust.AuthorityKeyFile(d.path), d.Request(former.Holder, hosts))
+	if !d.CanSign() {
+		return previous, fmt.Errorf("there is no %s: run this where it is, or ask your authority for %s", trust.AuthorityKeyFile(d.path), d.DescribeSigningRequest(previous.Holder, hosts))
 	}
-	if err := trust.Issue(d.path, former.Holder, hosts, life); err != nil {
-		return former, err
+	if err := trust.Issue(d.path, previous.Holder, hosts, life); err != nil {
+		return previous, err
 	}
-	next, err := d.Find(former.Holder.String())
-	if err == nil && next.State != Valid && next.State != Due {
-		err = fmt.Errorf("the new certificate of %s is %s. Check its authority with `pangea cert show`", next.Name, next.Condition())
+	next, err := d.Find(previous.Holder.String())
+	if err == nil && next.State != Valid && next.State != RenewalDue {
+		err = fmt.Errorf("the new certificate of %s is %s. Check its authority with `pangea cert show`", next.Name, next.StateWithReason())
 	}
 	return next, err
 }

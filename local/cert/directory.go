@@ -19,13 +19,13 @@ import (
 type State string
 
 const (
-	Valid     State = "valid"
-	Due       State = "due" // still valid, but close to expiry
-	Expired   State = "expired"
-	Revoked   State = "revoked"
-	Invalid   State = "invalid"
-	WrongHost State = "wrong-host" // lacks the server's host name: peers accept it, clients do not
-	Missing   State = "missing"    // a server in topology.yaml has no certificate file
+	Valid      State = "valid"
+	RenewalDue State = "due" // still valid, but close to expiry
+	Expired    State = "expired"
+	Revoked    State = "revoked"
+	Invalid    State = "invalid"
+	WrongHost  State = "wrong-host" // lacks the server's host name: peers accept it, clients do not
+	Missing    State = "missing"    // a server in topology.yaml has no certificate file
 )
 
 // Certificate describes one certificate file in a Directory.
@@ -64,7 +64,7 @@ func (d Directory) List() ([]Certificate, error) {
 	}
 	var list []Certificate
 	for _, a := range t.Authorities() {
-		list = append(list, Certificate{Name: "authority", File: trust.AuthorityFile(d.path)}.of(a))
+		list = append(list, Certificate{Name: "authority", File: trust.AuthorityFile(d.path)}.withDetails(a))
 	}
 	holders, err := d.holders()
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
@@ -98,7 +98,7 @@ func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
 	c := Certificate{Name: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
 	found, err := t.Inspect(h)
 	if found.Leaf != nil {
-		c = c.of(found)
+		c = c.withDetails(found)
 	}
 	if errors.Is(err, fs.ErrNotExist) || c.State == Revoked || c.State == Expired {
 		return c
@@ -112,7 +112,7 @@ func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
 }
 
 // withDetails returns c with the serial number, hosts, expiry and state taken from x.
-func (c Certificate) of(x trust.Description) Certificate {
+func (c Certificate) withDetails(x trust.Description) Certificate {
 	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.Identifier(x.Leaf), x.Limit.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {
 		c.Hosts = append(c.Hosts, ip.String())
@@ -126,12 +126,12 @@ func (c Certificate) of(x trust.Description) Certificate {
 	case now.After(c.Expires):
 		c.State = Expired
 	case now.After(x.Due):
-		c.State = Due
+		c.State = RenewalDue
 	}
 	return c
 }
 
 // StateWithReason returns "state: reason", or only the state if there is no reason.
-func (c Certificate) Condition() string {
+func (c Certificate) StateWithReason() string {
 	return strings.TrimSuffix(string(c.State)+": "+c.Reason, ": ")
 }

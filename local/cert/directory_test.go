@@ -37,7 +37,7 @@ func TestList_ChecksChainKeyAndHost(t *testing.T) {
 		{router, routed.Chain + routed.Key, "wrong-host: its certificate lacks the host us.example", routed},
 	} {
 		trusttest.Write(t, trust.CertificateFile(dir, c.holder), c.file)
-		if got, err := d.Find(c.holder.String()); !strings.HasPrefix(got.Condition(), c.want) || !got.Expires.Equal(c.limit.Leaf.NotAfter) {
+		if got, err := d.Find(c.holder.String()); !strings.HasPrefix(got.StateWithReason(), c.want) || !got.Expires.Equal(c.limit.Leaf.NotAfter) {
 			t.Errorf("got %+v, %v; want %s, until %s", got, err, c.want, c.limit.Leaf.NotAfter)
 		}
 	}
