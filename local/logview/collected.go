@@ -40,7 +40,7 @@ func (l line) attr(key string) string {
 }
 
 // entryID returns the origin, epoch and sequence number of the replication log entry that the line refers to, or "".
-func (l line) entry() string {
+func (l line) entryID() string {
 	if l.attr("seq") == "" {
 		return ""
 	}

@@ -44,7 +44,7 @@ func parseSlog(text string) (l line, ok bool) {
 		if !valid {
 			return l, false
 		}
-		if !l.set(key, value) {
+		if !l.setStandardField(key, value) {
 			l.attrs = append(l.attrs, slog.String(key, value))
 		}
 		text = strings.TrimPrefix(after, " ")
@@ -67,7 +67,7 @@ func cutValue(text string) (value, rest string, ok bool) {
 }
 
 // setStandardField stores value if key names the time, level or message, and reports whether it did.
-func (l *line) set(key, value string) bool {
+func (l *line) setStandardField(key, value string) bool {
 	switch key {
 	case "time":
 		l.time, _ = time.Parse(time.RFC3339Nano, value)
@@ -82,10 +82,10 @@ func (l *line) set(key, value string) bool {
 }
 
 // postgresLine matches a Postgres log line written with log_line_prefix '%m [%p] '.
-var postgres = regexp.MustCompile(`^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}) UTC \[(\d+)\] (\w+):  (.*)$`)
+var postgresLine = regexp.MustCompile(`^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}) UTC \[(\d+)\] (\w+):  (.*)$`)
 
 func parsePostgres(text string) (l line, ok bool) {
-	m := postgres.FindStringSubmatch(text)
+	m := postgresLine.FindStringSubmatch(text)
 	if m == nil {
 		return l, false
 	}
@@ -113,7 +113,7 @@ func parseJSON(text string) (l line, ok bool) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		value, isText := fields[key].(string)
-		if !isText || !l.set(key, value) {
+		if !isText || !l.setStandardField(key, value) {
 			l.attrs = append(l.attrs, slog.Any(key, fields[key]))
 		}
 	}

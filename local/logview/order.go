@@ -9,32 +9,32 @@ import (
 )
 
 // sortableLine is a log line with the time used to sort it, which may be later than its timestamp.
-type placed struct {
+type sortableLine struct {
 	line
-	at time.Time
+	sortTime time.Time
 }
 
 // moveAfter makes p sort after t.
-func (p *placed) after(t time.Time) {
-	if !p.at.After(t) {
-		p.at = t.Add(time.Nanosecond)
+func (p *sortableLine) moveAfter(t time.Time) {
+	if !p.sortTime.After(t) {
+		p.sortTime = t.Add(time.Nanosecond)
 	}
 }
 
 // sortCausally sorts the lines of a trace by time. Because timestamps have millisecond resolution and clocks differ, it
 // also preserves the order of lines within each process, and the order of each entry's replication stages.
-func inOrder(lines []line) []line {
+func sortCausally(lines []line) []line {
 	slices.SortStableFunc(lines, func(a, b line) int { return a.time.Compare(b.time) })
-	all, last := make([]placed, len(lines)), map[string]time.Time{}
+	all, last := make([]sortableLine, len(lines)), map[string]time.Time{}
 	for i, l := range lines {
-		all[i] = placed{l, l.time.Add(time.Duration(l.step()) * time.Microsecond)}
+		all[i] = sortableLine{l, l.time.Add(time.Duration(l.stageRank()) * time.Microsecond)}
 		if l.attr(trace.Key) != "" {
-			all[i].after(last[l.part])
-			last[l.part] = all[i].at
+			all[i].moveAfter(last[l.part])
+			last[l.part] = all[i].sortTime
 		}
 	}
 	orderStages(all)
-	slices.SortStableFunc(all, func(a, b placed) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(all, func(a, b sortableLine) int { return a.sortTime.Compare(b.sortTime) })
 	for i := range all {
 		lines[i] = all[i].line
 	}
@@ -43,7 +43,7 @@ func inOrder(lines []line) []line {
 
 // stageRank returns the position of the line's message in the normal course of a request. It breaks ties between equal
 // timestamps.
-func (l line) step() int {
+func (l line) stageRank() int {
 	const routerAnswered = "the router has responded"
 	text := l.text
 	if text == trace.Answered && l.attr("router") != "" {
@@ -54,7 +54,7 @@ func (l line) step() int {
 
 // orderStages adjusts sort times so that each entry appears as committed, shipped, received and merged in that order.
 // all must be sorted by time.
-func orderStages(all []placed) {
+func orderStages(all []sortableLine) {
 	type reached struct{ entry, stage, part string }
 	first := map[reached]time.Time{}
 	for _, stage := range []string{region.Committed, region.Shipped, region.Received, region.Merged} {
@@ -63,12 +63,12 @@ func orderStages(all []placed) {
 			if p.text != stage {
 				continue
 			}
-			entry, origin := p.entry(), "region-"+p.attr("origin")
-			p.after(first[reached{entry, region.Committed, origin}])
-			p.after(first[reached{entry, region.Shipped, origin}])
-			p.after(first[reached{entry, region.Received, p.part}])
+			entry, origin := p.entryID(), "region-"+p.attr("origin")
+			p.moveAfter(first[reached{entry, region.Committed, origin}])
+			p.moveAfter(first[reached{entry, region.Shipped, origin}])
+			p.moveAfter(first[reached{entry, region.Received, p.part}])
 			if here := (reached{entry, stage, p.part}); first[here].IsZero() {
-				first[here] = p.at
+				first[here] = p.sortTime
 			}
 		}
 	}

@@ -25,8 +25,8 @@ func (s Source) Exists() bool {
 // reader reads the end of one log file, and then follows it.
 type reader struct {
 	Source
-	end  int64     // the number of bytes consumed by tail
-	last time.Time // the most recent timestamp parsed
+	offset   int64     // the number of bytes consumed by tail
+	lastTime time.Time // the most recent timestamp parsed
 }
 
 // tail returns the last n complete lines. An incomplete last line is read later, by follow.
@@ -38,8 +38,8 @@ func (r *reader) tail(n int) (lines []line, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the log of %s: %w", r.Part, err)
 	}
-	r.end = int64(bytes.LastIndexByte(content, '\n') + 1)
-	texts := slices.Collect(bytes.Lines(content[:r.end]))
+	r.offset = int64(bytes.LastIndexByte(content, '\n') + 1)
+	texts := slices.Collect(bytes.Lines(content[:r.offset]))
 	for _, text := range texts[max(0, len(texts)-n):] {
 		lines = append(lines, r.parse(string(text)))
 	}
@@ -50,15 +50,15 @@ func (r *reader) tail(n int) (lines []line, err error) {
 func (r *reader) parse(text string) line {
 	l := parse(r.Part, strings.TrimRight(text, "\r\n"))
 	if l.time.IsZero() {
-		l.time = r.last
+		l.time = r.lastTime
 	}
-	r.last = l.time
+	r.lastTime = l.time
 	return l
 }
 
 // follow calls show for each line appended to the file, until ctx is done.
 func (r *reader) follow(ctx context.Context, show func(line) error) error {
-	cmd := exec.CommandContext(ctx, "tail", "-c", fmt.Sprintf("+%d", r.end+1), "-F", r.File)
+	cmd := exec.CommandContext(ctx, "tail", "-c", fmt.Sprintf("+%d", r.offset+1), "-F", r.File)
 	added, err := cmd.StdoutPipe()
 	if err != nil {
 		return err

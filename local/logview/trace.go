@@ -18,8 +18,8 @@ var ErrNoTrace = errors.New("no line has the trace")
 
 // Limits of a search for a trace.
 const (
-	maxLine  = 64 << 10 // longer lines are skipped
-	maxFound = 100_000  // a trace with more lines is an error
+	maxLineBytes  = 64 << 10 // longer lines are skipped
+	maxTraceLines = 100_000  // a trace with more lines is an error
 )
 
 // Input is a named stream of log lines from any number of regions and routers, in any order.
@@ -31,14 +31,14 @@ type Input struct {
 // ShowTrace prints, in causal order, the lines with trace ID id and the lines about the replication of that trace's
 // writes.
 func (v *View) ShowTrace(id string, inputs []Input) error {
-	lines, err := find(id, inputs)
+	lines, err := findTraceLines(id, inputs)
 	if err != nil {
 		return err
 	}
 	for _, l := range lines {
-		v.width = max(v.width, len(l.part))
+		v.nameWidth = max(v.nameWidth, len(l.part))
 	}
-	for _, l := range inOrder(lines) {
+	for _, l := range sortCausally(lines) {
 		if !v.json { // drop the attributes that repeat the trace ID or the process name
 			l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == trace.Key || a.Key == "region" || a.Key == "router" })
 		}
@@ -51,7 +51,7 @@ func (v *View) ShowTrace(id string, inputs []Input) error {
 }
 
 // traceSearch collects the log lines of one trace.
-type search struct {
+type traceSearch struct {
 	id      string
 	found   []line
 	entries map[string]bool // IDs of the replication log entries that the trace's lines refer to
@@ -60,16 +60,16 @@ type search struct {
 // findTraceLines returns the log lines of trace id. It reads each input only once, because it may be a pipe. Lines
 // about a replication log entry can precede the line that links the entry to the trace, so they are spooled to a
 // temporary file for a second pass.
-func find(id string, inputs []Input) ([]line, error) {
+func findTraceLines(id string, inputs []Input) ([]line, error) {
 	later, err := os.CreateTemp("", "pangea-trace-")
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary file: %w: set TMPDIR to a folder with free space", err)
 	}
 	defer later.Close()
 	_ = os.Remove(later.Name()) // the open descriptor keeps the file usable
-	s, kept := &search{id: id, entries: map[string]bool{}}, bufio.NewWriter(later)
+	s, kept := &traceSearch{id: id, entries: map[string]bool{}}, bufio.NewWriter(later)
 	for _, in := range inputs {
-		if err := eachLine(in, func(text string) error { return s.byID(text, kept) }); err != nil {
+		if err := eachLine(in, func(text string) error { return s.matchTraceID(text, kept) }); err != nil {
 			return nil, fmt.Errorf("read %s: %w", in.Name, err)
 		}
 	}
@@ -82,13 +82,13 @@ func find(id string, inputs []Input) ([]line, error) {
 	if _, err := later.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	err = eachLine(later, s.byEntry)
+	err = eachLine(later, s.matchEntry)
 	return s.found, err
 }
 
 // matchTraceID collects the line text if it has the trace ID. A line that may refer to a replication log entry is
 // written to later for the second pass.
-func (s *search) byID(text string, later *bufio.Writer) error {
+func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
 	if !strings.Contains(text, s.id) {
 		if strings.Contains(text, "seq") {
 			_, _ = later.WriteString(text + "\n") // Flush reports any write error
@@ -99,7 +99,7 @@ func (s *search) byID(text string, later *bufio.Writer) error {
 	if l.attr(trace.Key) != s.id {
 		return nil
 	}
-	if entry := l.entry(); entry != "" {
+	if entry := l.entryID(); entry != "" {
 		s.entries[entry] = true
 	}
 	return s.add(l)
@@ -107,22 +107,22 @@ func (s *search) byID(text string, later *bufio.Writer) error {
 
 // matchEntry collects the line text if it refers to a replication log entry of the trace. It skips lines of other
 // traces whose writes share that entry.
-func (s *search) byEntry(text string) error {
-	if l := parseCollected(text); s.entries[l.entry()] && l.attr(trace.Key) == "" {
+func (s *traceSearch) matchEntry(text string) error {
+	if l := parseCollected(text); s.entries[l.entryID()] && l.attr(trace.Key) == "" {
 		return s.add(l)
 	}
 	return nil
 }
 
-func (s *search) add(l line) error {
-	if s.found = append(s.found, l); len(s.found) > maxFound {
-		return fmt.Errorf("the trace has more than %d lines: give the logs of a shorter time", maxFound)
+func (s *traceSearch) add(l line) error {
+	if s.found = append(s.found, l); len(s.found) > maxTraceLines {
+		return fmt.Errorf("the trace has more than %d lines: give the logs of a shorter time", maxTraceLines)
 	}
 	return nil
 }
 
 func eachLine(r io.Reader, take func(string) error) error {
-	lines := bufio.NewReaderSize(r, maxLine)
+	lines := bufio.NewReaderSize(r, maxLineBytes)
 	for skips := false; ; {
 		text, more, err := lines.ReadLine()
 		if err == io.EOF {

@@ -66,7 +66,7 @@ func TestShowTrace_JoinsAndOrdersJournalsOfAnyFormat(t *testing.T) {
 	for name, format := range formats {
 		var inputs []Input
 		for _, journal := range []string{journalOfEU, journalOfUS} {
-			text := strings.Repeat("x", maxLine) + strings.SplitAfter(journalOfUS, "\n")[0] // too long
+			text := strings.Repeat("x", maxLineBytes) + strings.SplitAfter(journalOfUS, "\n")[0] // too long
 			for l := range strings.Lines(journal) {
 				text += format(strings.TrimSuffix(l, "\n")) + "\n"
 			}

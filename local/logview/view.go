@@ -14,19 +14,19 @@ import (
 )
 
 type View struct {
-	sources []Source
-	lines   int
-	handler slog.Handler
-	json    bool
-	color   bool
-	width   int // the length of the longest process name
+	sources   []Source
+	tailLines int
+	handler   slog.Handler
+	json      bool
+	color     bool
+	nameWidth int // the length of the longest process name
 }
 
 // New returns a view of the last lines of each source, which it writes to out.
 func New(out io.Writer, color bool, lines int, sources []Source) *View {
-	v := &View{sources: sources, lines: lines, color: color}
+	v := &View{sources: sources, tailLines: lines, color: color}
 	for _, s := range sources {
-		v.width = max(v.width, len(s.Part))
+		v.nameWidth = max(v.nameWidth, len(s.Part))
 	}
 	v.handler = tint.NewTextHandler(out, &tint.Options{Level: slog.LevelDebug, TimeFormat: "15:04:05.000", NoColor: !color})
 	return v
@@ -45,7 +45,7 @@ func (v *View) Show(ctx context.Context, follow bool) error {
 	readers := make([]*reader, len(v.sources))
 	for i, s := range v.sources {
 		readers[i] = &reader{Source: s}
-		lines, err := readers[i].tail(v.lines)
+		lines, err := readers[i].tail(v.tailLines)
 		if err != nil {
 			return err
 		}
@@ -73,13 +73,13 @@ func (v *View) write(l line) error {
 		r.AddAttrs(append([]slog.Attr{slog.String("part", l.part)}, l.attrs...)...)
 		return v.handler.Handle(context.Background(), r)
 	}
-	part := fmt.Sprintf("%-*s", v.width, l.part)
+	part := fmt.Sprintf("%-*s", v.nameWidth, l.part)
 	if v.color {
 		part = colorOf(l.part).Sprint(part)
 	}
 	r := slog.NewRecord(l.time, l.level, part+" "+l.text, 0)
 	for _, a := range l.attrs {
-		if !redundant(l.part, a) {
+		if !isRedundantAttr(l.part, a) {
 			r.AddAttrs(a)
 		}
 	}
@@ -87,7 +87,7 @@ func (v *View) write(l line) error {
 }
 
 // isRedundantAttr reports whether a only repeats the process name, as region=eu does for region-eu.
-func redundant(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
+func isRedundantAttr(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
 
 // colorOf returns the color for a process name. All processes of a region share one color.
 func colorOf(part string) text.Colors {
