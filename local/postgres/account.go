@@ -53,7 +53,7 @@ func Environment() []string {
 }
 
 // makeOwnedDir creates dir if necessary, and makes the account its owner.
-func (a account) own(dir string) error {
+func (a account) makeOwnedDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (a account) uid() int {
 
 // checkOwnership returns an error if a cluster in home belongs to another user, so that Postgres could not read it.
 // That happens if another user created the data, or if it was restored on a machine with different user IDs.
-func (a account) mayUse(home string) error {
+func (a account) checkOwnership(home string) error {
 	clusters, _ := os.ReadDir(home) // the directory may not exist yet
 	for _, c := range clusters {
 		info, err := c.Info()
@@ -90,7 +90,7 @@ func (a account) mayUse(home string) error {
 
 // canStoreIn reports whether the account really owns dir and can write to it. Some file systems map owners and ignore
 // chown.
-func (a account) keeps(ctx context.Context, dir string) bool {
-	d, ok := a.doorTo(ctx, dir)
-	return ok && a.program(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.path(dir)).Run() == nil
+func (a account) canStoreIn(ctx context.Context, dir string) bool {
+	d, ok := a.findDirAccess(ctx, dir)
+	return ok && a.commandWithAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.path(dir)).Run() == nil
 }

@@ -31,14 +31,14 @@ func (b Binaries) Path(program string) string { return filepath.Join(b.Dir, prog
 // Find returns the first usable binaries, or ErrNotFound. $PANGEA_PG_BIN overrides the search.
 func Find(ctx context.Context) (Binaries, error) {
 	if dir := os.Getenv("PANGEA_PG_BIN"); dir != "" {
-		b, err := inspect(ctx, dir)
+		b, err := inspectBinaries(ctx, dir)
 		if err != nil {
 			return Binaries{}, fmt.Errorf("PANGEA_PG_BIN: %w", err)
 		}
 		return b, nil
 	}
-	for _, dir := range places(ctx) {
-		if b, err := inspect(ctx, dir); err == nil {
+	for _, dir := range searchDirs(ctx) {
+		if b, err := inspectBinaries(ctx, dir); err == nil {
 			return b, nil
 		}
 	}
@@ -46,7 +46,7 @@ func Find(ctx context.Context) (Binaries, error) {
 }
 
 // searchDirs returns the directories to search for Postgres binaries, in order of preference.
-func places(ctx context.Context) []string {
+func searchDirs(ctx context.Context) []string {
 	var dirs []string
 	if path, err := exec.LookPath("postgres"); err == nil {
 		dirs = append(dirs, filepath.Dir(path))
@@ -62,7 +62,7 @@ func places(ctx context.Context) []string {
 		filepath.Join(downloadDir(), "bin"),
 	} {
 		found, _ := filepath.Glob(pattern) // the patterns are well formed
-		slices.SortFunc(found, func(a, b string) int { return cmp.Compare(number(b), number(a)) })
+		slices.SortFunc(found, func(a, b string) int { return cmp.Compare(firstNumber(b), firstNumber(a)) })
 		dirs = append(dirs, found...)
 	}
 	return dirs
@@ -71,13 +71,13 @@ func places(ctx context.Context) []string {
 var digits = regexp.MustCompile(`\d+`)
 
 // firstNumber returns the first integer in s. It extracts the major version from a path or from `postgres --version`.
-func number(s string) int {
+func firstNumber(s string) int {
 	n, _ := strconv.Atoi(digits.FindString(s)) // yields 0 if s has no digits
 	return n
 }
 
 // inspectBinaries checks that dir holds a recent enough Postgres that the server's account can execute.
-func inspect(ctx context.Context, dir string) (Binaries, error) {
+func inspectBinaries(ctx context.Context, dir string) (Binaries, error) {
 	acct, err := serverAccount()
 	if err != nil {
 		return Binaries{}, err
@@ -90,7 +90,7 @@ func inspect(ctx context.Context, dir string) (Binaries, error) {
 	if err != nil {
 		return Binaries{}, fmt.Errorf("run %s: %w", b.Path("postgres"), err)
 	}
-	if b.Version = number(string(out)); b.Version < minVersion {
+	if b.Version = firstNumber(string(out)); b.Version < minVersion {
 		return Binaries{}, fmt.Errorf("%s is PostgreSQL %d, want %d or newer", dir, b.Version, minVersion)
 	}
 	return b, nil

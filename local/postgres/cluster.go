@@ -26,7 +26,7 @@ type Cluster struct {
 	host, port     string
 	maxConnections int
 	bin            Binaries
-	door           door         // how Postgres programs reach the parent of dir; set by Prepare
+	access         dirAccess    // how Postgres programs reach the parent of dir; set by Prepare
 	template       string       // optional data directory that Init copies instead of running initdb
 	remove         func() error // deletes a temporary cluster; nil for other clusters
 }
@@ -47,7 +47,7 @@ func (c *Cluster) Dir() string { return c.dir }
 
 // SetTemplate makes Init copy the data directory template, which is created on first use. All clusters copied from one
 // template share a system identifier, as clones do.
-func (c *Cluster) From(template string) {
+func (c *Cluster) SetTemplate(template string) {
 	if template != "" {
 		c.template = fmt.Sprintf("%s-%d", template, c.bin.Version)
 	}
@@ -68,7 +68,7 @@ func (c *Cluster) Init(ctx context.Context) error {
 		return fmt.Errorf("make data directory: %w", err)
 	}
 	if _, missing := os.Stat(c.template); c.template != "" && missing == nil {
-		err = c.copy(ctx, fresh)
+		err = c.copyTemplate(ctx, fresh)
 	} else {
 		err = c.create(ctx, fresh)
 	}
@@ -80,14 +80,14 @@ func (c *Cluster) Init(ctx context.Context) error {
 
 // create initializes a data directory in dir, and saves a copy as the template if one is configured.
 func (c *Cluster) create(ctx context.Context, dir string) error {
-	if err := c.bin.account.own(dir); err != nil {
+	if err := c.bin.account.makeOwnedDir(dir); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
 	// Commits wait while a segment of the write-ahead log is made: 10 ms for 4 MB, 40 ms for the default of 16 MB.
-	if err := process.Run(c.program(ctx, "initdb", "-D", c.door.path(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
+	if err := process.Run(c.program(ctx, "initdb", "-D", c.access.path(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
 		return err
 	}
-	create := c.program(ctx, "postgres", "--single", "-D", c.door.path(dir), "postgres")
+	create := c.program(ctx, "postgres", "--single", "-D", c.access.path(dir), "postgres")
 	create.Stdin = strings.NewReader("CREATE DATABASE " + User + "\n")
 	if err := process.Run(create); err != nil || c.template == "" {
 		return err
@@ -104,11 +104,11 @@ func (c *Cluster) create(ctx context.Context, dir string) error {
 
 // copyTemplate copies the template to dir and syncs it to disk, as initdb does. Otherwise a crash could lose files, and
 // commits would wait for the kernel's writeback.
-func (c *Cluster) copy(ctx context.Context, dir string) error {
+func (c *Cluster) copyTemplate(ctx context.Context, dir string) error {
 	if err := copyTree(ctx, c.template, dir); err != nil {
 		return err
 	}
-	return process.Run(c.program(ctx, "initdb", "--sync-only", "-D", c.door.path(dir)))
+	return process.Run(c.program(ctx, "initdb", "--sync-only", "-D", c.access.path(dir)))
 }
 
 // copyTree copies a directory recursively, preserving ownership.
@@ -128,13 +128,13 @@ func (c *Cluster) checkVersion(written string) error {
 // killed server. The server must not be running.
 func (c *Cluster) Prepare(ctx context.Context) error {
 	home, ok := filepath.Dir(c.dir), false
-	if c.door, ok = c.bin.account.doorTo(ctx, home); !ok {
+	if c.access, ok = c.bin.account.findDirAccess(ctx, home); !ok {
 		return fmt.Errorf("the user of PostgreSQL cannot enter %s", home)
 	}
 	if err := c.Init(ctx); err != nil {
 		return err
 	}
-	for name, content := range map[string]string{"postgresql.conf": c.settingsText(ctx), "pg_hba.conf": access} {
+	for name, content := range map[string]string{"postgresql.conf": c.settingsText(ctx), "pg_hba.conf": hbaConf} {
 		if err := os.WriteFile(filepath.Join(c.dir, name), []byte(content), 0o600); err != nil {
 			return fmt.Errorf("write settings: %w", err)
 		}
@@ -147,16 +147,16 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 	if err := os.RemoveAll(c.socketDir()); err != nil {
 		return fmt.Errorf("remove stale socket: %w", err)
 	}
-	return c.bin.account.own(c.socketDir())
+	return c.bin.account.makeOwnedDir(c.socketDir())
 }
 
 // Command returns the command that runs the server, which logs to stderr. Call Prepare first.
 func (c *Cluster) Command() *exec.Cmd {
-	return c.program(context.Background(), "postgres", "-D", c.door.path(c.dir))
+	return c.program(context.Background(), "postgres", "-D", c.access.path(c.dir))
 }
 
 func (c *Cluster) program(ctx context.Context, name string, args ...string) *exec.Cmd {
-	return c.bin.account.program(ctx, c.door, c.bin.Path(name), args...)
+	return c.bin.account.commandWithAccess(ctx, c.access, c.bin.Path(name), args...)
 }
 
 // maxSocketPath is the longest path of a unix socket that every system accepts.
@@ -167,14 +167,14 @@ const maxSocketPath = 103
 // connection string.
 func (c *Cluster) socketDir() string {
 	dir := c.dir + ".socket"
-	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && plain.MatchString(dir) {
+	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && shellSafePath.MatchString(dir) {
 		return dir
 	}
-	return "/tmp/pangea-" + short(c.dir)
+	return "/tmp/pangea-" + pathHash(c.dir)
 }
 
 // pathHash returns a hash of path as 12 hexadecimal digits.
-func short(path string) string {
+func pathHash(path string) string {
 	sum := sha256.Sum256([]byte(path))
 	return hex.EncodeToString(sum[:6])
 }

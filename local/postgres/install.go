@@ -23,7 +23,7 @@ import (
 
 // Ensure is like Find, but installs Postgres if it is missing: with apt-get for root on Debian, or else with micromamba
 // or by downloading binaries. It calls progress before slow steps.
-func Ensure(ctx context.Context, say func(string)) (Binaries, error) {
+func Ensure(ctx context.Context, progress func(string)) (Binaries, error) {
 	found, err := Find(ctx)
 	if !errors.Is(err, ErrNotFound) {
 		return found, err
@@ -36,21 +36,21 @@ func Ensure(ctx context.Context, say func(string)) (Binaries, error) {
 	if found, err := Find(ctx); !errors.Is(err, ErrNotFound) {
 		return found, err
 	}
-	return install(ctx, say)
+	return install(ctx, progress)
 }
 
-func install(ctx context.Context, say func(string)) (Binaries, error) {
+func install(ctx context.Context, progress func(string)) (Binaries, error) {
 	var failed []error
 	if apt.CanInstall() && apt.Update(ctx) == nil && aptVersion(ctx) >= minVersion {
-		say("installing PostgreSQL with apt-get (a minute or two)")
+		progress("installing PostgreSQL with apt-get (a minute or two)")
 		if err := aptInstall(ctx); err != nil {
 			failed = append(failed, err)
 		} else if found, err := Find(ctx); err == nil {
 			return found, nil
 		}
 	}
-	say("downloading PostgreSQL to " + downloadDir() + " (a minute or two)")
-	if err := errors.Join(download(ctx), readable(ctx, downloadDir())); err != nil {
+	progress("downloading PostgreSQL to " + downloadDir() + " (a minute or two)")
+	if err := errors.Join(download(ctx), makeReadable(ctx, downloadDir())); err != nil {
 		failed = append(failed, err)
 	}
 	if found, err := Find(ctx); err == nil {
@@ -78,7 +78,7 @@ func aptVersion(ctx context.Context) int {
 		return 0
 	}
 	_, version, _ := strings.Cut(string(out), "\nVersion: ") // such as 15+248
-	return number(version)
+	return firstNumber(version)
 }
 
 // aptInstall installs Postgres with apt-get, and prevents Debian from creating its default cluster on port 5432.
@@ -101,7 +101,7 @@ func aptInstall(ctx context.Context) error {
 // Postgres user cannot enter.
 func downloadDir() string {
 	if os.Geteuid() == 0 {
-		return filepath.Join(systemPlace, "postgresql")
+		return filepath.Join(systemDataDir, "postgresql")
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -111,7 +111,7 @@ func downloadDir() string {
 }
 
 // makeReadable lets all users, including the Postgres user, run the programs in dir, regardless of the umask.
-func readable(ctx context.Context, dir string) error {
+func makeReadable(ctx context.Context, dir string) error {
 	return process.Run(exec.CommandContext(ctx, "chmod", "-R", "a+rX", filepath.Dir(dir)))
 }
 

@@ -9,18 +9,18 @@ import (
 )
 
 // overridesMarker is the line in postgresql.conf below which OverrideSettings writes.
-const overrides = "\n# Until the next start.\n"
+const overridesMarker = "\n# Until the next start.\n"
 
 // OverrideSettings appends settings to postgresql.conf, replacing any earlier overrides. They take effect when the
 // server reloads its configuration, and last until the next start.
-func (c *Cluster) Override(settings string) error {
+func (c *Cluster) OverrideSettings(settings string) error {
 	text, err := os.ReadFile(c.settingsFile())
 	if errors.Is(err, os.ErrNotExist) && settings == "" {
 		return nil // there is no cluster
 	}
 	if err == nil {
-		own, _, _ := strings.Cut(string(text), overrides)
-		err = os.WriteFile(c.settingsFile(), []byte(own+overrides+settings), 0o600)
+		own, _, _ := strings.Cut(string(text), overridesMarker)
+		err = os.WriteFile(c.settingsFile(), []byte(own+overridesMarker+settings), 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("override settings: %w", err)
@@ -29,9 +29,9 @@ func (c *Cluster) Override(settings string) error {
 }
 
 // HasOverrides reports whether postgresql.conf contains settings written by OverrideSettings.
-func (c *Cluster) Overridden() bool {
+func (c *Cluster) HasOverrides() bool {
 	text, _ := os.ReadFile(c.settingsFile()) // a missing file has no overrides
-	_, settings, _ := strings.Cut(string(text), overrides)
+	_, settings, _ := strings.Cut(string(text), overridesMarker)
 	return settings != ""
 }
 

@@ -20,7 +20,7 @@ import (
 )
 
 // startTimeout bounds the startup of Postgres, including crash recovery.
-const startWithin = 60 * time.Second
+const startTimeout = 60 * time.Second
 
 // StopSignal requests Postgres's fast shutdown: open transactions are rolled back, and the next start needs no
 // recovery.
@@ -28,7 +28,7 @@ const StopSignal = syscall.SIGINT
 
 // Start runs the server in the background on its existing data, if any, and waits until it accepts queries.
 func (c *Cluster) Start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startWithin)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := c.Prepare(ctx); err != nil {
 		return err
@@ -66,13 +66,13 @@ func (c *Cluster) Kill(ctx context.Context) error {
 
 // Remove deletes a stopped cluster's data and socket, and any shared memory that a killed server left behind.
 func (c *Cluster) Remove() error {
-	c.removeSegment()
+	c.removeSharedMemory()
 	return errors.Join(os.RemoveAll(c.dir), os.RemoveAll(c.socketDir()))
 }
 
 // removeSharedMemory deletes the System V segment of a killed postmaster, because the system allows only a few thousand
 // segments. The segment's key is on the seventh line of postmaster.pid, a file that a clean shutdown removes.
-func (c *Cluster) removeSegment() {
+func (c *Cluster) removeSharedMemory() {
 	note, err := os.ReadFile(filepath.Join(c.dir, "postmaster.pid"))
 	if err != nil {
 		return
@@ -92,7 +92,7 @@ func (c *Cluster) Exists() bool {
 }
 
 // RunningOrCrashed reports whether the server was started and has not been shut down cleanly.
-func (c *Cluster) Interrupted() bool {
+func (c *Cluster) RunningOrCrashed() bool {
 	_, err := os.Stat(filepath.Join(c.dir, "postmaster.pid"))
 	return err == nil
 }

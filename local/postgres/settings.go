@@ -8,7 +8,7 @@ import (
 
 // settingsTemplate is the cluster-specific part of postgresql.conf; tuning is the rest. The file is rewritten at every
 // start, so that clusters created by older builds get the current settings.
-const settings = `# Written by Pangea at every start: changes are lost.
+const settingsTemplate = `# Written by Pangea at every start: changes are lost.
 listen_addresses = '%[1]s'
 port = %[2]s
 unix_socket_directories = '%[3]s'
@@ -26,7 +26,7 @@ dynamic_shared_memory_type = mmap
 var tuning string
 
 // hbaConf is the content of pg_hba.conf: no passwords, and no access from other machines.
-const access = `# Written by Pangea at every start: changes are lost.
+const hbaConf = `# Written by Pangea at every start: changes are lost.
 local all all trust
 host  all all 127.0.0.1/32 trust
 `
@@ -35,8 +35,8 @@ host  all all 127.0.0.1/32 trust
 // lz4.
 func (c *Cluster) settingsText(ctx context.Context) string {
 	compression := "lz4"
-	if c.program(ctx, "postgres", "-D", c.door.path(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
+	if c.program(ctx, "postgres", "-D", c.access.path(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
 		compression = "pglz"
 	}
-	return fmt.Sprintf(settings, c.host, c.port, c.door.path(c.socketDir()), c.maxConnections, compression) + tuning
+	return fmt.Sprintf(settingsTemplate, c.host, c.port, c.access.path(c.socketDir()), c.maxConnections, compression) + tuning
 }

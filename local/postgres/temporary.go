@@ -35,7 +35,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return nil, err
 	}
-	home, err := Place(ctx, filepath.Join(dir, "home"), func(string) {})
+	home, err := PrepareDataRoot(ctx, filepath.Join(dir, "home"), func(string) {})
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	}
 	c := New(filepath.Join(home, "data"), address, bin)
 	c.maxConnections = 200
-	if c.remove, err = guard(dir, home, c.socketDir()); err != nil {
+	if c.remove, err = startCleanupProcess(dir, home, c.socketDir()); err != nil {
 		return nil, err
 	}
 	if err := c.Start(ctx); err != nil {
@@ -64,7 +64,7 @@ func (c *Cluster) Close() error {
 // cleanupScript deletes a temporary cluster when its standard input is closed, which also happens if the parent process
 // is killed. It first stops the postmaster, if there is still a pid file. Its arguments are the temporary directory,
 // the data root and the socket directory.
-const guardScript = `
+const cleanupScript = `
 cat
 if [ -s "$2/data.pid" ] && kill -QUIT "$(cat "$2/data.pid")" 2>/dev/null; then
 	while [ -e "$2/data/postmaster.pid" ] && [ $((n += 1)) -lt 200 ]; do sleep 0.05; done
@@ -73,8 +73,8 @@ rm -rf "$2" "$2.owner" "$1" "$3"`
 
 // startCleanupProcess runs cleanupScript in the background. The returned function triggers the cleanup and waits for
 // it.
-func guard(dir, home, sockets string) (remove func() error, err error) {
-	shell := exec.Command("/bin/sh", "-c", guardScript, "guard", dir, home, sockets)
+func startCleanupProcess(dir, home, sockets string) (remove func() error, err error) {
+	shell := exec.Command("/bin/sh", "-c", cleanupScript, "guard", dir, home, sockets)
 	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the script must survive Ctrl-C
 	input, err := shell.StdinPipe()
 	if err == nil {

@@ -116,7 +116,7 @@ func (s *Stack) removeState() error {
 	if err := s.unmountDisks(context.Background()); err != nil {
 		return err
 	}
-	if err := postgres.Unplace(s.state("postgres")); err != nil {
+	if err := postgres.RemoveDataRoot(s.state("postgres")); err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(s.state())

@@ -62,7 +62,7 @@ func (s *Stack) postgresPart(r topology.Region) part {
 			return s.postmaster(ctx, r, report)
 		},
 		ready:   func(ctx context.Context) error { return cluster().Ready(ctx) },
-		settle:  func(ctx context.Context) error { return cluster().AllowReports(ctx) },
+		settle:  func(ctx context.Context) error { return cluster().CreateReportRole(ctx) },
 		awaited: func() bool { return !cluster().Exists() },
 	}
 }
@@ -80,7 +80,7 @@ func (s *Stack) postmaster(ctx context.Context, r topology.Region, report func(s
 		return nil, err
 	}
 	cluster := s.cluster(r, bin)
-	cluster.From(s.Template)
+	cluster.SetTemplate(s.Template)
 	if err := cluster.Prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (s *Stack) postmaster(ctx context.Context, r topology.Region, report func(s
 }
 
 func (s *Stack) placeData(ctx context.Context, report func(string)) error {
-	_, err := postgres.Place(ctx, s.state("postgres"), report)
+	_, err := postgres.PrepareDataRoot(ctx, s.state("postgres"), report)
 	return err
 }
 
@@ -103,7 +103,7 @@ func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Clus
 }
 
 // clustersDir returns the parent directory of all Postgres data directories.
-func (s *Stack) clusters() string { return postgres.Home(s.state("postgres")) }
+func (s *Stack) clusters() string { return postgres.DataRoot(s.state("postgres")) }
 
 func (s *Stack) toxiproxyPart() part {
 	api := s.topo.Links.API

@@ -46,7 +46,7 @@ func (s *Stack) withDatabase(region string) (topology.Region, error) {
 // SIGHUP would kill a server that is still starting, so new overrides require the server to be ready.
 func (s *Stack) override(ctx context.Context, r topology.Region, settings string) error {
 	cluster := s.cluster(r, postgres.Binaries{})
-	if settings == "" && !cluster.Overridden() {
+	if settings == "" && !cluster.HasOverrides() {
 		return nil
 	}
 	if settings != "" { // removing overrides must also work while the server is paused
@@ -54,7 +54,7 @@ func (s *Stack) override(ctx context.Context, r topology.Region, settings string
 			return err
 		}
 	}
-	if err := cluster.Override(settings); err != nil {
+	if err := cluster.OverrideSettings(settings); err != nil {
 		return err
 	}
 	return process.Signal(s.pidFile("postgres-"+r.Name), syscall.SIGHUP)
@@ -102,7 +102,7 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 // Stalled reports whether Stall is in effect for the region's database.
 func (s *Stack) Stalled(region string) bool {
 	r, err := s.topo.Region(region)
-	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).Overridden() || s.lamed(region))
+	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.lamed(region))
 }
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.

@@ -16,7 +16,7 @@ import (
 
 // copyLinkedClusters gives a copied world folder its own data. It copies the clusters from the target of the symlink
 // link to the directory beside, and removes link. It can be retried after an interruption.
-func adopt(ctx context.Context, link, beside string, say func(string)) (home string, err error) {
+func copyLinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {
 		return "", err
@@ -25,12 +25,12 @@ func adopt(ctx context.Context, link, beside string, say func(string)) (home str
 	if err != nil {
 		return "", fmt.Errorf("this folder was copied or moved, and the data of its world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
-	say("copying the data from " + from + ", which is kept: another copy of this folder may use it")
-	if home, err = Place(ctx, beside, say); err != nil {
+	progress("copying the data from " + from + ", which is kept: another copy of this folder may use it")
+	if home, err = PrepareDataRoot(ctx, beside, progress); err != nil {
 		return "", err
 	}
 	for _, c := range clusters {
-		if err := adoptCluster(ctx, filepath.Join(from, c.Name()), filepath.Join(home, c.Name())); err != nil {
+		if err := copyCluster(ctx, filepath.Join(from, c.Name()), filepath.Join(home, c.Name())); err != nil {
 			return "", err
 		}
 	}
@@ -41,14 +41,14 @@ func adopt(ctx context.Context, link, beside string, say func(string)) (home str
 }
 
 // copyCluster copies the data directory of a stopped cluster, unless the destination exists.
-func adoptCluster(ctx context.Context, from, to string) error {
+func copyCluster(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(filepath.Join(from, "PG_VERSION")); err != nil {
 		return nil // a socket directory, or the remains of an interrupted start
 	}
 	if _, err := os.Stat(to); err == nil {
 		return nil
 	}
-	if pid := postmaster(from); pid != 0 {
+	if pid := postmasterPid(from); pid != 0 {
 		return fmt.Errorf("the data in %s is in use by pid %d: run `pangea down` in the folder of which this is a copy, and repeat", from, pid)
 	}
 	next := to + ".new"
@@ -60,7 +60,7 @@ func adoptCluster(ctx context.Context, from, to string) error {
 
 // postmasterPid returns the pid of the Postgres server running on the data directory dir, or 0. It reads Postgres's own
 // postmaster.pid, because another stack may have started the server.
-func postmaster(dir string) (pid int) {
+func postmasterPid(dir string) (pid int) {
 	note, _ := os.ReadFile(filepath.Join(dir, "postmaster.pid")) // a clean shutdown removes the file
 	first, _, _ := strings.Cut(string(note), "\n")
 	pid, err := strconv.Atoi(first)

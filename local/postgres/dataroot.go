@@ -13,38 +13,38 @@ import (
 
 // systemDataDir holds the data that the Postgres user cannot own inside a world's folder. Builds up to 210faf3 also
 // used it whenever that user could not enter the folder.
-const systemPlace = "/var/lib/pangea"
+const systemDataDir = "/var/lib/pangea"
 
 // DataRoot returns the directory that really holds the clusters of dir. That is dir itself, or its target if dir is a
 // symlink made by PrepareDataRoot or an older build. A copy of such a symlink points to another world's data, so in
 // that case the result is dir + ".own".
-func Home(dir string) string {
+func DataRoot(dir string) string {
 	beside := dir + ".own"
 	if _, err := os.Lstat(beside); err == nil {
-		return Home(beside)
+		return DataRoot(beside)
 	}
 	target, err := os.Readlink(dir)
 	switch {
 	case err != nil:
 		return dir
-	case owns(dir, target):
+	case linkOwnsTarget(dir, target):
 		return target
 	}
 	return beside
 }
 
 // linkOwnsTarget reports whether link is the original symlink created for target, rather than a copy.
-func owns(link, target string) bool {
+func linkOwnsTarget(link, target string) bool {
 	owner, err := os.ReadFile(ownerFile(target))
 	if errors.Is(err, os.ErrNotExist) {
-		return older(link, target)
+		return linkPredatesClusters(link, target)
 	}
-	return err == nil && string(owner) == identity(link)
+	return err == nil && string(owner) == linkIdentity(link)
 }
 
 // linkPredatesClusters reports whether link is older than every cluster in target. Builds up to 210faf3 wrote no owner
 // file, but created the original symlink before the clusters, so a newer symlink is a copy.
-func older(link, target string) bool {
+func linkPredatesClusters(link, target string) bool {
 	var s unix.Stat_t
 	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes this file once, so it dates the cluster
 	if err != nil || unix.Lstat(link, &s) != nil {
@@ -61,7 +61,7 @@ func ownerFile(target string) string { return target + ".owner" }
 
 // linkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
 // a parent directory.
-func identity(link string) string {
+func linkIdentity(link string) string {
 	var s unix.Stat_t
 	if unix.Lstat(link, &s) != nil {
 		return ""
@@ -71,58 +71,58 @@ func identity(link string) string {
 
 // PrepareDataRoot makes dir usable as the parent of data directories, and returns its DataRoot. If dir is a copied
 // symlink, it copies the data of the original. It calls progress before slow steps.
-func Place(ctx context.Context, dir string, say func(string)) (string, error) {
+func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (string, error) {
 	acct, err := serverAccount()
 	if err != nil {
 		return "", err
 	}
-	home := Home(dir)
+	home := DataRoot(dir)
 	target, err := os.Readlink(dir)
 	linked := err == nil
 	if linked && home != target {
-		return adopt(ctx, dir, home, say)
+		return copyLinkedClusters(ctx, dir, home, progress)
 	}
-	if err := acct.mayUse(home); err != nil {
+	if err := acct.checkOwnership(home); err != nil {
 		return "", err
 	}
 	if linked {
-		return home, keep(dir, home)
+		return home, recordOwner(dir, home)
 	}
-	if acct.own(home) == nil && acct.keeps(ctx, home) {
+	if acct.makeOwnedDir(home) == nil && acct.canStoreIn(ctx, home) {
 		return home, nil
 	}
-	return moveOut(acct, home)
+	return relocateToSystemDir(acct, home)
 }
 
 // recordOwner records that target belongs to the symlink link, so that the world's folder can be moved.
-func keep(link, target string) error {
+func recordOwner(link, target string) error {
 	if _, err := os.Stat(target); err != nil {
 		return fmt.Errorf("the data of this world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
-	return os.WriteFile(ownerFile(target), []byte(identity(link)), 0o644)
+	return os.WriteFile(ownerFile(target), []byte(linkIdentity(link)), 0o644)
 }
 
 // relocateToSystemDir replaces dir, in which acct cannot own files, with a symlink to a new directory in systemDataDir.
-func moveOut(acct account, dir string) (string, error) {
+func relocateToSystemDir(acct account, dir string) (string, error) {
 	if err := os.Remove(dir); err != nil {
 		return "", fmt.Errorf("the user of PostgreSQL can keep no data in %s: %w", dir, err)
 	}
-	if err := errors.Join(os.MkdirAll(systemPlace, 0o755), os.Chmod(systemPlace, 0o755)); err != nil { // Chmod overrides the umask
+	if err := errors.Join(os.MkdirAll(systemDataDir, 0o755), os.Chmod(systemDataDir, 0o755)); err != nil { // Chmod overrides the umask
 		return "", err
 	}
-	target, err := os.MkdirTemp(systemPlace, "world-")
+	target, err := os.MkdirTemp(systemDataDir, "world-")
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(acct.own(target), os.Symlink(target, dir)); err != nil {
+	if err := errors.Join(acct.makeOwnedDir(target), os.Symlink(target, dir)); err != nil {
 		return "", errors.Join(err, os.Remove(target))
 	}
-	return target, keep(dir, target)
+	return target, recordOwner(dir, target)
 }
 
 // RemoveDataRoot deletes the directories and symlinks that PrepareDataRoot created for dir, with all their data.
-func Unplace(dir string) error {
-	home := Home(dir)
+func RemoveDataRoot(dir string) error {
+	home := DataRoot(dir)
 	for _, path := range []string{home, ownerFile(home), dir, dir + ".own"} {
 		if err := os.RemoveAll(path); err != nil {
 			return fmt.Errorf("remove %s: %w", path, err)

@@ -12,38 +12,38 @@ import (
 
 // inheritedDirPath is the Linux path of the first extra descriptor that a child inherits. Through it, the child can
 // enter a directory even without access to the parent directories.
-const held = "/proc/self/fd/3"
+const inheritedDirPath = "/proc/self/fd/3"
 
 // shellSafePath matches paths that need no quoting in a shell, a connection string or a list of directories.
-var plain = regexp.MustCompile(`^[\w./-]+$`)
+var shellSafePath = regexp.MustCompile(`^[\w./-]+$`)
 
 // dirAccess describes how a program running as the Postgres user reaches dir: by its path, or through an inherited
 // descriptor.
-type door struct {
-	dir  string
-	held bool
+type dirAccess struct {
+	dir           string
+	viaDescriptor bool
 }
 
 // findDirAccess returns a way for the account to enter dir, or false if there is none. It tries each way in a shell,
 // because permission bits do not reveal inaccessible parents or file systems that map owners.
-func (a account) doorTo(ctx context.Context, dir string) (d door, ok bool) {
-	ways := []door{{dir: dir}, {dir: dir, held: true}}
-	if !plain.MatchString(dir) {
+func (a account) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
+	ways := []dirAccess{{dir: dir}, {dir: dir, viaDescriptor: true}}
+	if !shellSafePath.MatchString(dir) {
 		slices.Reverse(ways)
 	}
 	for _, d := range ways {
-		if a.program(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.path(dir)).Run() == nil {
+		if a.commandWithAccess(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.path(dir)).Run() == nil {
 			return d, true
 		}
 	}
-	return door{}, false
+	return dirAccess{}, false
 }
 
 // commandWithAccess is like command, and passes d's directory as an open descriptor if d needs that. The descriptor is
 // closed when the command is garbage-collected.
-func (a account) program(ctx context.Context, d door, path string, args ...string) *exec.Cmd {
+func (a account) commandWithAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
-	if d.held {
+	if d.viaDescriptor {
 		f, err := os.Open(d.dir)
 		cmd.Err = errors.Join(cmd.Err, err)
 		cmd.ExtraFiles = []*os.File{f}
@@ -53,9 +53,9 @@ func (a account) program(ctx context.Context, d door, path string, args ...strin
 
 // path translates path for a child process. With descriptor access, a path below d.dir is rebased onto
 // inheritedDirPath.
-func (d door) path(path string) string {
-	if below, err := filepath.Rel(d.dir, path); d.held && err == nil && filepath.IsLocal(below) {
-		return filepath.Join(held, below)
+func (d dirAccess) path(path string) string {
+	if below, err := filepath.Rel(d.dir, path); d.viaDescriptor && err == nil && filepath.IsLocal(below) {
+		return filepath.Join(inheritedDirPath, below)
 	}
 	return path
 }

@@ -27,12 +27,12 @@ func TestPlace_AnyFolder(t *testing.T) {
 			}
 			dir := filepath.Join(closed, "postgres")
 			for range 2 {
-				if place, err := postgres.Place(t.Context(), dir, silent); err != nil || place != dir {
+				if place, err := postgres.PrepareDataRoot(t.Context(), dir, silent); err != nil || place != dir {
 					t.Fatalf("the data is in %q, %v, want %q", place, err, dir)
 				}
 			}
 			c := start(t, filepath.Join(dir, "us"))
-			if err := errors.Join(c.Stop(t.Context()), c.Remove(), postgres.Unplace(dir)); err != nil {
+			if err := errors.Join(c.Stop(t.Context()), c.Remove(), postgres.RemoveDataRoot(dir)); err != nil {
 				t.Fatal(err)
 			}
 			if _, err := os.Lstat(dir); !os.IsNotExist(err) {
@@ -53,23 +53,23 @@ func TestPlace_OfAnOlderBuild(t *testing.T) {
 	}
 	cp(t, renamed, shop)
 	cp(t, renamed, copied)
-	if err := postgres.Unplace(filepath.Join(shop, "postgres")); err != nil {
+	if err := postgres.RemoveDataRoot(filepath.Join(shop, "postgres")); err != nil {
 		t.Fatal(err)
 	}
 	wantKept(t, renamed, data)
 
 	stop := occupy(t, filepath.Join(data, "us"))
-	if _, err := postgres.Place(t.Context(), filepath.Join(copied, "postgres"), silent); err == nil || !strings.Contains(err.Error(), "pangea down") {
+	if _, err := postgres.PrepareDataRoot(t.Context(), filepath.Join(copied, "postgres"), silent); err == nil || !strings.Contains(err.Error(), "pangea down") {
 		t.Errorf("copied while the original runs: %v, want a hint to stop it", err)
 	}
 	stop()
 	wantKept(t, copied, filepath.Join(copied, "postgres.own"))
-	if err := postgres.Unplace(filepath.Join(copied, "postgres")); err != nil {
+	if err := postgres.RemoveDataRoot(filepath.Join(copied, "postgres")); err != nil {
 		t.Fatal(err)
 	}
 
 	wantKept(t, renamed, data)
-	if err := postgres.Unplace(filepath.Join(renamed, "postgres")); err != nil {
+	if err := postgres.RemoveDataRoot(filepath.Join(renamed, "postgres")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
@@ -106,7 +106,7 @@ func TestPlace_SaysThatDataIsGone(t *testing.T) {
 	if err := os.Symlink("/var/lib/pangea/gone", dir); err != nil {
 		t.Fatal(err)
 	}
-	if place, err := postgres.Place(t.Context(), dir, silent); err == nil || !strings.Contains(err.Error(), "gone") {
+	if place, err := postgres.PrepareDataRoot(t.Context(), dir, silent); err == nil || !strings.Contains(err.Error(), "gone") {
 		t.Errorf("the data is in %q, %v", place, err)
 	}
 }
@@ -147,7 +147,7 @@ func cp(t *testing.T, from, to string) {
 // wantKept wants the cluster of a folder at home.
 func wantKept(t *testing.T, folder, home string) {
 	t.Helper()
-	if place, err := postgres.Place(t.Context(), filepath.Join(folder, "postgres"), silent); err != nil || place != home {
+	if place, err := postgres.PrepareDataRoot(t.Context(), filepath.Join(folder, "postgres"), silent); err != nil || place != home {
 		t.Fatalf("the data of %s is in %q, %v, want %q", folder, place, err, home)
 	}
 	if _, err := os.Stat(filepath.Join(home, "us", "PG_VERSION")); err != nil {
