@@ -64,7 +64,7 @@ const prometheusBanner = `Prometheus watches the stack until Ctrl-C:
 // newPrometheus returns a Prometheus server configured to scrape s. It does not start the server.
 func newPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.Server, error) {
 	address := c.String("listen")
-	if err := process.CheckFree(ctx, address); err != nil {
+	if err := process.CheckAddressFree(ctx, address); err != nil {
 		return nil, fmt.Errorf("prometheus cannot start: %w: end that process, or choose another -listen", err)
 	}
 	programs, err := prometheus.Ensure(ctx, func(note string) { fmt.Fprintln(c.Root().Writer, note) })

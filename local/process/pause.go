@@ -19,21 +19,21 @@ func Pause(ctx context.Context, pidFile string) (bool, error) {
 	if err != nil || !alive {
 		return false, err
 	}
-	if err := Halt(ctx, pid); err != nil { // suspend the parent first, so that it cannot fork more children
+	if err := PausePids(ctx, pid); err != nil { // suspend the parent first, so that it cannot fork more children
 		return false, err
 	}
-	return true, Halt(ctx, children(ctx, pid)...)
+	return true, PausePids(ctx, children(ctx, pid)...)
 }
 
 // WhilePaused suspends the processes of pidFiles and their children, calls do, and resumes them. Processes that were
 // already suspended remain so.
-func Still(ctx context.Context, pidFiles []string, do func() error) (err error) {
+func WhilePaused(ctx context.Context, pidFiles []string, do func() error) (err error) {
 	var stopped []int
-	defer func() { slices.Reverse(stopped); err = errors.Join(err, send(syscall.SIGCONT, stopped...)) }() // resume children before parents
+	defer func() { slices.Reverse(stopped); err = errors.Join(err, sendSignal(syscall.SIGCONT, stopped...)) }() // resume children before parents
 	stop := func(pids ...int) error {
 		pids = slices.DeleteFunc(pids, func(pid int) bool { return stateOf(ctx, pid) == psutil.Stop })
 		stopped = append(stopped, pids...)
-		return Halt(ctx, pids...)
+		return PausePids(ctx, pids...)
 	}
 	for _, pidFile := range pidFiles {
 		pid, alive, err := Find(pidFile)
@@ -52,11 +52,11 @@ func Still(ctx context.Context, pidFiles []string, do func() error) (err error) 
 
 // PausePids sends SIGSTOP to pids and, because signals are asynchronous, waits until each process is suspended or has
 // exited.
-func Halt(ctx context.Context, pids ...int) error {
-	if err := send(syscall.SIGSTOP, pids...); err != nil {
+func PausePids(ctx context.Context, pids ...int) error {
+	if err := sendSignal(syscall.SIGSTOP, pids...); err != nil {
 		return err
 	}
-	err := poll.Until(ctx, pollEvery, func() (bool, error) {
+	err := poll.Until(ctx, pollInterval, func() (bool, error) {
 		return !slices.ContainsFunc(pids, func(pid int) bool { state := stateOf(ctx, pid); return state != psutil.Stop && state != "" }), nil
 	})
 	if err != nil {
@@ -88,7 +88,7 @@ func Resume(ctx context.Context, pidFile string) error {
 	if err != nil || !alive {
 		return err
 	}
-	return send(syscall.SIGCONT, append(children(ctx, pid), pid)...)
+	return sendSignal(syscall.SIGCONT, append(children(ctx, pid), pid)...)
 }
 
 // Paused reports whether the process is stopped by a signal.
@@ -98,7 +98,7 @@ func Paused(ctx context.Context, pidFile string) (bool, error) {
 }
 
 // HasPausedChild reports whether the process is running while one of its children is suspended by a signal.
-func Lamed(ctx context.Context, pidFile string) (bool, error) {
+func HasPausedChild(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
 	return alive && stateOf(ctx, pid) != psutil.Stop &&
 		slices.ContainsFunc(children(ctx, pid), func(child int) bool { return stateOf(ctx, child) == psutil.Stop }), err

@@ -14,7 +14,7 @@ import (
 )
 
 // orphanTimeout bounds how long Start waits for the children of a killed process, such as Postgres backends, to exit.
-const orphanWait = 10 * time.Second
+const orphanTimeout = 10 * time.Second
 
 // Find returns the pid in pidFile, and whether that process is alive. A missing file is not an error.
 func Find(pidFile string) (pid int, alive bool, err error) {
@@ -54,9 +54,9 @@ func lockPidFile(pidFile string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open pid file: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), orphanWait)
+	ctx, cancel := context.WithTimeout(context.Background(), orphanTimeout)
 	defer cancel()
-	err = poll.Until(ctx, pollEvery, func() (bool, error) {
+	err = poll.Until(ctx, pollInterval, func() (bool, error) {
 		free, err := TryLock(f, syscall.LOCK_EX)
 		if free || err != nil {
 			return free, err

@@ -148,13 +148,13 @@ func TestTakenAddressNamesItsHolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	address := l.Addr().String()
-	var taken *process.TakenError
-	err = process.CheckFree(t.Context(), address)
+	var taken *process.AddressInUseError
+	err = process.CheckAddressFree(t.Context(), address)
 	if want := address + " is taken by pid " + strconv.Itoa(os.Getpid()) + " ("; !errors.As(err, &taken) || !strings.HasPrefix(err.Error(), want) {
 		t.Fatalf("got %v, want the holder %s…", err, want)
 	}
 	l.Close()
-	if err := process.CheckFree(t.Context(), address); err != nil {
+	if err := process.CheckAddressFree(t.Context(), address); err != nil {
 		t.Fatal(err)
 	}
 }

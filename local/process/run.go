@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-var complaint = regexp.MustCompile(`(?i)\b(error|fatal|panic)\b`)
+var errorLinePattern = regexp.MustCompile(`(?i)\b(error|fatal|panic)\b`)
 
 // Run runs cmd and waits for it. If cmd fails, the error includes the last output line that mentions an error, or else
 // the last line.
@@ -20,7 +20,7 @@ func Run(cmd *exec.Cmd) error {
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 	why := lines[len(lines)-1]
 	for _, line := range lines {
-		if complaint.MatchString(line) {
+		if errorLinePattern.MatchString(line) {
 			why = line
 		}
 	}

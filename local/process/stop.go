@@ -11,19 +11,19 @@ import (
 )
 
 // pollInterval is how often a process is checked while waiting for its state to change.
-const pollEvery = 10 * time.Millisecond
+const pollInterval = 10 * time.Millisecond
 
 // Stop sends the signal and waits until the process and its children are gone. A paused process is
 // resumed, so that it handles the signal.
 func Stop(ctx context.Context, pidFile string, signal syscall.Signal) error {
 	pid, alive, err := Find(pidFile)
 	if err == nil && alive {
-		err = errors.Join(send(signal, pid), Resume(ctx, pidFile))
+		err = errors.Join(sendSignal(signal, pid), Resume(ctx, pidFile))
 	}
 	if err != nil {
 		return err
 	}
-	return waitGone(ctx, pidFile, pid)
+	return waitForExit(ctx, pidFile, pid)
 }
 
 // Kill ends the process and its children by SIGKILL and waits until they are
@@ -33,15 +33,15 @@ func Kill(ctx context.Context, pidFile string) (bool, error) {
 	if err == nil && alive {
 		// Suspend the parent first, so that its set of children cannot change. Killing it first would leave orphans
 		// that can no longer be found by their parent pid.
-		err = Halt(ctx, pid)
+		err = PausePids(ctx, pid)
 	}
 	if err == nil && alive {
-		err = send(syscall.SIGKILL, append(children(ctx, pid), pid)...)
+		err = sendSignal(syscall.SIGKILL, append(children(ctx, pid), pid)...)
 	}
 	if err != nil {
 		return false, err
 	}
-	return alive, waitGone(ctx, pidFile, pid)
+	return alive, waitForExit(ctx, pidFile, pid)
 }
 
 // Signal sends a signal to the process, if it is alive.
@@ -50,11 +50,11 @@ func Signal(pidFile string, signal syscall.Signal) error {
 	if err != nil || !alive {
 		return err
 	}
-	return send(signal, pid)
+	return sendSignal(signal, pid)
 }
 
 // sendSignal sends signal to each pid, and ignores processes that have already exited.
-func send(signal syscall.Signal, pids ...int) error {
+func sendSignal(signal syscall.Signal, pids ...int) error {
 	var failed []error
 	for _, pid := range pids {
 		if err := syscall.Kill(pid, signal); err != nil && !errors.Is(err, syscall.ESRCH) {
@@ -64,8 +64,8 @@ func send(signal syscall.Signal, pids ...int) error {
 	return errors.Join(failed...)
 }
 
-func waitGone(ctx context.Context, pidFile string, pid int) error {
-	err := poll.Until(ctx, pollEvery, func() (bool, error) {
+func waitForExit(ctx context.Context, pidFile string, pid int) error {
+	err := poll.Until(ctx, pollInterval, func() (bool, error) {
 		held, err := locked(pidFile)
 		return !held, err
 	})

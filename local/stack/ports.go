@@ -18,8 +18,8 @@ import (
 func inEachOthersWay(ctx context.Context, parts []part, ours map[string]int) bool {
 	return slices.ContainsFunc(parts, func(p part) bool {
 		return slices.ContainsFunc(p.addresses, func(address string) bool {
-			holder := (*process.TakenError)(nil)
-			return errors.As(process.CheckFree(ctx, address), &holder) && holder.Pid != ours[p.name]
+			holder := (*process.AddressInUseError)(nil)
+			return errors.As(process.CheckAddressFree(ctx, address), &holder) && holder.Pid != ours[p.name]
 		})
 	})
 }
@@ -30,8 +30,8 @@ func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
 	var taken []error
 	for _, p := range parts {
 		for _, address := range p.addresses {
-			err := process.CheckFree(ctx, address)
-			if holder := (*process.TakenError)(nil); errors.As(err, &holder) && slices.Contains(slices.Collect(maps.Values(ours)), holder.Pid) {
+			err := process.CheckAddressFree(ctx, address)
+			if holder := (*process.AddressInUseError)(nil); errors.As(err, &holder) && slices.Contains(slices.Collect(maps.Values(ours)), holder.Pid) {
 				continue
 			}
 			if err != nil {

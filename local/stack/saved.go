@@ -34,7 +34,7 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	if err := errors.Join(os.RemoveAll(next), os.MkdirAll(next, 0o755)); err != nil {
 		return fmt.Errorf("save %s: %w", region, err)
 	}
-	err = process.Still(ctx, []string{s.pidFile("region-" + region), s.pidFile("postgres-" + region)}, func() error {
+	err = process.WhilePaused(ctx, []string{s.pidFile("region-" + region), s.pidFile("postgres-" + region)}, func() error {
 		return errors.Join(
 			copyTree(ctx, s.cluster(r, postgres.Binaries{}).Dir(), filepath.Join(next, "database")),
 			copyTree(ctx, s.state(region), filepath.Join(next, "stream")))

@@ -84,7 +84,7 @@ func (s *Stack) haltWriter(ctx context.Context, region string) error {
 	if err != nil {
 		return fmt.Errorf("find who writes to the database of %s: %w", region, err)
 	}
-	return process.Halt(ctx, pid)
+	return process.PausePids(ctx, pid)
 }
 
 // Unstall undoes Stall, in whatever state the region is. It does not resume a Postgres suspended by Pause.
@@ -107,6 +107,6 @@ func (s *Stack) Stalled(region string) bool {
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
 func (s *Stack) lamed(region string) bool {
-	lamed, err := process.Lamed(context.Background(), s.pidFile("postgres-"+region))
+	lamed, err := process.HasPausedChild(context.Background(), s.pidFile("postgres-"+region))
 	return err == nil && lamed
 }

@@ -13,13 +13,13 @@ import (
 )
 
 // AddressInUseError reports that another process is listening on an address.
-type TakenError struct {
+type AddressInUseError struct {
 	Address string
 	Pid     int    // the listening process, or 0 if unknown
 	Command string // the command line of the listening process, or empty if unknown
 }
 
-func (e *TakenError) Error() string {
+func (e *AddressInUseError) Error() string {
 	switch {
 	case e.Pid == 0:
 		return e.Address + " is taken by another process"
@@ -30,7 +30,7 @@ func (e *TakenError) Error() string {
 }
 
 // CheckAddressFree returns an *AddressInUseError if a process is listening on address.
-func CheckFree(ctx context.Context, address string) error {
+func CheckAddressFree(ctx context.Context, address string) error {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err == nil {
 		return l.Close()
@@ -38,7 +38,7 @@ func CheckFree(ctx context.Context, address string) error {
 	if !errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("listen on %s: %w", address, err)
 	}
-	taken := &TakenError{Address: address}
+	taken := &AddressInUseError{Address: address}
 	conns, _ := psnet.ConnectionsWithContext(ctx, "tcp")
 	for _, c := range conns {
 		if c.Status == "LISTEN" && strings.HasSuffix(address, fmt.Sprintf(":%d", c.Laddr.Port)) && c.Pid != 0 {
