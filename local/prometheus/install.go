@@ -14,20 +14,20 @@ import (
 type Programs struct{ Prometheus, Promtool string }
 
 // Ensure finds the programs on the PATH or in the cache, or downloads them. It calls progress before a download.
-func Ensure(ctx context.Context, say func(string)) (Programs, error) {
+func Ensure(ctx context.Context, progress func(string)) (Programs, error) {
 	if found, err := find(""); err == nil {
 		return found, nil
 	}
-	return fetched(ctx, say)
+	return ensureCached(ctx, progress)
 }
 
 // ensureCached returns the programs from the cache, and downloads them first if they are missing.
-func fetched(ctx context.Context, say func(string)) (Programs, error) {
-	dir := cache()
+func ensureCached(ctx context.Context, progress func(string)) (Programs, error) {
+	dir := cacheDir()
 	if found, err := find(filepath.Join(dir, "usr", "bin")); err == nil {
 		return found, nil
 	}
-	say("fetching Prometheus from Debian to " + dir + " (20 MB)")
+	progress("fetching Prometheus from Debian to " + dir + " (20 MB)")
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return Programs{}, fmt.Errorf("create a directory for Prometheus: %w", err)
 	}
@@ -47,7 +47,7 @@ func find(dir string) (p Programs, err error) {
 	return p, nil
 }
 
-func cache() string {
+func cacheDir() string {
 	dir, err := os.UserCacheDir()
 	if err != nil {
 		dir = os.TempDir()

@@ -34,8 +34,8 @@ func New(cfg Config, p Programs) (*Server, error) {
 }
 
 const (
-	retention = "7d"             // how long Prometheus keeps samples
-	endWithin = 10 * time.Second // time between SIGTERM and SIGKILL
+	retention   = "7d"             // how long Prometheus keeps samples
+	stopTimeout = 10 * time.Second // time between SIGTERM and SIGKILL
 )
 
 // Run runs Prometheus until ctx is canceled, and returns an error if it exits earlier.
@@ -54,7 +54,7 @@ func (s *Server) Run(ctx context.Context) error {
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach Prometheus only through ctx
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = endWithin
+	cmd.WaitDelay = stopTimeout
 	err = cmd.Run()
 	if ctx.Err() != nil {
 		return nil

@@ -20,7 +20,7 @@ func TestFetched_FillsTheCache(t *testing.T) {
 	fetches := 0
 	fetch := func() Programs {
 		t.Helper()
-		p, err := fetched(t.Context(), func(note string) { fetches++; t.Log(note) })
+		p, err := ensureCached(t.Context(), func(note string) { fetches++; t.Log(note) })
 		if err != nil {
 			t.Fatal(err)
 		}
