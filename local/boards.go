@@ -36,7 +36,7 @@ func boardsCommand() *cli.Command {
 }
 
 func runBoards(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if !running.Any(s) {
+	if !running.AnyAlive(s) {
 		return errors.New("the stack is down, and there is nothing to watch: start it with `pangea up`")
 	}
 	server, err := newPrometheus(ctx, c, s)

@@ -37,7 +37,7 @@ func ComposeCommands() []*cli.Command {
 
 func composeUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
-	if running.Any(s) {
+	if running.AnyAlive(s) {
 		return errors.New("the local stack is up, and containers need its ports: stop it with `pangea down`, its data is kept")
 	}
 	containers, err := compose.Open(c.String("root"))

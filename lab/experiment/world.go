@@ -67,11 +67,11 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 		l.Logf("left out: a part that needs another topology.yaml")
 		return nil
 	}
-	parts, err := running.Parts(ctx, l.stack, l.String("root"))
+	parts, err := running.Detect(ctx, l.stack, l.String("root"))
 	if err != nil {
 		return err
 	}
-	if !running.Any(parts) {
+	if !running.AnyAlive(parts) {
 		return errors.New("nothing runs: start it with `pangea up` or `pangea compose up`, or leave out -running")
 	}
 	return l.withClients(ctx, &World{Topology: world, Processes: parts}, do)

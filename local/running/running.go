@@ -20,8 +20,8 @@ type Processes interface {
 
 // Detect returns the containers if any exist and no local process is alive. Otherwise it returns the local stack, which
 // may be stopped.
-func Parts(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
-	if Any(local) {
+func Detect(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
+	if AnyAlive(local) {
 		return local, nil
 	}
 	containers, err := compose.Open(root)
@@ -29,19 +29,21 @@ func Parts(ctx context.Context, local *stack.Stack, root string) (Processes, err
 		return nil, err
 	}
 	if containers.Exists(ctx) {
-		return contained{containers, local}, nil
+		return containerProcesses{containers, local}, nil
 	}
 	return local, nil
 }
 
-func Any(parts chaos.Processes) bool { return slices.ContainsFunc(parts.PartNames(), parts.Alive) }
+func AnyAlive(parts chaos.Processes) bool { return slices.ContainsFunc(parts.PartNames(), parts.Alive) }
 
 // containerProcesses implements Processes for containers. It delegates clock skew to the local stack, whose skew files
 // the containers mount.
-type contained struct {
+type containerProcesses struct {
 	*compose.Stack
-	clocks *stack.Stack
+	localStack *stack.Stack
 }
 
-func (c contained) Skew(region string, by time.Duration) error { return c.clocks.Skew(region, by) }
-func (c contained) Unskew(region string) error                 { return c.clocks.Unskew(region) }
+func (c containerProcesses) Skew(region string, by time.Duration) error {
+	return c.localStack.Skew(region, by)
+}
+func (c containerProcesses) Unskew(region string) error { return c.localStack.Unskew(region) }

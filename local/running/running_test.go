@@ -24,11 +24,11 @@ func TestParts_AreTheLocalOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, alive := range []bool{false, true} {
-		parts, err := running.Parts(t.Context(), local, root)
+		parts, err := running.Detect(t.Context(), local, root)
 		if err != nil || parts != local {
 			t.Fatalf("got %v, %v, want the local stack", parts, err)
 		}
-		if got := running.Any(parts); got != alive {
+		if got := running.AnyAlive(parts); got != alive {
 			t.Errorf("it is said that parts run: %t, want %t", got, alive)
 		}
 		if err := local.Start(t.Context(), "toxiproxy"); err != nil {
