@@ -14,7 +14,7 @@ import (
 )
 
 // maxPrintedDifferences is the number of differing keys that Report.Write lists.
-const listed = 20
+const maxPrintedDifferences = 20
 
 // Report is the result of comparing all regions at the same version vector.
 type Report struct {
@@ -96,10 +96,10 @@ func (r Report) Write(out io.Writer) {
 		}
 	}
 	fmt.Fprintf(out, "%s\nvector  %s\n", t.Render(), r.Vector)
-	for _, d := range r.Differences[:min(listed, len(r.Differences))] {
+	for _, d := range r.Differences[:min(maxPrintedDifferences, len(r.Differences))] {
 		fmt.Fprintln(out, d)
 	}
-	if more := len(r.Differences) - listed; more > 0 {
+	if more := len(r.Differences) - maxPrintedDifferences; more > 0 {
 		fmt.Fprintf(out, "and %d more\n", more)
 	}
 }

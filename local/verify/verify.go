@@ -33,7 +33,7 @@ func Compare(ctx context.Context, tool trust.Tool, regions map[string]string, ou
 		client:  tool.Client(transport),
 		out:     out,
 	}
-	digests, err := v.settledDigests(ctx)
+	digests, err := v.convergedDigests(ctx)
 	if err != nil {
 		return Report{}, err
 	}
@@ -42,7 +42,7 @@ func Compare(ctx context.Context, tool trust.Tool, regions map[string]string, ou
 		if c.equal() {
 			continue
 		}
-		differences, err := v.drillDown(ctx, c.Name, report.Vector)
+		differences, err := v.findDifferences(ctx, c.Name, report.Vector)
 		if err != nil {
 			return report, err
 		}
@@ -60,9 +60,9 @@ type verifier struct {
 }
 
 // convergedDigests returns the digests of all regions, retrying until all were computed at the same version vector.
-func (v *verifier) settledDigests(ctx context.Context) ([]region.Digest, error) {
+func (v *verifier) convergedDigests(ctx context.Context) ([]region.Digest, error) {
 	for {
-		if err := v.settle(ctx); err != nil {
+		if err := v.waitForEqualVectors(ctx); err != nil {
 			return nil, err
 		}
 		digests, err := v.digests(ctx, "/digest")
@@ -72,19 +72,19 @@ func (v *verifier) settledDigests(ctx context.Context) ([]region.Digest, error) 
 		if err != nil {
 			return nil, err
 		}
-		if moved(digests, digests[0].Vector) < 0 {
+		if indexOfVectorMismatch(digests, digests[0].Vector) < 0 {
 			return digests, nil
 		}
 	}
 }
 
 // indexOfVectorMismatch returns the index of the first digest computed at a version other than vector, or -1.
-func moved(digests []region.Digest, vector string) int {
-	return slices.IndexFunc(digests, func(d region.Digest) bool { return canonical(d.Vector) != canonical(vector) })
+func indexOfVectorMismatch(digests []region.Digest, vector string) int {
+	return slices.IndexFunc(digests, func(d region.Digest) bool { return canonicalVector(d.Vector) != canonicalVector(vector) })
 }
 
 // canonicalVector removes the zero components from a version vector, because only some regions may list them.
-func canonical(vector string) string {
+func canonicalVector(vector string) string {
 	v, err := crdt.ParseVector(vector)
 	if err != nil {
 		return vector
@@ -94,7 +94,7 @@ func canonical(vector string) string {
 
 // findDifferences returns the keys of class that differ between regions. It compares bucket digests first, and then the
 // keys in each differing bucket.
-func (v *verifier) drillDown(ctx context.Context, class, vector string) ([]Difference, error) {
+func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([]Difference, error) {
 	digests, err := v.digestsAt(ctx, vector, "/digest?class="+class)
 	if err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (v *verifier) digestsAt(ctx context.Context, vector, path string) ([]region
 	if err != nil {
 		return nil, err
 	}
-	if i := moved(digests, vector); i >= 0 {
+	if i := indexOfVectorMismatch(digests, vector); i >= 0 {
 		return nil, fmt.Errorf("%s moved from %s to %s during the comparison: stop the writers and repeat", v.names[i], vector, digests[i].Vector)
 	}
 	return digests, nil
@@ -149,23 +149,23 @@ func differingKeys(class string, names []string, digests []region.Digest) []Diff
 }
 
 func (v *verifier) digests(ctx context.Context, path string) ([]region.Digest, error) {
-	digests, errs := askAll[region.Digest](ctx, v, path)
+	digests, errs := fetchAll[region.Digest](ctx, v, path)
 	return digests, errors.Join(errs...)
 }
 
 // fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of v.names.
-func askAll[T any](ctx context.Context, v *verifier, path string) (answers []T, errs []error) {
+func fetchAll[T any](ctx context.Context, v *verifier, path string) (answers []T, errs []error) {
 	answers, errs = make([]T, len(v.names)), make([]error, len(v.names))
 	var asking sync.WaitGroup
 	for i, name := range v.names {
-		asking.Go(func() { errs[i] = v.ask(ctx, name, path, &answers[i]) })
+		asking.Go(func() { errs[i] = v.fetch(ctx, name, path, &answers[i]) })
 	}
 	asking.Wait()
 	return answers, errs
 }
 
 // fetch requests path from the named region and decodes the JSON response. Its errors include the region's name.
-func (v *verifier) ask(ctx context.Context, name, path string, answer any) error {
+func (v *verifier) fetch(ctx context.Context, name, path string, answer any) error {
 	err := request.GetJSON(ctx, v.client, v.regions[name], path, answer)
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
 		return fmt.Errorf("%s does not respond (%w)", name, transport.Err)

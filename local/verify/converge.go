@@ -12,31 +12,31 @@ import (
 )
 
 const (
-	pollEvery     = 100 * time.Millisecond
-	progressAfter = 2 * time.Second
-	progressEvery = 5 * time.Second
+	pollInterval     = 100 * time.Millisecond
+	progressDelay    = 2 * time.Second
+	progressInterval = 5 * time.Second
 	// idleThreshold is how long a log must not grow before its writers are assumed to have stopped.
-	quietAfter = 3 * time.Second
+	idleThreshold = 3 * time.Second
 	// statusTimeout is how long a region may take to respond before it counts as unreachable.
 	statusTimeout = 5 * time.Second
 )
 
-func (v *verifier) settle(ctx context.Context) error {
-	start, logs := time.Now(), growth{heads: crdt.Vector{}, at: map[crdt.Origin]time.Time{}}
-	nextLine := start.Add(progressAfter)
+func (v *verifier) waitForEqualVectors(ctx context.Context) error {
+	start, logs := time.Now(), logActivity{heads: crdt.Vector{}, lastGrowth: map[crdt.Origin]time.Time{}}
+	nextLine := start.Add(progressDelay)
 	var missing string
-	err := poll.Until(ctx, pollEvery, func() (bool, error) {
-		heads, lacks := v.look(ctx)
+	err := poll.Until(ctx, pollInterval, func() (bool, error) {
+		heads, lacks := v.pollVectors(ctx)
 		if lacks == "" {
 			return true, nil
 		}
 		if ctx.Err() == nil || missing == "" { // do not overwrite the real reason with a cancellation error
 			missing = lacks
-			logs.watch(heads, time.Now())
+			logs.observe(heads, time.Now())
 		}
 		if now := time.Now(); now.After(nextLine) {
 			fmt.Fprintf(v.out, "%3.0fs  waiting for equal vectors: %s\n", now.Sub(start).Seconds(), missing)
-			nextLine = now.Add(progressEvery)
+			nextLine = now.Add(progressInterval)
 		}
 		return false, nil
 	})
@@ -48,10 +48,10 @@ func (v *verifier) settle(ctx context.Context) error {
 
 // pollVectors fetches the version vector of every region. heads is their element-wise maximum. missing describes the
 // regions that are unreachable or behind, and is empty if all vectors are equal.
-func (v *verifier) look(ctx context.Context) (heads crdt.Vector, missing string) {
+func (v *verifier) pollVectors(ctx context.Context) (heads crdt.Vector, missing string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	statuses, errs := askAll[region.Status](ctx, v, "/status")
+	statuses, errs := fetchAll[region.Status](ctx, v, "/status")
 	heads = crdt.Vector{}
 	vectors := make([]crdt.Vector, len(statuses))
 	for i, status := range statuses {
@@ -66,14 +66,14 @@ func (v *verifier) look(ctx context.Context) (heads crdt.Vector, missing string)
 	for i, name := range v.names {
 		if errs[i] != nil {
 			parts = append(parts, errs[i].Error())
-		} else if behind := behind(vectors[i], heads); behind != "" {
+		} else if behind := describeLag(vectors[i], heads); behind != "" {
 			parts = append(parts, name+" lacks entries: "+behind)
 		}
 	}
 	return heads, strings.Join(parts, "; ")
 }
 
-func behind(v, heads crdt.Vector) string {
+func describeLag(v, heads crdt.Vector) string {
 	var parts []string
 	for _, o := range heads.Origins() {
 		if n := heads[o] - v[o]; n > 0 {
@@ -84,25 +84,25 @@ func behind(v, heads crdt.Vector) string {
 }
 
 // logActivity tracks when each region's log last grew, to detect clients that are still writing.
-type growth struct {
-	heads crdt.Vector
-	at    map[crdt.Origin]time.Time // when each log was last seen to grow
+type logActivity struct {
+	heads      crdt.Vector
+	lastGrowth map[crdt.Origin]time.Time // when each log was last seen to grow
 }
 
-func (g growth) watch(heads crdt.Vector, now time.Time) {
+func (g logActivity) observe(heads crdt.Vector, now time.Time) {
 	for o, seq := range heads {
 		if before, known := g.heads[o]; known && seq > before {
-			g.at[o] = now
+			g.lastGrowth[o] = now
 		}
 	}
 	g.heads.Join(heads)
 }
 
 // advice returns a hint for the user when the version vectors do not converge.
-func (g growth) advice(now time.Time) string {
+func (g logActivity) advice(now time.Time) string {
 	var growing []string
 	for _, o := range g.heads.Origins() {
-		if now.Sub(g.at[o]) < quietAfter {
+		if now.Sub(g.lastGrowth[o]) < idleThreshold {
 			growing = append(growing, o.String())
 		}
 	}
