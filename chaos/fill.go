@@ -7,9 +7,9 @@ func (w *World) FillDisk(words []string) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:   "fill " + region,
-		Inject: func(context.Context) error { return m.Fill(region) },
+		Inject: func(context.Context) error { return m.FillDisk(region) },
 		Heal: func(ctx context.Context) error { // Postgres exits when it cannot write its WAL, so start it again
-			if err := m.Free(region); err != nil {
+			if err := m.FreeDisk(region); err != nil {
 				return err
 			}
 			return w.start(ctx, regionPart(region))
@@ -23,7 +23,7 @@ func (w *World) FillDisk(words []string) (Fault, error) {
 // freeDisk undoes FillDisk. It does nothing for a stack in containers.
 func (w *World) freeDisk(region string) error {
 	if m, err := w.localProcesses(); err == nil {
-		return m.Free(region)
+		return m.FreeDisk(region)
 	}
 	return nil
 }

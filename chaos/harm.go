@@ -24,7 +24,7 @@ func (w *World) DamageStream(words []string, mode string) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return w.healedByStart(regionPart(region), Fault{
 		Name:   "harm " + region,
-		Inject: func(ctx context.Context) error { return m.Harm(ctx, region, how) },
+		Inject: func(ctx context.Context) error { return m.DamageStream(ctx, region, how) },
 		Effect: region + " starts again, and its stream " + effect,
 	}), err
 }

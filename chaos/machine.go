@@ -17,12 +17,12 @@ type LocalProcesses interface {
 	// also restores the stream and restarts the region. It does not wait for readiness.
 	Restore(ctx context.Context, region string, machine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
-	Harm(ctx context.Context, region string, how StreamDamage) error
+	DamageStream(ctx context.Context, region string, how StreamDamage) error
 	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
-	Fill(region string) error
-	Free(region string) error
+	FillDisk(region string) error
+	FreeDisk(region string) error
 	// SwapBuild restarts a region with the executable program, or with the stack's own build if program is empty.
-	Swap(ctx context.Context, region, program string) error
+	SwapBuild(ctx context.Context, region, program string) error
 }
 
 func (w *World) localProcesses() (LocalProcesses, error) {

@@ -13,9 +13,9 @@ func (w *World) SwapBuild(words []string) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:   "swap " + region,
-		Inject: func(ctx context.Context) error { return m.Swap(ctx, region, program) },
+		Inject: func(ctx context.Context) error { return m.SwapBuild(ctx, region, program) },
 		Heal: func(ctx context.Context) error {
-			if err := m.Swap(ctx, region, ""); err != nil {
+			if err := m.SwapBuild(ctx, region, ""); err != nil {
 				return err
 			}
 			return w.start(ctx, regionPart(region))

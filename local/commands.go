@@ -52,7 +52,7 @@ func localOnlyError(instead string) error {
 func WithInitializedStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
 	open := WithStack(do)
 	return func(ctx context.Context, c *cli.Command) error {
-		written, err := stack.Found(c.String("root"), c.Int("ports"))
+		written, err := stack.InitTopology(c.String("root"), c.Int("ports"))
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func logsCommand() *cli.Command {
 			}
 			return WithStack(logs)(ctx, c)
 		},
-		ShellComplete: stack.Complete,
+		ShellComplete: stack.CompleteNames,
 	}
 }
 
@@ -43,7 +43,7 @@ func logs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if s.Deployed() {
 		return localOnlyError("`journalctl -u 'pangea-*'` on each of them shows its logs")
 	}
-	names, err := s.Select(c.Args().Slice())
+	names, err := s.SelectParts(c.Args().Slice())
 	if err != nil {
 		return err
 	}

@@ -94,7 +94,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 			return fmt.Errorf("%s runs: to take it out without a loss: pangea world remove %[1]s", name)
 		}
 	}
-	if err := errors.Join(stack.Recover(c.String("root"), lost), s.GiveUp(lost)); err != nil {
+	if err := errors.Join(stack.ForceRemoveRegions(c.String("root"), lost), s.GiveUp(lost)); err != nil {
 		return err
 	}
 	return WithStack(up)(ctx, c)

@@ -87,7 +87,7 @@ func TestCert_KeepsADirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	fails("cert", "trust: DIRECTORY")
-	if err := stack.Secure(root); err != nil || strings.Contains(read(t, root, "topology.yaml"), "insecure") {
+	if err := stack.EnableTLS(root); err != nil || strings.Contains(read(t, root, "topology.yaml"), "insecure") {
 		t.Fatal(err, read(t, root, "topology.yaml"))
 	}
 	has("cert", "this machine: certs/region-us.pem certs/router-us.pem")

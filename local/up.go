@@ -48,7 +48,7 @@ func upWithFlags(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !c.Bool("secure") {
 		return up(ctx, c, s)
 	}
-	if err := stack.Secure(c.String("root")); err != nil {
+	if err := stack.EnableTLS(c.String("root")); err != nil {
 		return err
 	}
 	return WithStack(up)(ctx, c)
@@ -68,7 +68,7 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 // start starts the processes that are not running, and prints progress and a summary.
 func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
-	if warning := s.PortsAtRisk(); warning != "" {
+	if warning := s.EphemeralPortWarning(); warning != "" {
 		fmt.Fprintln(program.ProgressWriter(c), warning)
 	}
 	p := progress.StartParts(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
@@ -117,7 +117,7 @@ func down(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // stop runs Down or Clean of a stack with a progress bar.
-func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.Report) error) error {
+func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
 	if s.Deployed() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}

@@ -77,7 +77,7 @@ func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Idle(); err != nil {
+	if err := s.CheckStopped(); err != nil {
 		return err
 	}
 	if _, err := newLab(ctx, c, s); err != nil {

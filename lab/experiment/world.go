@@ -81,7 +81,7 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
 	l.stack.Template = resolvePath(l.Command, ".pangea/template")
 	p := progress.StartParts(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
-	fresh, err := l.stack.Fresh(ctx, world, func(part, note string) {
+	fresh, err := l.stack.StartFresh(ctx, world, func(part, note string) {
 		if note != stack.Stopping && note != stack.Stopped { // hide the cleanup of the previous stack
 			p.Report(part, note)
 		}

@@ -60,7 +60,7 @@ func (r *Round) destroyAndRemove(ctx context.Context, n *newRegionClients, name 
 	if err := r.runSteadyStage(ctx, n.World); err != nil {
 		return err
 	}
-	err = r.runChangeStage(ctx, n.World, name+" is taken out", func(root string) error { return stack.Recover(root, []string{name}) })
+	err = r.runChangeStage(ctx, n.World, name+" is taken out", func(root string) error { return stack.ForceRemoveRegions(root, []string{name}) })
 	if err != nil {
 		return err
 	}

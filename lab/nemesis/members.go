@@ -110,7 +110,7 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	case runs == (verb == "recover"):
 		return fmt.Errorf("%s runs: %v", name, runs)
 	case verb == "recover":
-		return m.applyTopology(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
+		return m.applyTopology(ctx, func(root string) error { return stack.ForceRemoveRegions(root, []string{name}) })
 	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
 		return errors.New("a region does not run") // it would restart without the removed region, and miss the end of that region's log
 	case verb == "remove":
@@ -134,7 +134,7 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 // leave decommissions a region. If the region exits before it has handed over its log, leave adds it again.
 func (m *membershipChanger) leave(ctx context.Context, remove, add func(root string) error) error {
 	err := m.applyTopology(ctx, remove)
-	if errors.Is(err, stack.ErrNotLeft) {
+	if errors.Is(err, stack.ErrDecommissionIncomplete) {
 		err = errors.Join(err, m.applyTopology(ctx, add))
 	}
 	return err
@@ -162,7 +162,7 @@ func (m *membershipChanger) applyTopology(ctx context.Context, change func(root 
 			return err
 		})
 		cancel()
-		if err == nil || !changed || errors.Is(err, stack.ErrNotLeft) {
+		if err == nil || !changed || errors.Is(err, stack.ErrDecommissionIncomplete) {
 			return err
 		}
 		if chaos.Sleep(ctx, time.Second) != nil {

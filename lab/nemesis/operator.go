@@ -58,11 +58,11 @@ func (o *operator) Restore(ctx context.Context, region string, machine bool) err
 	return o.Stack.Restore(ctx, region, machine)
 }
 
-func (o *operator) Harm(ctx context.Context, region string, how chaos.StreamDamage) error {
+func (o *operator) DamageStream(ctx context.Context, region string, how chaos.StreamDamage) error {
 	if o.harmed[region] = true; o.restored[region] {
 		defer o.closeShop(region)()
 	}
-	return o.Stack.Harm(ctx, region, how)
+	return o.Stack.DamageStream(ctx, region, how)
 }
 
 // Destroy implements chaos.Processes.

@@ -36,7 +36,7 @@ type world struct {
 func start(t *testing.T, secure bool) *world {
 	w := &world{root: stacktest.BuiltRoot(t, "us", "eu"), opens: make(chan struct{}, usualConns)}
 	if secure {
-		must(t, stack.Secure(w.root))
+		must(t, stack.EnableTLS(w.root))
 	}
 	var err error
 	w.Stack, err = stack.Open(w.root)

@@ -11,7 +11,7 @@ import (
 
 // SwapBuild kills a region's process and restarts it with the executable program, or with the stack's own build if
 // program is empty. It does not wait for readiness.
-func (s *Stack) Swap(ctx context.Context, region, program string) error {
+func (s *Stack) SwapBuild(ctx context.Context, region, program string) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
 	}
@@ -24,29 +24,31 @@ func (s *Stack) Swap(ctx context.Context, region, program string) error {
 			return fmt.Errorf("find another build of the region: %w", err)
 		}
 	}
-	link := s.otherBuild(region)
+	link := s.swappedBuildLink(region)
 	if _, err := os.Lstat(link); program == "" && errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	return s.operate(ctx, []string{"region-" + region}, func() error {
+	return s.restartAround(ctx, []string{"region-" + region}, func() error {
 		if program == "" {
 			return os.Remove(link)
 		}
 		if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 			return err
 		}
-		return replace(link, func(next string) error { return os.Symlink(program, next) })
+		return replaceAtomically(link, func(next string) error { return os.Symlink(program, next) })
 	})
 }
 
 // swappedBuildLink returns the path of the symlink to the executable chosen by SwapBuild. The symlink is named "region"
 // because pangea selects its command by the name it is invoked as.
-func (s *Stack) otherBuild(region string) string { return s.state("builds", region, "region") }
+func (s *Stack) swappedBuildLink(region string) string {
+	return s.statePath("builds", region, "region")
+}
 
 // regionCommand returns the command that runs a region, with the executable chosen by SwapBuild if there is one.
-func (s *Stack) regionProgram(ctx context.Context, region string, args ...string) (*exec.Cmd, error) {
+func (s *Stack) regionCommand(ctx context.Context, region string, args ...string) (*exec.Cmd, error) {
 	cmd, err := s.Program(ctx, "region", args...)
-	other := s.otherBuild(region)
+	other := s.swappedBuildLink(region)
 	if _, none := os.Lstat(other); err == nil && none == nil {
 		cmd.Path, cmd.Args[0] = other, other
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // CompleteNames prints shell completions for c: its flags, and the names of regions and processes.
-func Complete(ctx context.Context, c *cli.Command) {
+func CompleteNames(ctx context.Context, c *cli.Command) {
 	cli.DefaultCompleteWithFlags(ctx, c)
 	s, err := Open(c.String("root"))
 	if err != nil {

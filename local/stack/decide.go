@@ -20,7 +20,7 @@ const decideWithin = 10 * time.Second
 
 // WaitForLeaders waits until all regions agree on the leaders of handles and accept claims. The regions must already be
 // ready. On a timeout, the error gives the reason.
-func (s *Stack) UntilDecided(ctx context.Context, report Report) error {
+func (s *Stack) UntilDecided(ctx context.Context, report ProgressFunc) error {
 	waiting, cancel := context.WithTimeout(ctx, decideWithin)
 	defer cancel()
 	said := ""
@@ -60,7 +60,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 	}
 	world := s.topo.World()
 	for _, w := range said {
-		if w.Topology != world.Digest || w.Version != said[0].Version || w.Agreed != (len(world.Voters()) > 2) || !maps.Equal(shards(w), world.Owners) {
+		if w.Topology != world.Digest || w.Version != said[0].Version || w.Agreed != (len(world.Voters()) > 2) || !maps.Equal(shardsByHome(w), world.Owners) {
 			return errors.New("the regions have not yet agreed on the owners of handles")
 		}
 	}
@@ -68,7 +68,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 }
 
 // shardsByHome maps each home region in w to its range of handle shards.
-func shards(w region.WorldStatus) map[string]string {
+func shardsByHome(w region.WorldStatus) map[string]string {
 	homes := map[string]string{}
 	for _, h := range w.Homes {
 		homes[h.Home] = h.Shards

@@ -20,7 +20,7 @@ import (
 
 // remoteStatusTimeout bounds the status requests to a deployed world, including DNS lookups and TLS handshakes across
 // continents.
-const farWithin = 8 * time.Second
+const remoteStatusTimeout = 8 * time.Second
 
 // Deployed reports whether the world runs on other machines: topology.yaml names remote hosts, and Up has never started
 // a region in this folder.
@@ -28,7 +28,7 @@ func (s *Stack) Deployed() bool { return s.topo.Spread() && !s.startedHere() }
 
 // mayRunAsServices reports whether something other than Up, such as systemd, may be running the processes on this
 // machine.
-func (s *Stack) mayBeServices() bool {
+func (s *Stack) mayRunAsServices() bool {
 	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.External() })
 }
 
@@ -41,7 +41,7 @@ func (s *Stack) startedHere() bool {
 
 // DatabaseOnRemoteLoopback reports whether the named region runs on another machine and reaches its database over
 // loopback. From this machine, that address would lead to the wrong database.
-func (s *Stack) DatabaseIsAway(name string) bool {
+func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
 	r, _ := s.topo.Region(name)
 	if u, err := url.Parse(r.DSN()); r.External() && (err != nil || !loopback.IsHost(u.Host)) {
 		return false
@@ -53,25 +53,25 @@ func (s *Stack) DatabaseIsAway(name string) bool {
 
 // deployedStatus fetches the status of the witness, the regions and the routers over HTTP.
 func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
-	ctx, cancel := context.WithTimeout(ctx, farWithin)
+	ctx, cancel := context.WithTimeout(ctx, remoteStatusTimeout)
 	defer cancel()
 	via := trust.Direct(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
-		return p.page == routerPage && s.topo.Spread() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
+		return p.statusPath == routerStatusPath && s.topo.Spread() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})
-	all, read := make([]PartStatus, len(servers)), make([]*page, len(servers))
+	all, read := make([]PartStatus, len(servers)), make([]*statusResponse, len(servers))
 	var asking sync.WaitGroup
 	for i, p := range servers {
 		asking.Go(func() { all[i], read[i] = p.status(ctx, via) })
 	}
 	asking.Wait()
-	byName := pages{}
+	byName := statusResponses{}
 	for i, p := range servers {
 		byName[p.name] = read[i]
 	}
 	for i, p := range read {
 		if p != nil {
-			all[i].degrade(append(p.ownProblems(), byName.networkProblems(s.topo, p)...))
+			all[i].setProblems(append(p.ownProblems(), byName.networkProblems(s.topo, p)...))
 		}
 	}
 	return all
@@ -79,26 +79,26 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 
 // server is a process with an HTTP status endpoint: a region, router or witness. In a deployed world it runs as a
 // systemd unit.
-type server struct{ name, unit, address, page string }
+type server struct{ name, systemdUnit, address, statusPath string }
 
-const regionPage, routerPage, witnessPage = "/status", "/router/status", "/world"
+const regionStatusPath, routerStatusPath, witnessStatusPath = "/status", "/router/status", "/world"
 
 func (s *Stack) servers() (all []server) {
 	if w := s.topo.Witness; w != nil {
-		all = append(all, server{region.Witness, "pangea-witness", w.HTTP, witnessPage})
+		all = append(all, server{region.Witness, "pangea-witness", w.HTTP, witnessStatusPath})
 	}
 	for _, r := range s.topo.Regions {
-		all = append(all, server{"region-" + r.Name, "pangea-region@" + r.Name, r.HTTP, regionPage})
+		all = append(all, server{"region-" + r.Name, "pangea-region@" + r.Name, r.HTTP, regionStatusPath})
 	}
 	for _, r := range s.topo.Regions {
-		all = append(all, server{"router-" + r.Name, "pangea-router@" + r.Name, r.Router, routerPage})
+		all = append(all, server{"router-" + r.Name, "pangea-router@" + r.Name, r.Router, routerStatusPath})
 	}
 	return all
 }
 
-func (p server) read(ctx context.Context, via *http.Client) (*page, error) {
-	read := &page{}
-	if err := request.GetJSON(ctx, via, "http://"+p.address, p.page, read); err != nil {
+func (p server) fetchStatus(ctx context.Context, via *http.Client) (*statusResponse, error) {
+	read := &statusResponse{}
+	if err := request.GetJSON(ctx, via, "http://"+p.address, p.statusPath, read); err != nil {
 		return nil, err
 	}
 	return read, nil
@@ -106,25 +106,25 @@ func (p server) read(ctx context.Context, via *http.Client) (*page, error) {
 
 // status returns the server's state, with Problems not yet set, and its status response, which is nil if the request
 // failed.
-func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *page) {
-	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.unit}
-	read, err := p.read(ctx, via)
-	if err == nil && p.page != regionPage {
-		err = askReady(ctx, via, "http://"+p.address)
+func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *statusResponse) {
+	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.systemdUnit}
+	read, err := p.fetchStatus(ctx, via)
+	if err == nil && p.statusPath != regionStatusPath {
+		err = checkReadyz(ctx, via, "http://"+p.address)
 	}
 	switch {
 	case err != nil:
-		status.State, status.Reason = failure(err)
-	case p.page == regionPage && !read.Ready:
+		status.State, status.Reason = classifyError(err)
+	case p.statusPath == regionStatusPath && !read.Ready:
 		status.State, status.Reason = StateNotReady, read.Reason
-	case p.page == routerPage && read.Current != read.Region: // for example, after a drain that was not undone
-		status.Reason = "sends its clients to " + read.Current
+	case p.statusPath == routerStatusPath && read.CurrentRegion != read.Region: // for example, after a drain that was not undone
+		status.Reason = "sends its clients to " + read.CurrentRegion
 	}
 	return status, read
 }
 
 // classifyError returns StateNotReady for an error response and StateDown for any other error, with the reason.
-func failure(err error) (State, string) {
+func classifyError(err error) (State, string) {
 	if problem, ok := errors.AsType[*request.Problem](err); ok {
 		return StateNotReady, problem.Detail
 	}
@@ -134,7 +134,7 @@ func failure(err error) (State, string) {
 	return StateDown, err.Error()
 }
 
-func askReady(ctx context.Context, via *http.Client, base string) error {
+func checkReadyz(ctx context.Context, via *http.Client, base string) error {
 	r := request.Request{Method: http.MethodGet, Path: "/readyz"}
 	resp, body, err := r.Send(ctx, via, base)
 	if err == nil && resp.StatusCode != http.StatusOK {

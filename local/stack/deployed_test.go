@@ -55,8 +55,8 @@ func TestProblems(t *testing.T) {
 			{Name: "expired", OldestSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", OldestSeconds: 60}, {Name: "erasures_aging", OldestSeconds: 7200},
 		},
 	}
-	all := pages{"region-eu": {Status: region.Status{Ready: true}}, "region-ap": nil}
-	for p, want := range map[*page]string{
+	all := statusResponses{"region-eu": {Status: region.Status{Ready: true}}, "region-ap": nil}
+	for p, want := range map[*statusResponse]string{
 		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; cannot reach ap; " +
 			"cannot reach eu at eu.example.com:4201, although eu.example.com:8101 responds; " +
 			"keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few",
@@ -64,7 +64,7 @@ func TestProblems(t *testing.T) {
 		{Upstreams: []upstream{{"eu", "eu:8101", "was silent", 0}}}:                                   "",
 	} {
 		got := PartStatus{State: StateReady}
-		got.degrade(append(p.ownProblems(), all.networkProblems(topo, p)...))
+		got.setProblems(append(p.ownProblems(), all.networkProblems(topo, p)...))
 		if got.Reason != want || (got.State == StateReady) != (want == "") {
 			t.Errorf("the part is %s: got %q, want %q", got.State, got.Reason, want)
 		}

@@ -20,17 +20,17 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 	if r.External() {
 		return fmt.Errorf("the database of %s is not Pangea's to delete: topology.yaml has a connection string of it", region)
 	}
-	return s.whileDead(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
+	return s.whileKilled(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
 }
 
 // whileKilled kills the named processes and calls do while holding the stack's lock, so that no other command can
 // restart them.
-func (s *Stack) whileDead(ctx context.Context, names []string, do func() error) error {
+func (s *Stack) whileKilled(ctx context.Context, names []string, do func() error) error {
 	// Kill before locking, to abort any start of these processes that currently holds the lock.
 	if err := s.killAll(names); err != nil {
 		return err
 	}
-	lock, err := s.lock(ctx, silent)
+	lock, err := s.lock(ctx, discardProgress)
 	if err != nil {
 		return err
 	}
@@ -50,13 +50,13 @@ func (s *Stack) killAll(names []string) error {
 }
 
 // forceRemovedFile returns the path of the marker file that MarkForceRemoved writes for region.
-func (s *Stack) givenUp(region string) string { return s.state(region, "given-up") }
+func (s *Stack) givenUp(region string) string { return s.statePath(region, "given-up") }
 
 // MarkForceRemoved records that the regions were removed without handing over their writes, so their data must not be
 // reused.
 func (s *Stack) GiveUp(regions []string) error {
 	for _, name := range regions {
-		err := os.MkdirAll(s.state(name), 0o755)
+		err := os.MkdirAll(s.statePath(name), 0o755)
 		if err == nil {
 			err = os.WriteFile(s.givenUp(name), nil, 0o644)
 		}
@@ -92,7 +92,7 @@ func (s *Stack) removeData(r topology.Region) error {
 			return fmt.Errorf("remove postgres-%s: %w", r.Name, err)
 		}
 	}
-	if err := os.RemoveAll(s.state(r.Name)); err != nil {
+	if err := os.RemoveAll(s.statePath(r.Name)); err != nil {
 		return fmt.Errorf("remove the log of %s: %w", r.Name, err)
 	}
 	return nil

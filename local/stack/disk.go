@@ -15,23 +15,25 @@ import (
 
 // tmpfsOptions are the mount options of a disk that FillDisk may fill. The size fits an experiment's database and two
 // copies.
-const smallDisk = "size=640m,mode=755"
+const tmpfsOptions = "size=640m,mode=755"
 
 // mountPoint returns the directory where mountDisks mounts the tmpfs for a region's database.
-func (s *Stack) diskOf(region string) string { return filepath.Join(s.clusters(), "disk-"+region) }
+func (s *Stack) mountPoint(region string) string {
+	return filepath.Join(s.clustersDir(), "disk-"+region)
+}
 
 // mountDisks mounts a small tmpfs for each region's database. If mounting is not permitted, as in many containers, it
 // succeeds without one, and FillDisk fails later.
 func (s *Stack) mountDisks(ctx context.Context) error {
-	if err := s.placeData(ctx, func(string) {}); err != nil {
+	if err := s.prepareDataRoot(ctx, func(string) {}); err != nil {
 		return err
 	}
 	for _, region := range s.topo.Names() {
-		dir := s.diskOf(region)
+		dir := s.mountPoint(region)
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return fmt.Errorf("make a small disk: %w", err)
 		}
-		if process.Run(exec.CommandContext(ctx, "mount", "-t", "tmpfs", "-o", smallDisk, "pangea", dir)) != nil {
+		if process.Run(exec.CommandContext(ctx, "mount", "-t", "tmpfs", "-o", tmpfsOptions, "pangea", dir)) != nil {
 			return os.Remove(dir)
 		}
 	}
@@ -40,13 +42,13 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 
 // unmountDisks undoes mountDisks, including for regions that have since been removed.
 func (s *Stack) unmountDisks(ctx context.Context) error {
-	files, _ := os.ReadDir(s.clusters()) // the directory does not exist before the first start
+	files, _ := os.ReadDir(s.clustersDir()) // the directory does not exist before the first start
 	for _, file := range files {
 		region, isDisk := strings.CutPrefix(file.Name(), "disk-")
 		if !isDisk {
 			continue
 		}
-		dir := s.diskOf(region)
+		dir := s.mountPoint(region)
 		unmounted := process.Run(exec.CommandContext(ctx, "umount", "-l", dir)) // fails harmlessly if a reboot has unmounted the disk
 		if err := os.RemoveAll(dir); err != nil {
 			return errors.Join(fmt.Errorf("remove a small disk: %w", err), unmounted)
@@ -56,11 +58,11 @@ func (s *Stack) unmountDisks(ctx context.Context) error {
 }
 
 // FillDisk uses up all free space on the disk of a region's database, until FreeDisk is called.
-func (s *Stack) Fill(region string) error {
-	if !mounted(s.diskOf(region)) {
+func (s *Stack) FillDisk(region string) error {
+	if !isMountPoint(s.mountPoint(region)) {
 		return fmt.Errorf("the database of %s has no disk of its own, and filling a shared disk would affect other programs: only `pangea nemesis` as root makes one", region)
 	}
-	f, err := os.OpenFile(s.ballast(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	f, err := os.OpenFile(s.ballastFile(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return fmt.Errorf("fill the disk of %s: %w", region, err)
 	}
@@ -76,17 +78,19 @@ func (s *Stack) Fill(region string) error {
 }
 
 // isMountPoint reports whether dir is on a different device than its parent.
-func mounted(dir string) bool {
+func isMountPoint(dir string) bool {
 	var own, parent syscall.Stat_t
 	return syscall.Stat(dir, &own) == nil && syscall.Stat(filepath.Dir(dir), &parent) == nil && own.Dev != parent.Dev
 }
 
 // FreeDisk releases the disk space taken by FillDisk.
-func (s *Stack) Free(region string) error {
-	if err := os.Remove(s.ballast(region)); !errors.Is(err, os.ErrNotExist) {
+func (s *Stack) FreeDisk(region string) error {
+	if err := os.Remove(s.ballastFile(region)); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-func (s *Stack) ballast(region string) string { return filepath.Join(s.diskOf(region), "ballast") }
+func (s *Stack) ballastFile(region string) string {
+	return filepath.Join(s.mountPoint(region), "ballast")
+}

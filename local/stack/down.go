@@ -15,7 +15,7 @@ import (
 )
 
 // stopTimeout is how long a process may take to stop before it is killed.
-const stopWithin = 20 * time.Second
+const stopTimeout = 20 * time.Second
 
 // Progress messages that Down reports for each process.
 const (
@@ -24,13 +24,13 @@ const (
 )
 
 // Down stops all processes gracefully, and kills any that exceed stopTimeout.
-func (s *Stack) Down(ctx context.Context, report Report) error {
+func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if err := s.lower(ctx, oneAtATime(report)); err != nil {
+	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
 		return err
 	}
 	for _, region := range s.topo.Names() { // clock faults end with the stack, as link faults do
@@ -38,10 +38,10 @@ func (s *Stack) Down(ctx context.Context, report Report) error {
 			return err
 		}
 	}
-	return os.RemoveAll(s.state("builds")) // undoes SwapBuild
+	return os.RemoveAll(s.statePath("builds")) // undoes SwapBuild
 }
 
-func (s *Stack) lower(ctx context.Context, report Report) error {
+func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	for _, region := range s.topo.Names() { // a region with stalled commits could not shut down cleanly
 		if err := s.Unstall(ctx, region); err != nil {
 			return err
@@ -51,19 +51,19 @@ func (s *Stack) lower(ctx context.Context, report Report) error {
 	if err != nil {
 		return err
 	}
-	if err := s.endAll(ctx, s.abandoned(pids), report); err != nil {
+	if err := s.stopOutdated(ctx, s.removedParts(pids), report); err != nil {
 		return err
 	}
-	for _, row := range slices.Backward(s.rows) {
-		if err := together(ctx, row, func(ctx context.Context, p part) error { return s.end(ctx, p.name, report) }); err != nil {
+	for _, row := range slices.Backward(s.startupStages) {
+		if err := forEachConcurrently(ctx, row, func(ctx context.Context, p part) error { return s.stopPart(ctx, p.name, report) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Stack) end(ctx context.Context, name string, report Report) error {
-	waiting, cancel := context.WithTimeout(ctx, stopWithin)
+func (s *Stack) stopPart(ctx context.Context, name string, report ProgressFunc) error {
+	waiting, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	signal := syscall.SIGTERM
 	if strings.HasPrefix(name, "postgres-") {
@@ -72,7 +72,7 @@ func (s *Stack) end(ctx context.Context, name string, report Report) error {
 	report(name, Stopping)
 	err := process.Stop(waiting, s.pidFile(name), signal)
 	if waiting.Err() != nil && ctx.Err() == nil {
-		report(name, fmt.Sprintf("killed: it did not stop within %v", stopWithin))
+		report(name, fmt.Sprintf("killed: it did not stop within %v", stopTimeout))
 		err = s.kill(name)
 	}
 	if err != nil {
@@ -87,13 +87,13 @@ func (s *Stack) end(ctx context.Context, name string, report Report) error {
 
 // Clean stops the stack, deletes all data and logs, and undoes EnableTLS. It keeps the executables and the results of
 // fault searches.
-func (s *Stack) Clean(ctx context.Context, report Report) error {
+func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if err := s.lower(ctx, oneAtATime(report)); err != nil {
+	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
 		return err
 	}
 	if err := s.cleanFresh(ctx, report); err != nil {
@@ -116,10 +116,10 @@ func (s *Stack) removeState() error {
 	if err := s.unmountDisks(context.Background()); err != nil {
 		return err
 	}
-	if err := postgres.RemoveDataRoot(s.state("postgres")); err != nil {
+	if err := postgres.RemoveDataRoot(s.statePath("postgres")); err != nil {
 		return err
 	}
-	entries, err := os.ReadDir(s.state())
+	entries, err := os.ReadDir(s.statePath())
 	if err != nil {
 		return fmt.Errorf("list state: %w", err)
 	}
@@ -127,7 +127,7 @@ func (s *Stack) removeState() error {
 		if e.Name() == "bin" || e.Name() == "lock" || e.Name() == "nemesis" {
 			continue
 		}
-		if err := os.RemoveAll(s.state(e.Name())); err != nil {
+		if err := os.RemoveAll(s.statePath(e.Name())); err != nil {
 			return fmt.Errorf("remove %s: %w", e.Name(), err)
 		}
 	}

@@ -25,9 +25,9 @@ func TestUpUsesAnExternalDatabase(t *testing.T) {
 	up(t, s, words("postgres-us toxiproxy region-us region-eu router-us router-eu"))
 
 	us, eu := s.Topology().Regions[0], s.Topology().Regions[1]
-	ask(t, http.MethodPost, "http://"+eu.Router+"/counter/kept/incr")
+	probeOnce(t, http.MethodPost, "http://"+eu.Router+"/counter/kept/incr")
 	regiontest.Eventually(t, 10*time.Second, func() string {
-		if got := ask(t, http.MethodGet, "http://"+us.HTTP+"/counter/kept"); !strings.Contains(got, `"value":1`) {
+		if got := probeOnce(t, http.MethodGet, "http://"+us.HTTP+"/counter/kept"); !strings.Contains(got, `"value":1`) {
 			return got
 		}
 		return ""
@@ -42,7 +42,7 @@ func TestUpUsesAnExternalDatabase(t *testing.T) {
 	if line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pids["region-eu"])); err != nil || strings.Contains(string(line), "secret") {
 		t.Errorf("everyone on the machine can read the password: %q, %v", line, err)
 	}
-	if err := s.Clean(t.Context(), silent); err != nil {
+	if err := s.Clean(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	var kept int

@@ -27,32 +27,32 @@ func TestUpInAnyFolder(t *testing.T) {
 	s := openStack(t, first)
 	up(t, s, s.PartNames())
 	counter := "http://" + s.Topology().Regions[0].Router + "/counter/kept"
-	ask(t, http.MethodPost, counter+"/incr")
+	probeOnce(t, http.MethodPost, counter+"/incr")
 
 	if err := os.Rename(first, second); err != nil {
 		t.Fatal(err)
 	}
 	s = openStack(t, second)
 	up(t, s, s.PartNames())
-	ask(t, http.MethodPost, counter+"/incr")
+	probeOnce(t, http.MethodPost, counter+"/incr")
 	if _, err := os.Stat(first); !os.IsNotExist(err) {
 		t.Errorf("something still writes to the former place: %v", err)
 	}
 
 	cp(t, second, first)
 	copied := openStack(t, first)
-	if _, err := copied.Up(t.Context(), silent); err == nil || !strings.Contains(err.Error(), "`pangea down` in "+second) {
+	if _, err := copied.Up(t.Context(), discardProgress); err == nil || !strings.Contains(err.Error(), "`pangea down` in "+second) {
 		t.Errorf("a copy of a running world starts: %v", err)
 	}
-	if err := errors.Join(copied.Clean(t.Context(), silent), s.Down(t.Context(), silent), os.RemoveAll(first)); err != nil {
+	if err := errors.Join(copied.Clean(t.Context(), discardProgress), s.Down(t.Context(), discardProgress), os.RemoveAll(first)); err != nil {
 		t.Fatal(err)
 	}
 	cp(t, second, first)
-	if err := copied.Clean(t.Context(), silent); err != nil {
+	if err := copied.Clean(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	up(t, s, s.PartNames())
-	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":2`) {
+	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":2`) {
 		t.Errorf("after all: %s, want the value 2", got)
 	}
 }

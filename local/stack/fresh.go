@@ -20,21 +20,21 @@ const freshDir = "bench"
 // StartFresh starts an empty temporary stack for world in .pangea/bench, so that every measurement begins in the same
 // state and leaves the data of s alone. The caller must call Clean on the result. StartFresh fails while s is running,
 // because both use the same ports.
-func (s *Stack) Fresh(ctx context.Context, world *topology.Topology, report Report) (*Stack, error) {
-	if err := s.Idle(); err != nil {
+func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report ProgressFunc) (*Stack, error) {
+	if err := s.CheckStopped(); err != nil {
 		return nil, err
 	}
 	if err := s.cleanFresh(ctx, report); err != nil {
 		return nil, fmt.Errorf("clean up after the last measurement: %w", err)
 	}
-	world, err := separate(world)
+	world, err := isolateTopology(world)
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.link(), s.makeFresh(world)); err != nil {
+	if err := errors.Join(s.installExecutable(), s.makeFreshRoot(world)); err != nil {
 		return nil, fmt.Errorf("make the root of a fresh stack: %w", err)
 	}
-	fresh, err := Open(s.state(freshDir))
+	fresh, err := Open(s.statePath(freshDir))
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +54,7 @@ func (s *Stack) Fresh(ctx context.Context, world *topology.Topology, report Repo
 }
 
 // CheckStopped returns an error if any process of s is running, and thus holds ports that a measurement needs.
-func (s *Stack) Idle() error {
+func (s *Stack) CheckStopped() error {
 	if slices.ContainsFunc(s.PartNames(), s.Alive) {
 		return errors.New("the stack is up, and the measurement needs its ports: stop it with `pangea down`, its data is kept")
 	}
@@ -63,13 +63,13 @@ func (s *Stack) Idle() error {
 
 // isolateTopology returns a copy of world in which external databases and credentials are replaced by local ones. It
 // fails if world uses an external NATS cluster.
-func separate(world *topology.Topology) (*topology.Topology, error) {
+func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
 		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")
 	}
 	own := *world
 	if own.Trust != "" {
-		own.Trust = ownTrust
+		own.Trust = localTrustDir
 	}
 	own.Regions = slices.Clone(world.Regions)
 	for i, r := range own.Regions {
@@ -85,8 +85,8 @@ func separate(world *topology.Topology) (*topology.Topology, error) {
 	return &own, nil
 }
 
-func (s *Stack) makeFresh(world *topology.Topology) error {
-	state := s.state(freshDir, ".pangea")
+func (s *Stack) makeFreshRoot(world *topology.Topology) error {
+	state := s.statePath(freshDir, ".pangea")
 	if err := os.MkdirAll(state, 0o755); err != nil {
 		return err
 	}
@@ -94,15 +94,15 @@ func (s *Stack) makeFresh(world *topology.Topology) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(s.state(freshDir, "topology.yaml"), text, 0o644); err != nil {
+	if err := os.WriteFile(s.statePath(freshDir, "topology.yaml"), text, 0o644); err != nil {
 		return err
 	}
-	return replace(filepath.Join(state, "bin"), func(next string) error { return os.Symlink(s.state("bin"), next) })
+	return replaceAtomically(filepath.Join(state, "bin"), func(next string) error { return os.Symlink(s.statePath("bin"), next) })
 }
 
 // cleanFresh stops and deletes the temporary stack created by StartFresh, if there is one.
-func (s *Stack) cleanFresh(ctx context.Context, report Report) error {
-	fresh, err := Open(s.state(freshDir))
+func (s *Stack) cleanFresh(ctx context.Context, report ProgressFunc) error {
+	fresh, err := Open(s.statePath(freshDir))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}

@@ -20,11 +20,11 @@ func TestFreshTakesNothing(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
 	counter := "http://" + s.Topology().Regions[0].HTTP + "/counter/kept"
-	ask(t, http.MethodPost, counter+"/incr")
-	if _, err := s.Fresh(t.Context(), s.Topology(), silent); err == nil || !strings.Contains(err.Error(), "pangea down") {
+	probeOnce(t, http.MethodPost, counter+"/incr")
+	if _, err := s.StartFresh(t.Context(), s.Topology(), discardProgress); err == nil || !strings.Contains(err.Error(), "pangea down") {
 		t.Fatalf("beside the stack: got %v, want what to do", err)
 	}
-	if err := s.Down(t.Context(), silent); err != nil {
+	if err := s.Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.PartNames()) {
@@ -32,19 +32,19 @@ func TestFreshTakesNothing(t *testing.T) {
 	}
 	for range 2 { // the second finds what the first left
 		fresh := startFresh(t, s)
-		if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":0`) {
+		if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":0`) {
 			t.Fatalf("in the fresh stack: %s, want 0", got)
 		}
-		ask(t, http.MethodPost, counter+"/incr")
-		if err := fresh.Down(t.Context(), silent); err != nil {
+		probeOnce(t, http.MethodPost, counter+"/incr")
+		if err := fresh.Down(t.Context(), discardProgress); err != nil {
 			t.Fatal(err)
 		}
 	}
 	up(t, s, s.PartNames())
-	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
+	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
 		t.Fatalf("after the fresh stacks: %s, want 1", got)
 	}
-	if err := s.Clean(t.Context(), silent); err != nil {
+	if err := s.Clean(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(root, ".pangea", "bench")); !os.IsNotExist(err) {
@@ -55,7 +55,7 @@ func TestFreshTakesNothing(t *testing.T) {
 // startFresh also checks that the world is the one that was asked for.
 func startFresh(t *testing.T, s *stack.Stack) *stack.Stack {
 	t.Helper()
-	fresh, err := s.Fresh(t.Context(), s.Topology(), silent)
+	fresh, err := s.StartFresh(t.Context(), s.Topology(), discardProgress)
 	if err != nil {
 		t.Fatal(err)
 	}

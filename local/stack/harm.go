@@ -12,7 +12,7 @@ import (
 )
 
 // DamageStream kills a region's process, damages its stream files, and restarts it without waiting for readiness.
-func (s *Stack) Harm(ctx context.Context, region string, how chaos.StreamDamage) error {
+func (s *Stack) DamageStream(ctx context.Context, region string, how chaos.StreamDamage) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
 	}
@@ -24,22 +24,22 @@ func (s *Stack) Harm(ctx context.Context, region string, how chaos.StreamDamage)
 			return err
 		}
 	}
-	return s.operate(ctx, []string{"region-" + region}, func() error {
+	return s.restartAround(ctx, []string{"region-" + region}, func() error {
 		switch how {
 		case chaos.DamageTruncate:
-			return s.changeStream(region, cutEnd)
+			return s.changeStream(region, truncateTail)
 		case chaos.DamageCorrupt:
 			return s.changeStream(region, flipByte)
 		case chaos.DamageRollback:
 			return s.restoreStream(ctx, region)
 		}
-		return os.RemoveAll(s.state(region))
+		return os.RemoveAll(s.statePath(region))
 	})
 }
 
 // changeStream applies change to the content of the newest message block file of a region's stream, if there is one.
 func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
-	blocks, err := filepath.Glob(s.state(region, "stream", "jetstream", "*", "streams", "*", "msgs", "*.blk"))
+	blocks, err := filepath.Glob(s.statePath(region, "stream", "jetstream", "*", "streams", "*", "msgs", "*.blk"))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
@@ -52,7 +52,7 @@ func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
 }
 
 // truncateTail drops the last 1,000 bytes of b, simulating writes lost in a power failure.
-func cutEnd(b []byte) []byte { return b[:max(0, len(b)-1000)] }
+func truncateTail(b []byte) []byte { return b[:max(0, len(b)-1000)] }
 
 func flipByte(b []byte) []byte {
 	if len(b) > 0 {

@@ -13,19 +13,19 @@ import (
 )
 
 // lockTimeout bounds the wait for another command to release the stack's lock.
-const lockWithin = 5 * time.Minute
+const lockTimeout = 5 * time.Minute
 
 // lock acquires the file lock that serializes Up, Start, Down, Clean and Destroy. Closing the returned file, or
 // exiting, releases it.
-func (s *Stack) lock(ctx context.Context, report Report) (*os.File, error) {
-	if err := errors.Join(os.MkdirAll(s.state("run"), 0o755), os.MkdirAll(s.state("log"), 0o755)); err != nil {
+func (s *Stack) lock(ctx context.Context, report ProgressFunc) (*os.File, error) {
+	if err := errors.Join(os.MkdirAll(s.statePath("run"), 0o755), os.MkdirAll(s.statePath("log"), 0o755)); err != nil {
 		return nil, fmt.Errorf("make state directory: %w", err)
 	}
-	f, err := os.OpenFile(s.state("lock"), os.O_RDWR|os.O_CREATE, 0o644)
+	f, err := os.OpenFile(s.statePath("lock"), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("open lock: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, lockWithin)
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	said := false
 	err = poll.Until(ctx, 100*time.Millisecond, func() (bool, error) {

@@ -19,9 +19,9 @@ func AddRegion(root, name string) error {
 		return errors.New("nothing was written: that is the name of the witness: for one on this machine write witness: {} into topology.yaml, and run `pangea up`")
 	}
 	return changeRegions(root, 1, func(text []byte) ([]byte, string) {
-		next, ok := markRegion(text, name, false)
+		next, ok := setRegionRemoved(text, name, false)
 		if !ok {
-			next = withRegion(text, name)
+			next = appendRegion(text, name)
 		}
 		return next, fmt.Sprintf("add %q to regions", name)
 	})
@@ -31,19 +31,19 @@ func AddRegion(root, name string) error {
 // remains in the file, so that the other regions keep their default ports.
 func RemoveRegion(root, name string) error {
 	return changeRegions(root, -1, func(text []byte) ([]byte, string) {
-		next, _ := markRegion(text, name, true)
+		next, _ := setRegionRemoved(text, name, true)
 		return next, fmt.Sprintf("write removed: true below the name of %q", name)
 	})
 }
 
 // ForceRemoveRegions marks the lost regions as removed in topology.yaml and increments its generation, so that the
 // remaining regions form a quorum without them.
-func Recover(root string, lost []string) error {
+func ForceRemoveRegions(root string, lost []string) error {
 	return changeRegions(root, -len(lost), func(text []byte) ([]byte, string) {
 		for _, name := range lost {
-			text, _ = markRegion(text, name, true)
+			text, _ = setRegionRemoved(text, name, true)
 		}
-		return raiseGeneration(text), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost)
+		return incrementGeneration(text), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost)
 	})
 }
 
@@ -51,7 +51,7 @@ func Recover(root string, lost []string) error {
 // regions unchanged. change also returns todo, the manual edit to suggest if the automatic edit fails.
 func changeRegions(root string, n int, change func(text []byte) (next []byte, todo string)) error {
 	var todo string
-	return rewrite(root, func(text []byte, _ *topology.Topology) []byte {
+	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
 		text, todo = change(text)
 		return text
 	}, func(before, after *topology.Topology) error {
@@ -68,26 +68,26 @@ func changeRegions(root string, n int, change func(text []byte) (next []byte, to
 }
 
 var (
-	inOneLine = regexp.MustCompile(`(?m)^(regions:[ \t]*\[.*\})([ \t]*\][ \t]*(#.*)?\r?)$`)
-	section   = regexp.MustCompile(`^regions:\s*(#.*)?$`)
-	other     = regexp.MustCompile(`^[^\s#-]`)
-	dash      = regexp.MustCompile(`^(\s*- +)`)
-	content   = regexp.MustCompile(`^\s*[^\s#]`)
+	inlineRegionsLine = regexp.MustCompile(`(?m)^(regions:[ \t]*\[.*\})([ \t]*\][ \t]*(#.*)?\r?)$`)
+	regionsKeyLine    = regexp.MustCompile(`^regions:\s*(#.*)?$`)
+	topLevelKeyLine   = regexp.MustCompile(`^[^\s#-]`)
+	listItemPrefix    = regexp.MustCompile(`^(\s*- +)`)
+	nonCommentLine    = regexp.MustCompile(`^\s*[^\s#]`)
 )
 
 // appendRegion adds a region to the end of the list in the text of a topology.yaml, in the style of the existing
 // entries. It inserts before any trailing comments, which belong to the next key.
-func withRegion(text []byte, name string) []byte {
-	if at := inOneLine.FindSubmatchIndex(text); at != nil {
+func appendRegion(text []byte, name string) []byte {
+	if at := inlineRegionsLine.FindSubmatchIndex(text); at != nil {
 		return slices.Concat(text[:at[3]], fmt.Appendf(nil, ", {name: %s}", name), text[at[3]:])
 	}
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	end, bullet := 0, []byte(nil)
-	for i := 1 + slices.IndexFunc(lines, func(line []byte) bool { return section.Match(line) }); i > 0 && i < len(lines) && !other.Match(lines[i]); i++ {
+	for i := 1 + slices.IndexFunc(lines, func(line []byte) bool { return regionsKeyLine.Match(line) }); i > 0 && i < len(lines) && !topLevelKeyLine.Match(lines[i]); i++ {
 		if bullet == nil {
-			bullet = dash.Find(lines[i])
+			bullet = listItemPrefix.Find(lines[i])
 		}
-		if content.Match(lines[i]) {
+		if nonCommentLine.Match(lines[i]) {
 			end = i + 1
 		}
 	}
@@ -95,12 +95,12 @@ func withRegion(text []byte, name string) []byte {
 		return text
 	}
 	if last := lines[end-1]; !bytes.HasSuffix(last, []byte("\n")) {
-		lines[end-1] = append(slices.Clone(last), lineEnd(text)...)
+		lines[end-1] = append(slices.Clone(last), lineEnding(text)...)
 	}
-	return bytes.Join(slices.Insert(lines, end, fmt.Appendf(nil, "%sname: %s%s", bullet, name, lineEnd(text))), nil)
+	return bytes.Join(slices.Insert(lines, end, fmt.Appendf(nil, "%sname: %s%s", bullet, name, lineEnding(text))), nil)
 }
 
-func lineEnd(text []byte) string {
+func lineEnding(text []byte) string {
 	if bytes.Contains(text, []byte("\r\n")) {
 		return "\r\n"
 	}

@@ -99,7 +99,7 @@ func TestRecover(t *testing.T) {
 	} {
 		file := write(t, text)
 		before := mustLoad(t, file)
-		if err := stack.Recover(filepath.Dir(file), []string{"us", "ap"}); err != nil {
+		if err := stack.ForceRemoveRegions(filepath.Dir(file), []string{"us", "ap"}); err != nil {
 			t.Fatal(err)
 		}
 		after := mustLoad(t, file)

@@ -23,18 +23,18 @@ type part struct {
 	// command prepares a start and returns the command to run. It calls report before slow steps.
 	command func(ctx context.Context, report func(note string)) (*exec.Cmd, error)
 	// checkReady returns nil if the process is ready. It has no side effects.
-	ready func(ctx context.Context) error
+	checkReady func(ctx context.Context) error
 	// postStart, if not nil, completes the setup of the process once it is ready. It is idempotent.
-	settle func(ctx context.Context) error
+	postStart func(ctx context.Context) error
 	// needsPostStart, if not nil, reports whether the process is unusable until postStart has run.
-	awaited func() bool
+	needsPostStart func() bool
 	// reload, if not nil, makes the running process apply its new reloadable settings. previous holds the old ones.
-	follow func(ctx context.Context, was map[string]string) error
+	reload func(ctx context.Context, previous map[string]string) error
 }
 
 // planStartupStages groups the processes into stages that start in order: databases, toxiproxy and the witness; then
 // regions; then routers.
-func (s *Stack) layOut() [][]part {
+func (s *Stack) planStartupStages() [][]part {
 	var ground, regions, routers []part
 	for _, r := range s.topo.Regions {
 		if !r.External() {
@@ -57,25 +57,25 @@ func (s *Stack) postgresPart(r topology.Region) part {
 	return part{
 		name:      "postgres-" + r.Name,
 		addresses: []string{r.Postgres},
-		settings:  settings{fixed: r.Postgres},
+		settings:  settings{static: r.Postgres},
 		command: func(ctx context.Context, report func(string)) (*exec.Cmd, error) {
-			return s.postmaster(ctx, r, report)
+			return s.postmasterCommand(ctx, r, report)
 		},
-		ready:   func(ctx context.Context) error { return cluster().Ready(ctx) },
-		settle:  func(ctx context.Context) error { return cluster().CreateReportRole(ctx) },
-		awaited: func() bool { return !cluster().Exists() },
+		checkReady:     func(ctx context.Context) error { return cluster().Ready(ctx) },
+		postStart:      func(ctx context.Context) error { return cluster().CreateReportRole(ctx) },
+		needsPostStart: func() bool { return !cluster().Exists() },
 	}
 }
 
 // postmasterCommand installs Postgres and initializes the region's cluster if necessary, and returns the command that
 // runs it.
-func (s *Stack) postmaster(ctx context.Context, r topology.Region, report func(string)) (*exec.Cmd, error) {
-	s.installing.Lock()
+func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report func(string)) (*exec.Cmd, error) {
+	s.installMu.Lock()
 	bin, err := postgres.Ensure(ctx, report)
 	if err == nil {
-		err = s.placeData(ctx, report)
+		err = s.prepareDataRoot(ctx, report)
 	}
-	s.installing.Unlock()
+	s.installMu.Unlock()
 	if err != nil {
 		return nil, err
 	}
@@ -87,23 +87,23 @@ func (s *Stack) postmaster(ctx context.Context, r topology.Region, report func(s
 	return cluster.Command(), nil
 }
 
-func (s *Stack) placeData(ctx context.Context, report func(string)) error {
-	_, err := postgres.PrepareDataRoot(ctx, s.state("postgres"), report)
+func (s *Stack) prepareDataRoot(ctx context.Context, report func(string)) error {
+	_, err := postgres.PrepareDataRoot(ctx, s.statePath("postgres"), report)
 	return err
 }
 
 // cluster returns the Postgres cluster of region r, which may not exist yet. bin may be zero unless the cluster is to
 // be started.
 func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Cluster {
-	dir := filepath.Join(s.clusters(), r.Name)
-	if _, err := os.Stat(s.diskOf(r.Name)); err == nil {
-		dir = filepath.Join(s.diskOf(r.Name), "data")
+	dir := filepath.Join(s.clustersDir(), r.Name)
+	if _, err := os.Stat(s.mountPoint(r.Name)); err == nil {
+		dir = filepath.Join(s.mountPoint(r.Name), "data")
 	}
 	return postgres.New(dir, r.Postgres, bin)
 }
 
 // clustersDir returns the parent directory of all Postgres data directories.
-func (s *Stack) clusters() string { return postgres.DataRoot(s.state("postgres")) }
+func (s *Stack) clustersDir() string { return postgres.DataRoot(s.statePath("postgres")) }
 
 func (s *Stack) toxiproxyPart() part {
 	api := s.topo.Links.API
@@ -123,10 +123,10 @@ func (s *Stack) toxiproxyPart() part {
 			}
 			return cmd, err
 		},
-		ready:   answers("http://" + api + "/version"),
-		settle:  links.Open(s.topo).EnsureLinks,
-		awaited: func() bool { return true },
-		follow:  s.layChanged,
+		checkReady:     answers("http://" + api + "/version"),
+		postStart:      links.Open(s.topo).EnsureLinks,
+		needsPostStart: func() bool { return true },
+		reload:         s.updateLinks,
 	}
 }
 
@@ -136,18 +136,18 @@ func (s *Stack) regionPart(r topology.Region) part {
 		addresses: slices.DeleteFunc([]string{r.HTTP, r.NATS, r.Monitor}, func(a string) bool { return a == "" }), // the NATS addresses are empty with an external cluster
 		settings:  regionSettings(r, *s.topo),
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
-			args := []string{"-region", r.Name, "-topology", s.topologyFile(), "-data", s.state(r.Name), "-clock-skew-file", s.skewFile(r.Name)}
+			args := []string{"-region", r.Name, "-topology", s.topologyFile(), "-data", s.statePath(r.Name), "-clock-skew-file", s.skewFile(r.Name)}
 			if r.External() { // the region reads the DSN from topology.yaml, so ps does not show the password
-				cmd, err := s.regionProgram(ctx, r.Name, args...)
+				cmd, err := s.regionCommand(ctx, r.Name, args...)
 				if err == nil {
-					cmd.Env = s.shared(os.Environ())
+					cmd.Env = s.withRuntimeDefaults(os.Environ())
 				}
 				return cmd, err
 			}
-			return s.regionProgram(ctx, r.Name, append(args, "-postgres", s.cluster(r, postgres.Binaries{}).DSN(postgres.User))...)
+			return s.regionCommand(ctx, r.Name, append(args, "-postgres", s.cluster(r, postgres.Binaries{}).DSN(postgres.User))...)
 		},
-		ready:  answers("http://" + r.HTTP + "/readyz"),
-		follow: s.reloadWorld("region-"+r.Name, r.HTTP),
+		checkReady: answers("http://" + r.HTTP + "/readyz"),
+		reload:     s.voterReloader("region-"+r.Name, r.HTTP),
 	}
 }
 
@@ -156,12 +156,12 @@ func (s *Stack) witnessPart() part {
 	return part{
 		name:      region.Witness,
 		addresses: []string{at.HTTP, at.NATS},
-		settings:  settings{withSecurity(at, s.topo), whole(others(*s.topo))},
+		settings:  settings{withTLSSettings(at, s.topo), asSingleSetting(peerSettings(*s.topo))},
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
-			return s.Program(ctx, "witness", "-topology", s.topologyFile(), "-data", s.state(region.Witness))
+			return s.Program(ctx, "witness", "-topology", s.topologyFile(), "-data", s.statePath(region.Witness))
 		},
-		ready:  answers("http://" + at.HTTP + "/readyz"),
-		follow: s.reloadWorld(region.Witness, at.HTTP),
+		checkReady: answers("http://" + at.HTTP + "/readyz"),
+		reload:     s.voterReloader(region.Witness, at.HTTP),
 	}
 }
 
@@ -172,10 +172,10 @@ func (s *Stack) routerPart(r topology.Region) part {
 		addresses: []string{r.Router},
 		settings:  routerSettings(r, *s.topo),
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
-			return s.Program(ctx, "router", "-region", r.Name, "-topology", s.topologyFile(), "-console-faults", s.state("bin", "chaos"))
+			return s.Program(ctx, "router", "-region", r.Name, "-topology", s.topologyFile(), "-console-faults", s.statePath("bin", "chaos"))
 		},
-		ready:  answers("http://" + r.Router + "/readyz"),
-		follow: s.reloadRouter(r),
+		checkReady: answers("http://" + r.Router + "/readyz"),
+		reload:     s.routerReloader(r),
 	}
 }
 

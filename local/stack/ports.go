@@ -15,7 +15,7 @@ import (
 
 // hasAddressConflict reports whether one of parts needs an address that a different process holds. ours maps the
 // stack's running processes to their pids.
-func inEachOthersWay(ctx context.Context, parts []part, ours map[string]int) bool {
+func hasAddressConflict(ctx context.Context, parts []part, ours map[string]int) bool {
 	return slices.ContainsFunc(parts, func(p part) bool {
 		return slices.ContainsFunc(p.addresses, func(address string) bool {
 			holder := (*process.AddressInUseError)(nil)
@@ -50,13 +50,13 @@ func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
 
 // EphemeralPortWarning returns a warning if any of the stack's ports is in the ephemeral range, where an outgoing
 // connection could occupy it. Otherwise it returns "".
-func (s *Stack) PortsAtRisk() string {
+func (s *Stack) EphemeralPortWarning() string {
 	first, last := 49152, 65535                                                         // the IANA range, which most systems use
 	if text, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range"); err == nil { // Linux has its own range; see ip(7)
 		_, _ = fmt.Sscan(string(text), &first, &last)
 	}
 	var risky []int
-	for _, p := range slices.Concat(s.rows...) {
+	for _, p := range slices.Concat(s.startupStages...) {
 		for _, address := range p.addresses {
 			_, text, _ := net.SplitHostPort(address)
 			if port, err := strconv.Atoi(text); err == nil && port >= first && port <= last {

@@ -21,10 +21,10 @@ const (
 
 // statusResponse holds the fields that Stack.Status needs from a region's /status, a router's /router/status or the
 // witness's /world.
-type page struct {
+type statusResponse struct {
 	region.Status
-	Current   string     `json:"current"` // the region to which a router sends its clients
-	Upstreams []upstream `json:"regions"`
+	CurrentRegion string     `json:"current"` // the region to which a router sends its clients
+	Upstreams     []upstream `json:"regions"`
 }
 
 // upstream is a region as a router sees it.
@@ -34,7 +34,7 @@ type upstream struct {
 }
 
 // statusResponses maps process names to their status responses. The value is nil for a process that did not respond.
-type pages map[string]*page
+type statusResponses map[string]*statusResponse
 
 // problems collects the problems of one process.
 type problems []region.Problem
@@ -44,7 +44,7 @@ func (p *problems) add(kind, remedy, format string, args ...any) {
 }
 
 // setProblems records found in p, and changes the state from ready to degraded unless found is empty.
-func (p *PartStatus) degrade(found problems) {
+func (p *PartStatus) setProblems(found problems) {
 	p.Problems = found
 	var reasons []string
 	if p.Reason != "" {
@@ -63,7 +63,7 @@ func (p *PartStatus) degrade(found problems) {
 
 // ownProblems returns the problems that the process reports itself, plus one for each garbage collection job that is
 // far behind.
-func (p *page) ownProblems() problems {
+func (p *statusResponse) ownProblems() problems {
 	found := problems(p.Problems)
 	for _, job := range p.GC {
 		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // erasures_aging normally waits for a day
@@ -76,10 +76,10 @@ func (p *page) ownProblems() problems {
 
 // networkProblems returns the problems that the region or router p has with other regions: unreachable peers,
 // replication lag and unavailable handles.
-func (all pages) networkProblems(topo *topology.Topology, p *page) (found problems) {
+func (all statusResponses) networkProblems(topo *topology.Topology, p *statusResponse) (found problems) {
 	for _, u := range p.Upstreams {
 		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.Failures > 0 {
-			found.add("unreachable", checkFirewall(u.Address), "cannot use %s at %s, although that region is ready: it %s", u.Region, u.Address, u.Reason)
+			found.add("unreachable", firewallRemedy(u.Address), "cannot use %s at %s, although that region is ready: it %s", u.Region, u.Address, u.Reason)
 		}
 	}
 	if !p.Ready {
@@ -108,7 +108,7 @@ func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, resp
 	}
 	switch {
 	case !peer.Reachable && responds:
-		p.add("unreachable", checkFirewall(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
+		p.add("unreachable", firewallRemedy(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
 	case !peer.Reachable:
 		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "cannot reach %s", peer.Region)
 	case !peer.Registered:
@@ -118,6 +118,6 @@ func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, resp
 	}
 }
 
-func checkFirewall(address string) string {
+func firewallRemedy(address string) string {
 	return "Check that no firewall blocks " + address + ", and that its name resolves on the other machines."
 }

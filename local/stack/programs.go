@@ -22,20 +22,20 @@ func aliases() []string {
 
 // installExecutable puts the running executable and its aliases into .pangea/bin, from where the stack's processes are
 // started. It does nothing unless the executable is pangea, because tests put their own build there.
-func (s *Stack) link() error {
+func (s *Stack) installExecutable() error {
 	if info, ok := debug.ReadBuildInfo(); !ok || path.Base(info.Path) != "pangea" {
 		return nil
 	}
 	self, err := os.Executable()
 	if err == nil {
-		err = os.MkdirAll(s.state("bin"), 0o755)
+		err = os.MkdirAll(s.statePath("bin"), 0o755)
 	}
-	if err == nil && !same(self, s.Executable()) {
-		err = replace(s.Executable(), func(next string) error { return install(self, next) })
+	if err == nil && !sameExecutable(self, s.Executable()) {
+		err = replaceAtomically(s.Executable(), func(next string) error { return linkOrCopy(self, next) })
 	}
 	for _, name := range aliases() {
-		if err == nil && !same(self, s.state("bin", name)) {
-			err = replace(s.state("bin", name), func(next string) error { return os.Symlink("pangea", next) })
+		if err == nil && !sameExecutable(self, s.statePath("bin", name)) {
+			err = replaceAtomically(s.statePath("bin", name), func(next string) error { return os.Symlink("pangea", next) })
 		}
 	}
 	if err != nil {
@@ -45,7 +45,7 @@ func (s *Stack) link() error {
 }
 
 // sameExecutable reports whether a and b are the same file, or have the same size and modification time.
-func same(a, b string) bool {
+func sameExecutable(a, b string) bool {
 	x, errX := os.Stat(a)
 	y, errY := os.Stat(b)
 	return errX == nil && errY == nil && (os.SameFile(x, y) || x.Size() == y.Size() && x.ModTime().Equal(y.ModTime()))
@@ -53,7 +53,7 @@ func same(a, b string) bool {
 
 // replaceAtomically calls make to create a temporary file and renames it to file, so that readers never see partial
 // content.
-func replace(file string, make func(next string) error) error {
+func replaceAtomically(file string, make func(next string) error) error {
 	next := file + ".next"
 	if err := os.Remove(next); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -66,31 +66,31 @@ func replace(file string, make func(next string) error) error {
 
 // linkOrCopy makes file a symlink to program if program is on the PATH, so that the stack follows its upgrades.
 // Otherwise it copies program, because `go run` deletes its executable.
-func install(program, file string) error {
-	if found, err := exec.LookPath("pangea"); err == nil && same(found, program) {
+func linkOrCopy(program, file string) error {
+	if found, err := exec.LookPath("pangea"); err == nil && sameExecutable(found, program) {
 		return os.Symlink(program, file)
 	}
 	return process.Run(exec.Command("cp", "-p", program, file)) // -p keeps the modification time, which sameExecutable compares
 }
 
 // Executable returns the path of the pangea executable in .pangea/bin.
-func (s *Stack) Executable() string { return s.state("bin", "pangea") }
+func (s *Stack) Executable() string { return s.statePath("bin", "pangea") }
 
 // Program returns a command that runs the named executable of .pangea/bin in the stack's root, without the user's PG*
 // variables.
 func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.Cmd, error) {
-	program := s.state("bin", name)
+	program := s.statePath("bin", name)
 	if _, err := os.Stat(program); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("there is no %s: `pangea up` makes it", filepath.Join(".pangea", "bin", name))
 	}
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Env = s.root, s.shared(postgres.Environment())
+	cmd.Dir, cmd.Env = s.root, s.withRuntimeDefaults(postgres.Environment())
 	return cmd, nil
 }
 
 // withRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and
 // fewer garbage collections. Values already in env take precedence.
-func (s *Stack) shared(env []string) []string {
+func (s *Stack) withRuntimeDefaults(env []string) []string {
 	defaults := []string{"GOGC=300"}
 	if !s.AllProcessors {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))

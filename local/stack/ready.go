@@ -17,9 +17,9 @@ import (
 const (
 	// readyTimeout bounds the wait for one process to become ready. Postgres may need crash recovery, and a region may
 	// have to install a large snapshot and then catch up (I13).
-	readyWithin = 10 * time.Minute
+	readyTimeout = 10 * time.Minute
 	// progressInterval is how often waitReady reports why a process is not ready yet.
-	noteEvery = 2 * time.Second
+	progressInterval = 2 * time.Second
 )
 
 // httpProbe returns a readiness check that succeeds if a GET of url returns 200.
@@ -28,21 +28,21 @@ func answers(url string) func(context.Context) error {
 }
 
 // probeOnce runs the readiness check of p once, with a timeout.
-func ask(ctx context.Context, p part) error {
+func probeOnce(ctx context.Context, p part) error {
 	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
-	return p.ready(ctx)
+	return p.checkReady(ctx)
 }
 
 // waitReady waits until the process p is ready, and fails if it exits. logOffset is the size of its log file before it
 // started.
-func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(string)) error {
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+func (s *Stack) waitReady(ctx context.Context, p part, logOffset int64, note func(string)) error {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	var reason error
 	noted := time.Now()
 	err := poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
-		now := ask(ctx, p)
+		now := probeOnce(ctx, p)
 		if now == nil {
 			return true, nil
 		}
@@ -50,9 +50,9 @@ func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(
 			reason = now
 		}
 		if _, alive, err := process.Find(s.pidFile(p.name)); err != nil || !alive {
-			return false, errors.Join(err, s.crashed(p, logged))
+			return false, errors.Join(err, s.startupCrashError(p, logOffset))
 		}
-		if time.Since(noted) > noteEvery {
+		if time.Since(noted) > progressInterval {
 			note(reason.Error())
 			noted = time.Now()
 		}
@@ -66,16 +66,16 @@ func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(
 
 // startupCrashError returns the error for a process that exited during startup. It quotes the last log line written
 // after logOffset.
-func (s *Stack) crashed(p part, logged int64) error {
+func (s *Stack) startupCrashError(p part, logOffset int64) error {
 	file, why := s.LogFile(p.name), "it logged nothing"
-	if size(file) > logged {
+	if fileSize(file) > logOffset {
 		last, _ := exec.Command("tail", "-n", "1", file).Output() // best effort: the line only adds detail to the error
 		why = strings.TrimSpace(string(last))
 	}
 	return fmt.Errorf("%s ended while it started: %s (log: %s)", p.name, why, file)
 }
 
-func size(file string) int64 {
+func fileSize(file string) int64 {
 	info, err := os.Stat(file)
 	if err != nil {
 		return 0 // no log yet

@@ -12,9 +12,9 @@ import (
 
 // rootFile returns the file that records the path and inode of the stack's folder at the last Up, to detect moves and
 // copies.
-func (s *Stack) rootFile() string { return s.state("run", "root") }
+func (s *Stack) rootFile() string { return s.statePath("run", "root") }
 
-func (s *Stack) noteRoot() error {
+func (s *Stack) recordRoot() error {
 	now, err := os.Stat(s.root)
 	if err != nil {
 		return err
@@ -26,18 +26,18 @@ func inode(folder os.FileInfo) uint64 { return folder.Sys().(*syscall.Stat_t).In
 
 // previousRoot returns the folder's path at the last Up, the file now at that path (or nil), and the inode recorded
 // then.
-func (s *Stack) former() (path string, there os.FileInfo, was uint64) {
+func (s *Stack) previousRoot() (path string, there os.FileInfo, previous uint64) {
 	note, _ := os.ReadFile(s.rootFile()) // older builds did not write this file
 	number, path, _ := strings.Cut(string(note), " ")
-	was, _ = strconv.ParseUint(number, 10, 64)
+	previous, _ = strconv.ParseUint(number, 10, 64)
 	there, _ = os.Stat(path)
-	return path, there, was
+	return path, there, previous
 }
 
 // rootMoved reports whether the stack's folder is not the one at the path of the last Up. Running processes would still
 // use the old path.
-func (s *Stack) moved() bool {
-	path, there, _ := s.former()
+func (s *Stack) rootMoved() bool {
+	path, there, _ := s.previousRoot()
 	now, err := os.Stat(s.root)
 	return path != "" && err == nil && !os.SameFile(there, now)
 }
@@ -45,8 +45,8 @@ func (s *Stack) moved() bool {
 // checkCopy returns an error if this folder may have been copied while its databases were running. Such a copy is
 // inconsistent, which Postgres does not always detect.
 func (s *Stack) checkCopy() error {
-	path, original, was := s.former()
-	if !s.moved() || original == nil || inode(original) != was {
+	path, original, previous := s.previousRoot()
+	if !s.rootMoved() || original == nil || inode(original) != previous {
 		return nil // the folder is not a copy, or its original is gone
 	}
 	for _, r := range s.topo.Regions {

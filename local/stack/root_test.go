@@ -27,14 +27,14 @@ func openStack(t *testing.T, root string) *stack.Stack {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := s.Clean(context.Background(), silent); err != nil {
+		if err := s.Clean(context.Background(), discardProgress); err != nil {
 			t.Error(err)
 		}
 	})
 	return s
 }
 
-func silent(string, string) {}
+func discardProgress(string, string) {}
 
 // doomedProgram makes a program that says two lines and ends.
 func doomedProgram(t *testing.T, root, name, lastWord string) {

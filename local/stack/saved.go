@@ -17,19 +17,19 @@ import (
 // Save makes a point-in-time copy of a region's database and stream, replacing any earlier copy. It suspends the
 // region's processes while it copies. The copy survives Destroy.
 func (s *Stack) Save(ctx context.Context, region string) error {
-	r, err := s.withDatabase(region)
+	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
 	}
 	if !s.HasData(region) {
 		return fmt.Errorf("%s has no database to save: start it first", region)
 	}
-	lock, err := s.lock(ctx, silent)
+	lock, err := s.lock(ctx, discardProgress)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	saved := s.state("saved", region)
+	saved := s.statePath("saved", region)
 	next := saved + ".next"
 	if err := errors.Join(os.RemoveAll(next), os.MkdirAll(next, 0o755)); err != nil {
 		return fmt.Errorf("save %s: %w", region, err)
@@ -37,7 +37,7 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	err = process.WhilePaused(ctx, []string{s.pidFile("region-" + region), s.pidFile("postgres-" + region)}, func() error {
 		return errors.Join(
 			copyTree(ctx, s.cluster(r, postgres.Binaries{}).Dir(), filepath.Join(next, "database")),
-			copyTree(ctx, s.state(region), filepath.Join(next, "stream")))
+			copyTree(ctx, s.statePath(region), filepath.Join(next, "stream")))
 	})
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 // Restore restarts a region's Postgres on the copy made by Save, while the region keeps running. If machine is set, it
 // also restores the stream and restarts the region. It does not wait for readiness.
 func (s *Stack) Restore(ctx context.Context, region string, machine bool) error {
-	r, err := s.withDatabase(region)
+	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
 	}
@@ -57,15 +57,15 @@ func (s *Stack) Restore(ctx context.Context, region string, machine bool) error 
 		return err
 	}
 	if !machine {
-		return s.operate(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
+		return s.restartAround(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
 	}
-	return s.operate(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
+	return s.restartAround(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
 		return errors.Join(s.restoreDatabase(ctx, r), s.restoreStream(ctx, region))
 	})
 }
 
 func (s *Stack) checkSaved(region string) error {
-	if _, err := os.Stat(s.state("saved", region)); err != nil {
+	if _, err := os.Stat(s.statePath("saved", region)); err != nil {
 		return fmt.Errorf("there is no copy of the disks of %s: `pangea chaos save %s` makes one", region, region)
 	}
 	return nil
@@ -76,7 +76,7 @@ func (s *Stack) checkSaved(region string) error {
 func (s *Stack) restoreDatabase(ctx context.Context, r topology.Region) error {
 	cluster := s.cluster(r, postgres.Binaries{})
 	next := cluster.Dir() + ".next"
-	if err := errors.Join(os.RemoveAll(next), copyTree(ctx, s.state("saved", r.Name, "database"), next)); err != nil {
+	if err := errors.Join(os.RemoveAll(next), copyTree(ctx, s.statePath("saved", r.Name, "database"), next)); err != nil {
 		return err
 	}
 	if err := cluster.Remove(); err != nil {
@@ -88,7 +88,7 @@ func (s *Stack) restoreDatabase(ctx context.Context, r topology.Region) error {
 // restoreStream replaces the region's stream with the saved copy. A failure may leave a partial stream, which the
 // region repairs.
 func (s *Stack) restoreStream(ctx context.Context, region string) error {
-	return errors.Join(os.RemoveAll(s.state(region)), copyTree(ctx, s.state("saved", region, "stream"), s.state(region)))
+	return errors.Join(os.RemoveAll(s.statePath(region)), copyTree(ctx, s.statePath("saved", region, "stream"), s.statePath(region)))
 }
 
 // copyTree copies the directory from recursively, preserving ownership. It does nothing if from does not exist.
@@ -100,12 +100,12 @@ func copyTree(ctx context.Context, from, to string) error {
 }
 
 // restartAround kills the named processes, calls do, and restarts them even if do fails.
-func (s *Stack) operate(ctx context.Context, names []string, do func() error) error {
-	return s.whileDead(ctx, names, func() error {
+func (s *Stack) restartAround(ctx context.Context, names []string, do func() error) error {
+	return s.whileKilled(ctx, names, func() error {
 		failed := []error{do()}
-		for _, p := range slices.Concat(s.rows...) {
+		for _, p := range slices.Concat(s.startupStages...) {
 			if slices.Contains(names, p.name) {
-				failed = append(failed, s.run(ctx, p, silent))
+				failed = append(failed, s.ensureRunning(ctx, p, discardProgress))
 			}
 		}
 		return errors.Join(failed...)

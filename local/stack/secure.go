@@ -15,7 +15,7 @@ import (
 
 // localTrustDir is the value of "trust" in topology.yaml that keeps the credentials with the stack's state, where Clean
 // deletes them.
-const ownTrust = ".pangea"
+const localTrustDir = ".pangea"
 
 var (
 	trustLine    = regexp.MustCompile(`(?m)^trust:.*\n?`)
@@ -24,8 +24,8 @@ var (
 
 // EnableTLS edits the topology.yaml in root to require TLS and credentials. It keeps an already configured trust
 // directory.
-func Secure(root string) error {
-	return rewrite(root, func(text []byte, world *topology.Topology) []byte {
+func EnableTLS(root string) error {
+	return rewriteTopology(root, func(text []byte, world *topology.Topology) []byte {
 		if world.Insecure {
 			text = insecureLine.ReplaceAll(text, nil)
 		}
@@ -33,23 +33,23 @@ func Secure(root string) error {
 			return text
 		}
 		if text = trustLine.ReplaceAll(text, nil); !bytes.HasSuffix(text, []byte("\n")) {
-			text = append(text, lineEnd(text)...)
+			text = append(text, lineEnding(text)...)
 		}
-		return fmt.Appendf(text, "trust: %s   # certificates and tokens; pangea clean takes this line out%s", ownTrust, lineEnd(text))
+		return fmt.Appendf(text, "trust: %s   # certificates and tokens; pangea clean takes this line out%s", localTrustDir, lineEnding(text))
 	})
 }
 
 // removeTrustKey removes the "trust" key from topology.yaml if its value is localTrustDir.
 func (s *Stack) forgetTrust() error {
-	if s.topo.Trust != ownTrust {
+	if s.topo.Trust != localTrustDir {
 		return nil
 	}
-	return rewrite(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
+	return rewriteTopology(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
 }
 
 // rewriteTopology applies change to the topology.yaml in root. It writes nothing if the result is invalid, or if one of
 // checks rejects it.
-func rewrite(root string, change func([]byte, *topology.Topology) []byte, checks ...func(before, after *topology.Topology) error) error {
+func rewriteTopology(root string, change func([]byte, *topology.Topology) []byte, checks ...func(before, after *topology.Topology) error) error {
 	file := filepath.Join(root, "topology.yaml")
 	text, err := textfile.Read(file)
 	if err != nil {
@@ -73,7 +73,7 @@ func rewrite(root string, change func([]byte, *topology.Topology) []byte, checks
 	if err != nil || bytes.Equal(next, text) {
 		return err
 	}
-	return replace(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
+	return replaceAtomically(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
 }
 
 // MakeCredentials creates the missing certificates and tokens of world, and returns their paths. It does nothing if
@@ -81,33 +81,37 @@ func rewrite(root string, change func([]byte, *topology.Topology) []byte, checks
 func MakeCredentials(world *topology.Topology) (made []string, err error) {
 	certificate, key := trust.AuthorityFile(world.TrustDir()), trust.AuthorityKeyFile(world.TrustDir())
 	switch {
-	case world.Trust == "", !missing(certificate) && missing(key):
+	case world.Trust == "", !fileMissing(certificate) && fileMissing(key):
 		return nil, nil
-	case missing(certificate) && !missing(key):
+	case fileMissing(certificate) && !fileMissing(key):
 		return nil, fmt.Errorf("%s is there, and %s is not: copy the authority's certificate there, or delete the key to get a new authority", key, certificate)
 	}
 	return trust.Complete(world)
 }
 
-func missing(file string) bool {
+func fileMissing(file string) bool {
 	_, err := os.Stat(file)
 	return errors.Is(err, os.ErrNotExist)
 }
 
 // tlsSettings holds the TLS keys of topology.yaml.
-type security struct {
+type tlsSettings struct {
 	Trust    string `yaml:"trust"`
 	Insecure bool   `yaml:"insecure"`
 }
 
-func securityOf(world *topology.Topology) security { return security{world.Trust, world.Insecure} }
+func tlsSettingsOf(world *topology.Topology) tlsSettings {
+	return tlsSettings{world.Trust, world.Insecure}
+}
 
 // rejects reports whether a process with settings a refuses connections from one with settings b, because a requires
 // TLS and b has none.
-func (a security) excludes(b security) bool { return a.Trust != "" && !a.Insecure && b.Trust == "" }
+func (a tlsSettings) rejects(b tlsSettings) bool {
+	return a.Trust != "" && !a.Insecure && b.Trust == ""
+}
 
 // withTLSSettings adds the TLS settings of world to a process's static settings. Without TLS it returns them unchanged.
-func withSecurity(fixed any, world *topology.Topology) any {
+func withTLSSettings(fixed any, world *topology.Topology) any {
 	if world.Trust == "" {
 		return fixed
 	}

@@ -18,7 +18,7 @@ func (s *Stack) Skew(region string, by time.Duration) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return fmt.Errorf("skew the clock of %s: %w", region, err)
 	}
-	return replace(file, func(next string) error { // the region must never read a partial file
+	return replaceAtomically(file, func(next string) error { // the region must never read a partial file
 		// Chmod overrides the umask, because a container reads the file as another user.
 		return errors.Join(os.WriteFile(next, []byte(by.String()+"\n"), 0o644), os.Chmod(next, 0o644))
 	})
@@ -34,4 +34,4 @@ func (s *Stack) Unskew(region string) error {
 
 // skewFile returns the file that holds a region's clock offset. It is outside the region's data directory, so that it
 // survives Destroy.
-func (s *Stack) skewFile(region string) string { return s.state("clock", region) }
+func (s *Stack) skewFile(region string) string { return s.statePath("clock", region) }

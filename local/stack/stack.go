@@ -20,10 +20,10 @@ import (
 // Stack controls the local processes of the world in one directory. All state is on disk and in the processes, so
 // several programs can open a Stack for the same directory.
 type Stack struct {
-	root string
-	file []byte // the content of topology.yaml when the stack was opened
-	topo *topology.Topology
-	rows [][]part // groups of processes, in starting order
+	root          string
+	topologyText  []byte // the content of topology.yaml when the stack was opened
+	topo          *topology.Topology
+	startupStages [][]part // groups of processes, in starting order
 
 	// Template is a Postgres data directory, created on first use, from which StartFresh copies its databases.
 	// SmallDisks makes StartFresh put each database on its own tmpfs, for FillDisk.
@@ -32,7 +32,7 @@ type Stack struct {
 	// AllProcessors lets each program use all processors, as on a machine of its own, instead of half of them.
 	AllProcessors bool
 
-	installing sync.Mutex // serializes the search for Postgres, which may install it
+	installMu sync.Mutex // serializes the search for Postgres, which may install it
 }
 
 // Open reads topology.yaml in root. It starts nothing.
@@ -42,27 +42,27 @@ func Open(root string) (*Stack, error) {
 		return nil, fmt.Errorf("path of %s: %w", root, err)
 	}
 	s := &Stack{root: root}
-	if s.file, err = os.ReadFile(s.topologyFile()); errors.Is(err, os.ErrNotExist) {
+	if s.topologyText, err = os.ReadFile(s.topologyFile()); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: `pangea up` writes one, and starts what it describes", err)
 	}
 	if err == nil {
-		s.topo, err = topology.Parse(s.topologyFile(), s.file)
+		s.topo, err = topology.Parse(s.topologyFile(), s.topologyText)
 	}
 	if err != nil {
 		return nil, err
 	}
-	s.rows = s.layOut()
+	s.startupStages = s.planStartupStages()
 	return s, nil
 }
 
 // reopen returns a Stack for the current content of topology.yaml. It must be called before starting a process, because
 // the process reads the file itself.
-func (s *Stack) again() (*Stack, error) {
+func (s *Stack) reopen() (*Stack, error) {
 	now, err := Open(s.root)
 	if err != nil {
 		return nil, err
 	}
-	if bytes.Equal(now.file, s.file) {
+	if bytes.Equal(now.topologyText, s.topologyText) {
 		return s, nil
 	}
 	now.Template, now.SmallDisks, now.AllProcessors = s.Template, s.SmallDisks, s.AllProcessors
@@ -72,7 +72,7 @@ func (s *Stack) again() (*Stack, error) {
 func (s *Stack) Topology() *topology.Topology { return s.topo }
 
 // PartNames returns the names of the stack's processes, in starting order.
-func (s *Stack) PartNames() []string { return names(slices.Concat(s.rows...)) }
+func (s *Stack) PartNames() []string { return names(slices.Concat(s.startupStages...)) }
 
 func names(parts []part) (names []string) {
 	for _, p := range parts {
@@ -83,7 +83,7 @@ func names(parts []part) (names []string) {
 
 // SelectParts expands names to process names. A region's name selects that region's processes; "all" or an empty list
 // selects every process.
-func (s *Stack) Select(names []string) ([]string, error) {
+func (s *Stack) SelectParts(names []string) ([]string, error) {
 	if len(names) == 0 || slices.Contains(names, "all") {
 		return s.PartNames(), nil
 	}
@@ -93,7 +93,7 @@ func (s *Stack) Select(names []string) ([]string, error) {
 			parts = append(parts, s.partsOf(name)...)
 			continue
 		}
-		if _, err := s.part(name); err != nil {
+		if _, err := s.findPart(name); err != nil {
 			return nil, fmt.Errorf("%w; a region stands for all of its own", err)
 		}
 		parts = append(parts, name)
@@ -107,18 +107,18 @@ func (s *Stack) partsOf(region string) []string {
 	return slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+region) })
 }
 
-func (s *Stack) LogFile(part string) string { return s.state("log", part+".log") }
+func (s *Stack) LogFile(part string) string { return s.statePath("log", part+".log") }
 
 // Kill sends SIGKILL to the named process and its children. Killing a dead process is not an error.
 func (s *Stack) Kill(name string) error {
-	if _, err := s.part(name); err != nil {
+	if _, err := s.findPart(name); err != nil {
 		return err
 	}
 	return s.kill(name)
 }
 
 func (s *Stack) kill(name string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), stopWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	if _, err := process.Kill(ctx, s.pidFile(name)); err != nil {
 		return fmt.Errorf("kill %s: %w", name, err)
@@ -129,10 +129,10 @@ func (s *Stack) kill(name string) error {
 // Pause suspends the named process and its children with SIGSTOP, until Start is called. Connections stay open but get
 // no response. Pause is idempotent, and fails for a dead process.
 func (s *Stack) Pause(ctx context.Context, name string) error {
-	if _, err := s.part(name); err != nil {
+	if _, err := s.findPart(name); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, stopWithin)
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	paused, err := process.Pause(ctx, s.pidFile(name))
 	if err != nil {
@@ -168,8 +168,8 @@ func (s *Stack) Database(region string) (*sql.DB, error) {
 	return s.cluster(r, postgres.Binaries{}).Open()
 }
 
-func (s *Stack) part(name string) (part, error) {
-	for _, p := range slices.Concat(s.rows...) {
+func (s *Stack) findPart(name string) (part, error) {
+	for _, p := range slices.Concat(s.startupStages...) {
 		if p.name == name {
 			return p, nil
 		}
@@ -178,8 +178,8 @@ func (s *Stack) part(name string) (part, error) {
 }
 
 // statePath joins elem to the stack's state directory, .pangea.
-func (s *Stack) state(elem ...string) string {
+func (s *Stack) statePath(elem ...string) string {
 	return filepath.Join(append([]string{s.root, ".pangea"}, elem...)...)
 }
 
-func (s *Stack) pidFile(part string) string { return s.state("run", part+".pid") }
+func (s *Stack) pidFile(part string) string { return s.statePath("run", part+".pid") }

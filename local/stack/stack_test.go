@@ -29,7 +29,7 @@ func TestUpBringsBackWhatDied(t *testing.T) {
 	up(t, s, nil)
 
 	counter := "http://" + s.Topology().Regions[1].Router + "/counter/kept"
-	ask(t, http.MethodPost, counter+"/incr")
+	probeOnce(t, http.MethodPost, counter+"/incr")
 	dead := []string{"postgres-eu", "toxiproxy", "region-us", "router-us"}
 	for _, name := range dead {
 		if err := s.Kill(name); err != nil {
@@ -40,7 +40,7 @@ func TestUpBringsBackWhatDied(t *testing.T) {
 		t.Fatalf("after the kills, died are %v, want %v", got, dead)
 	}
 	up(t, s, dead)
-	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
+	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
 		t.Fatalf("after the kills: %s, want the value 1", got)
 	}
 	allReady(t, s)
@@ -71,7 +71,7 @@ func pausedGoesOn(t *testing.T, s *stack.Stack) {
 		t.Fatal(err)
 	}
 	begun := time.Now()
-	if err := s.Down(t.Context(), silent); err != nil {
+	if err := s.Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	if took := time.Since(begun); took > 15*time.Second {
@@ -131,8 +131,8 @@ func TestDestroyTakesTheData(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
 	us, eu := s.Topology().Regions[0], s.Topology().Regions[1]
-	ask(t, http.MethodPost, "http://"+us.HTTP+"/counter/kept/incr", "X-Ack", "peer")
-	ask(t, http.MethodPost, "http://"+eu.HTTP+"/counter/kept/incr", "X-Ack", "peer")
+	probeOnce(t, http.MethodPost, "http://"+us.HTTP+"/counter/kept/incr", "X-Ack", "peer")
+	probeOnce(t, http.MethodPost, "http://"+eu.HTTP+"/counter/kept/incr", "X-Ack", "peer")
 	for range 2 {
 		if err := s.Destroy(t.Context(), "eu"); err != nil {
 			t.Fatal(err)
@@ -151,7 +151,7 @@ func TestDestroyTakesTheData(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := ask(t, http.MethodGet, "http://"+eu.HTTP+"/counter/kept"); !strings.Contains(got, `"value":2`) {
+	if got := probeOnce(t, http.MethodGet, "http://"+eu.HTTP+"/counter/kept"); !strings.Contains(got, `"value":2`) {
 		t.Fatalf("after the start: %s, want the value 2", got)
 	}
 	readsOnlyReports(t, us)
@@ -170,7 +170,7 @@ func TestUpNamesWhoHoldsAPort(t *testing.T) {
 	}
 	defer l.Close()
 
-	_, err = s.Up(t.Context(), silent)
+	_, err = s.Up(t.Context(), discardProgress)
 	want := fmt.Sprintf("router-eu cannot start: %s is taken by pid %d", address, os.Getpid())
 	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Fatalf("got %v, want %q", err, want)
@@ -188,7 +188,7 @@ func TestUpReportsACrashAtOnce(t *testing.T) {
 	doomedProgram(t, root, "toxiproxy-server", "no more proxies")
 	log := s.LogFile("toxiproxy")
 	begun := time.Now()
-	_, err := s.Up(t.Context(), silent)
+	_, err := s.Up(t.Context(), discardProgress)
 	want := "toxiproxy ended while it started: no more proxies (log: " + log + ")"
 	if err == nil || err.Error() != want {
 		t.Fatalf("got %v, want %q", err, want)
@@ -208,7 +208,7 @@ func TestUpsDoNotRace(t *testing.T) {
 	results := make(chan result)
 	for _, s := range []*stack.Stack{a, b} {
 		go func() {
-			started, err := s.Up(t.Context(), silent)
+			started, err := s.Up(t.Context(), discardProgress)
 			results <- result{started, err}
 		}()
 	}
@@ -258,8 +258,8 @@ func names(t *testing.T, s *stack.Stack, in stack.State) []string {
 	return names
 }
 
-// ask wants the response 200. Headers come in pairs.
-func ask(t *testing.T, method, url string, header ...string) string {
+// probeOnce wants the response 200. Headers come in pairs.
+func probeOnce(t *testing.T, method, url string, header ...string) string {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	if err != nil {

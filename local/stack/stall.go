@@ -17,7 +17,7 @@ import (
 
 // Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
 func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) error {
-	r, err := s.withDatabase(region)
+	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
 	}
@@ -26,15 +26,15 @@ func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) 
 	}
 	switch mode {
 	case chaos.StallAnswer:
-		return s.override(ctx, r, "synchronous_standby_names = 'nobody'\n")
+		return s.overridePostgresSettings(ctx, r, "synchronous_standby_names = 'nobody'\n")
 	case chaos.StallSlow:
-		return s.override(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds
+		return s.overridePostgresSettings(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds
 	}
-	return s.haltWriter(ctx, region)
+	return s.pauseWriterBackend(ctx, region)
 }
 
 // regionWithLocalDatabase returns the named region, or an error if its database is external.
-func (s *Stack) withDatabase(region string) (topology.Region, error) {
+func (s *Stack) regionWithLocalDatabase(region string) (topology.Region, error) {
 	r, err := s.topo.Region(region)
 	if err == nil && r.External() {
 		err = fmt.Errorf("the database of %s is not Pangea's to break: topology.yaml has a connection string of it", region)
@@ -44,7 +44,7 @@ func (s *Stack) withDatabase(region string) (topology.Region, error) {
 
 // overridePostgresSettings applies settings to a region's running Postgres; an empty string removes earlier overrides.
 // SIGHUP would kill a server that is still starting, so new overrides require the server to be ready.
-func (s *Stack) override(ctx context.Context, r topology.Region, settings string) error {
+func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region, settings string) error {
 	cluster := s.cluster(r, postgres.Binaries{})
 	if settings == "" && !cluster.HasOverrides() {
 		return nil
@@ -62,7 +62,7 @@ func (s *Stack) override(ctx context.Context, r topology.Region, settings string
 
 // pauseWriterBackend suspends the Postgres backend that serves the region's writer. That backend is the only one that
 // holds an advisory lock.
-func (s *Stack) haltWriter(ctx context.Context, region string) error {
+func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	db, err := s.Database(region)
@@ -93,20 +93,20 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 	if err != nil || r.External() {
 		return err
 	}
-	if s.lamed(region) {
+	if s.hasPausedBackend(region) {
 		err = process.Resume(ctx, s.pidFile("postgres-"+region))
 	}
-	return errors.Join(err, s.override(ctx, r, ""))
+	return errors.Join(err, s.overridePostgresSettings(ctx, r, ""))
 }
 
 // Stalled reports whether Stall is in effect for the region's database.
 func (s *Stack) Stalled(region string) bool {
 	r, err := s.topo.Region(region)
-	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.lamed(region))
+	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
 }
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
-func (s *Stack) lamed(region string) bool {
+func (s *Stack) hasPausedBackend(region string) bool {
 	lamed, err := process.HasPausedChild(context.Background(), s.pidFile("postgres-"+region))
 	return err == nil && lamed
 }

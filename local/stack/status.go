@@ -40,20 +40,20 @@ const (
 
 // Status checks all processes concurrently. It returns within a few seconds even if some of them hang.
 func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
-	if s.Deployed() || s.mayBeServices() {
+	if s.Deployed() || s.mayRunAsServices() {
 		all := s.deployedStatus(ctx)
 		if s.Deployed() || slices.ContainsFunc(all, func(p PartStatus) bool { return p.State != StateDown }) {
 			return all, nil
 		}
 	}
-	parts := slices.Concat(s.rows...)
+	parts := slices.Concat(s.startupStages...)
 	all := make([]PartStatus, len(parts))
 	g, ctx := errgroup.WithContext(ctx)
 	for i, p := range parts {
 		g.Go(func() (err error) {
 			all[i], err = s.statusOf(ctx, p)
 			if all[i].State == StateReady || all[i].State == StateNotReady {
-				all[i].degrade(s.problemsOf(ctx, all[i]))
+				all[i].setProblems(s.problemsOf(ctx, all[i]))
 			}
 			return err
 		})
@@ -76,7 +76,7 @@ func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
 	status.Pid, status.State = pid, StateReady
 	if s.Paused(p.name) {
 		status.State, status.Reason = StatePaused, "`pangea up` resumes it"
-	} else if err := ask(ctx, p); err != nil {
+	} else if err := probeOnce(ctx, p); err != nil {
 		status.State, status.Reason = StateNotReady, err.Error()
 	}
 	return status, nil
@@ -91,12 +91,12 @@ func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
 		if server.name != p.Name {
 			continue
 		}
-		read, err := server.read(ctx, trust.Direct(s.topo))
+		read, err := server.fetchStatus(ctx, trust.Direct(s.topo))
 		if err == nil {
 			return read.ownProblems()
 		}
-		if _, reason := failure(err); p.State == StateReady {
-			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.page, reason)
+		if _, reason := classifyError(err); p.State == StateReady {
+			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}
 	}
 	return found
@@ -116,7 +116,7 @@ func (s *Stack) Paused(name string) bool {
 // Pids returns the pids of the stack's live processes by name, including processes that topology.yaml no longer lists.
 // It omits child processes, such as Postgres backends.
 func (s *Stack) Pids() (map[string]int, error) {
-	files, err := os.ReadDir(s.state("run"))
+	files, err := os.ReadDir(s.statePath("run"))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("list pid files: %w", err)
 	}

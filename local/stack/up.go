@@ -13,9 +13,9 @@ import (
 )
 
 // ProgressFunc receives a progress message about the process named part. It is never called concurrently.
-type Report func(part, note string)
+type ProgressFunc func(part, note string)
 
-func silent(string, string) {}
+func discardProgress(string, string) {}
 
 // The first and last progress message that Up reports for each process.
 const (
@@ -25,25 +25,25 @@ const (
 
 // Up starts every process that is not running, restarts or reloads those whose settings have changed, and waits until
 // all are ready. It returns the names of the processes that it started.
-func (s *Stack) Up(ctx context.Context, report Report) (started []string, err error) {
+func (s *Stack) Up(ctx context.Context, report ProgressFunc) (started []string, err error) {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
 		return nil, err
 	}
 	defer lock.Close()
-	if s, err = s.again(); err != nil {
+	if s, err = s.reopen(); err != nil {
 		return nil, err
 	}
-	report = oneAtATime(report)
-	parts, changes, err := s.prepare(ctx, report)
+	report = serializeProgress(report)
+	parts, changes, err := s.prepareUp(ctx, report)
 	if err == nil {
-		err = s.noteRoot()
+		err = s.recordRoot()
 	}
 	if err != nil {
 		return nil, err
 	}
-	for _, row := range s.rows {
-		if err := s.raise(ctx, row, changes, report); err != nil {
+	for _, row := range s.startupStages {
+		if err := s.startStage(ctx, row, changes, report); err != nil {
 			return nil, err
 		}
 	}
@@ -52,27 +52,27 @@ func (s *Stack) Up(ctx context.Context, report Report) (started []string, err er
 
 // startStage starts or reloads the processes of one startup stage concurrently. Processes that need a restart are
 // restarted one at a time, so that the others keep serving.
-func (s *Stack) raise(ctx context.Context, row []part, changes map[string]change, report Report) error {
+func (s *Stack) startStage(ctx context.Context, row []part, changes map[string]settingsChange, report ProgressFunc) error {
 	g, ctx := errgroup.WithContext(ctx)
 	var renewed []part
 	for _, p := range row {
 		switch c := changes[p.name]; {
-		case c.restart:
+		case c.needsRestart:
 			renewed = append(renewed, p)
-		case c.follow:
-			g.Go(func() error { return s.catchUp(ctx, p, c.was, report) })
+		case c.needsReload:
+			g.Go(func() error { return s.reloadPart(ctx, p, c.previous, report) })
 		default:
-			g.Go(func() error { return s.bring(ctx, p, report) })
+			g.Go(func() error { return s.ensureReady(ctx, p, report) })
 		}
 	}
 	g.Go(func() error {
 		for _, p := range renewed {
 			if s.Alive(p.name) {
-				if err := s.endAll(ctx, []string{p.name}, report); err != nil {
+				if err := s.stopOutdated(ctx, []string{p.name}, report); err != nil {
 					return err
 				}
 			}
-			if err := s.bring(ctx, p, report); err != nil {
+			if err := s.ensureReady(ctx, p, report); err != nil {
 				return err
 			}
 		}
@@ -84,16 +84,16 @@ func (s *Stack) raise(ctx context.Context, row []part, changes map[string]change
 // prepareUp returns the processes to start, and the settings changes of those that are running. After checking for port
 // conflicts, it stops the processes that were removed from topology.yaml. It stops changed processes only if a rolling
 // restart is impossible: when an address moves between processes, or TLS is switched on or off in one step.
-func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, changes map[string]change, err error) {
-	if err := s.link(); err != nil {
+func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []part, changes map[string]settingsChange, err error) {
+	if err := s.installExecutable(); err != nil {
 		return nil, nil, err
 	}
 	pids, err := s.Pids()
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(pids) > 0 && s.moved() {
-		if err := s.lower(ctx, report); err != nil {
+	if len(pids) > 0 && s.rootMoved() {
+		if err := s.stopAll(ctx, report); err != nil {
 			return nil, nil, err
 		}
 		pids = nil
@@ -107,69 +107,69 @@ func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, chang
 		return nil, nil, err
 	}
 	var outdated []string
-	changes = map[string]change{}
-	for _, p := range slices.Concat(s.rows...) {
+	changes = map[string]settingsChange{}
+	for _, p := range slices.Concat(s.startupStages...) {
 		if pids[p.name] != 0 {
-			if changes[p.name], err = s.changed(p); err != nil {
+			if changes[p.name], err = s.diffSettings(p); err != nil {
 				return nil, nil, err
 			}
 		}
-		if changes[p.name].restart {
+		if changes[p.name].needsRestart {
 			outdated = append(outdated, p.name)
 		}
-		if changes[p.name].restart || pids[p.name] == 0 {
+		if changes[p.name].needsRestart || pids[p.name] == 0 {
 			parts = append(parts, p)
 		}
 	}
 	if err := checkPorts(ctx, parts, pids); err != nil {
 		return nil, nil, err
 	}
-	if err := s.dismiss(ctx, s.abandoned(pids), report); err != nil {
+	if err := s.stopRemoved(ctx, s.removedParts(pids), report); err != nil {
 		return nil, nil, err
 	}
-	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].alone })
+	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].incompatibleTLS })
 	if alone { // in a rolling restart, each region would wait for peers that it cannot connect to
-		maps.DeleteFunc(changes, func(_ string, c change) bool { return c.restart })
+		maps.DeleteFunc(changes, func(_ string, c settingsChange) bool { return c.needsRestart })
 	}
-	if alone || inEachOthersWay(ctx, parts, pids) {
+	if alone || hasAddressConflict(ctx, parts, pids) {
 		slices.Reverse(outdated) // stop in reverse starting order
-		err = s.endAll(ctx, outdated, report)
+		err = s.stopOutdated(ctx, outdated, report)
 	}
 	return parts, changes, err
 }
 
 // Start starts or resumes the named process if necessary, and waits until it is ready.
 func (s *Stack) Start(ctx context.Context, name string) error {
-	return s.alone(ctx, name, func(s *Stack, p part) error { return s.bring(ctx, p, silent) })
+	return s.startUnderLock(ctx, name, func(s *Stack, p part) error { return s.ensureReady(ctx, p, discardProgress) })
 }
 
 // Launch is like Start, but does not wait for readiness. The exceptions are toxiproxy and a new database, which are
 // unusable until their links or the report role have been created.
 func (s *Stack) Launch(ctx context.Context, name string) error {
-	return s.alone(ctx, name, func(s *Stack, p part) error {
-		if p.awaited != nil && p.awaited() {
-			return s.bring(ctx, p, silent)
+	return s.startUnderLock(ctx, name, func(s *Stack, p part) error {
+		if p.needsPostStart != nil && p.needsPostStart() {
+			return s.ensureReady(ctx, p, discardProgress)
 		}
-		return s.run(ctx, p, silent)
+		return s.ensureRunning(ctx, p, discardProgress)
 	})
 }
 
 // startUnderLock locks the stack, rereads topology.yaml, checks the ports of the named process, and calls do to start
 // it.
-func (s *Stack) alone(ctx context.Context, name string, do func(*Stack, part) error) error {
-	lock, err := s.lock(ctx, silent)
+func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack, part) error) error {
+	lock, err := s.lock(ctx, discardProgress)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if s, err = s.again(); err != nil {
+	if s, err = s.reopen(); err != nil {
 		return err
 	}
-	p, err := s.part(name)
+	p, err := s.findPart(name)
 	if err != nil {
 		return err
 	}
-	if err := s.link(); err != nil {
+	if err := s.installExecutable(); err != nil {
 		return err
 	}
 	if !s.Alive(name) {
@@ -181,7 +181,7 @@ func (s *Stack) alone(ctx context.Context, name string, do func(*Stack, part) er
 }
 
 // forEachConcurrently calls do for all processes in row concurrently. The first error cancels the other calls.
-func together(ctx context.Context, row []part, do func(context.Context, part) error) error {
+func forEachConcurrently(ctx context.Context, row []part, do func(context.Context, part) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, p := range row {
 		g.Go(func() error { return do(ctx, p) })
@@ -190,17 +190,17 @@ func together(ctx context.Context, row []part, do func(context.Context, part) er
 }
 
 // ensureReady starts or resumes p if necessary, waits until it is ready, and runs its postStart hook.
-func (s *Stack) bring(ctx context.Context, p part, report Report) error {
+func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) error {
 	note := func(text string) { report(p.name, text) }
-	logged := size(s.LogFile(p.name))
-	if err := s.run(ctx, p, report); err != nil {
+	logOffset := fileSize(s.LogFile(p.name))
+	if err := s.ensureRunning(ctx, p, report); err != nil {
 		return err
 	}
-	if err := s.untilReady(ctx, p, logged, note); err != nil {
+	if err := s.waitReady(ctx, p, logOffset, note); err != nil {
 		return err
 	}
-	if p.settle != nil {
-		if err := p.settle(ctx); err != nil {
+	if p.postStart != nil {
+		if err := p.postStart(ctx); err != nil {
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
 	}
@@ -209,7 +209,7 @@ func (s *Stack) bring(ctx context.Context, p part, report Report) error {
 }
 
 // ensureRunning starts or resumes p if necessary, without waiting for readiness.
-func (s *Stack) run(ctx context.Context, p part, report Report) error {
+func (s *Stack) ensureRunning(ctx context.Context, p part, report ProgressFunc) error {
 	_, alive, err := process.Find(s.pidFile(p.name))
 	switch {
 	case s.Paused(p.name): // resuming unconditionally would also wake a backend suspended by Stall
@@ -227,7 +227,7 @@ func (s *Stack) launch(ctx context.Context, p part, note func(string)) error {
 	note(Starting)
 	cmd, err := p.command(ctx, note)
 	if err == nil {
-		err = s.keepSettings(p)
+		err = s.saveSettings(p)
 	}
 	if err != nil {
 		return err
@@ -236,7 +236,7 @@ func (s *Stack) launch(ctx context.Context, p part, note func(string)) error {
 }
 
 // serializeProgress wraps report in a mutex, so that concurrent goroutines can share it.
-func oneAtATime(report Report) Report {
+func serializeProgress(report ProgressFunc) ProgressFunc {
 	var mu sync.Mutex
 	return func(part, note string) {
 		mu.Lock()

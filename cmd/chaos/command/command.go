@@ -69,7 +69,7 @@ func New() *cli.Command {
 		Commands: append(script.Commands(openWorld, runAction), playCommand(), statusCommand(), layCommand()),
 	}
 	for _, c := range root.Commands {
-		c.ShellComplete = stack.Complete
+		c.ShellComplete = stack.CompleteNames
 	}
 	return script.WithShortUsageErrors(root)
 }

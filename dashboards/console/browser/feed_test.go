@@ -58,7 +58,7 @@ func TestFeed_ResumesInBrowsersOverTLS(t *testing.T) {
 			t.Cleanup(server.Close)
 			root := stacktest.BuiltRoot(t, "us")
 			stacktest.Change(t, root, func(top *topology.Topology) { top.Origins = []string{server.URL} })
-			if err := stack.Secure(root); err != nil {
+			if err := stack.EnableTLS(root); err != nil {
 				t.Fatal(err)
 			}
 			s := start(t, root)

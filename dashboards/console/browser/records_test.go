@@ -123,7 +123,7 @@ func (p *page) restores() {
 // TestRoles_SeeAndDoWhatTheyMay in a world with TLS. A proxy of the test adds the token, as a browser does after a log-in.
 func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 	root := apart(t)
-	if err := stack.Secure(root); err != nil {
+	if err := stack.EnableTLS(root); err != nil {
 		t.Fatal(err)
 	}
 	top := new(*start(t, root).Topology())

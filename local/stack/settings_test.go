@@ -28,7 +28,7 @@ func TestUpFollowsTheTopology(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
-	ask(t, http.MethodPost, "http://"+s.Topology().Regions[0].Router+"/counter/kept/incr")
+	probeOnce(t, http.MethodPost, "http://"+s.Topology().Regions[0].Router+"/counter/kept/incr")
 
 	eu := s.Topology().Regions[1]
 	edit(t, root, eu.Router, porttest.Address(t))
@@ -77,10 +77,10 @@ func TestUpFollowsTheTopology(t *testing.T) {
 	}
 	defer taken.Close()
 	edit(t, root, us.Router, taken.Addr().String())
-	if _, err := openStack(t, root).Up(t.Context(), silent); err == nil || !strings.Contains(err.Error(), "is taken") {
+	if _, err := openStack(t, root).Up(t.Context(), discardProgress); err == nil || !strings.Contains(err.Error(), "is taken") {
 		t.Errorf("up on a port that is taken: %v", err)
 	}
-	if got := ask(t, http.MethodGet, "http://"+us.Router+"/counter/kept"); !strings.Contains(got, `"value":1`) {
+	if got := probeOnce(t, http.MethodGet, "http://"+us.Router+"/counter/kept"); !strings.Contains(got, `"value":1`) {
 		t.Errorf("us shows %s, want the value 1, by the router that was not ended for nothing", got)
 	}
 }
@@ -162,7 +162,7 @@ func TestDownEndsWhatTheTopologyHasNoMore(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "topology.yaml"), []byte("regions: [{name: other}]\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := openStack(t, root).Down(t.Context(), silent); err != nil {
+	if err := openStack(t, root).Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
 	for _, part := range former.PartNames() {
@@ -176,7 +176,7 @@ func TestDownEndsWhatTheTopologyHasNoMore(t *testing.T) {
 func TestDownKillsWhatTheTopologyHasNoMore(t *testing.T) {
 	root := newRoot(t)
 	s := openStack(t, root)
-	if err := s.Down(t.Context(), silent); err != nil { // makes the directories
+	if err := s.Down(t.Context(), discardProgress); err != nil { // makes the directories
 		t.Fatal(err)
 	}
 	run := filepath.Join(root, ".pangea", "run", "region-gone")
@@ -184,7 +184,7 @@ func TestDownKillsWhatTheTopologyHasNoMore(t *testing.T) {
 	if err := process.Start(deaf, run+".pid", run+".log"); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Down(t.Context(), silent); err != nil {
+	if err := s.Down(t.Context(), discardProgress); err != nil {
 		t.Error(err)
 	}
 	if _, alive, err := process.Find(run + ".pid"); err != nil || alive {
@@ -222,7 +222,7 @@ func TestFound(t *testing.T) {
 		{0, false, "127.0.0.1:18081"},
 		{20_000, true, "127.0.0.1:28081"},
 	} {
-		written, err := stack.Found(root, c.ports)
+		written, err := stack.InitTopology(root, c.ports)
 		if err != nil || written != c.written {
 			t.Fatalf("ports %d: written %v, %v", c.ports, written, err)
 		}
@@ -240,14 +240,14 @@ func TestFound(t *testing.T) {
 func TestPortsAtRisk(t *testing.T) {
 	for ports, want := range map[int]string{10_000: "", 40_000: "such as 44201, are among those for outgoing connections"} {
 		root := t.TempDir()
-		if _, err := stack.Found(root, ports); err != nil {
+		if _, err := stack.InitTopology(root, ports); err != nil {
 			t.Fatal(err)
 		}
 		s, err := stack.Open(root)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := s.PortsAtRisk(); !strings.Contains(got, want) || (got == "") != (want == "") {
+		if got := s.EphemeralPortWarning(); !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("ports %d: %q", ports, got)
 		}
 	}
@@ -262,7 +262,7 @@ func TestFound_RuinsNoFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ports := range []int{10_000, 60_000} {
-		if _, err := stack.Found(root, ports); err == nil || !strings.Contains(err.Error(), "nothing was written") {
+		if _, err := stack.InitTopology(root, ports); err == nil || !strings.Contains(err.Error(), "nothing was written") {
 			t.Errorf("ports %d: %v", ports, err)
 		}
 	}
@@ -275,7 +275,7 @@ func TestFound_RuinsNoFile(t *testing.T) {
 	if err := os.Chmod(file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := stack.Found(root, 10_000); err != nil {
+	if _, err := stack.InitTopology(root, 10_000); err != nil {
 		t.Fatal(err)
 	}
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {

@@ -14,56 +14,56 @@ import (
 
 // setRegionRemoved sets or clears the "removed" key of the named region in the text of a topology.yaml. ok is false if
 // the region is not listed, or if there is no key to clear.
-func markRegion(text []byte, name string, removed bool) (next []byte, ok bool) {
+func setRegionRemoved(text []byte, name string, removed bool) (next []byte, ok bool) {
 	for _, region := range regionNodes(text) {
-		at := field(region, "name")
+		at := findField(region, "name")
 		if at == nil || at.Value.GetToken().Value != name {
 			continue
 		}
-		said := "removed: true" + separator(text, region, at)
-		switch mark := field(region, "removed"); {
+		said := "removed: true" + fieldSeparator(text, region, at)
+		switch mark := findField(region, "removed"); {
 		case mark == nil && !removed:
 			return text, false
 		case mark == nil:
-			return insert(text, at.Key.GetToken().Position, 0, said), true
-		case !removed && bytes.HasPrefix(text[offset(text, mark.Key.GetToken().Position):], []byte(said)): // delete the key, because older builds reject it
-			return insert(text, mark.Key.GetToken().Position, len(said), ""), true
+			return spliceAt(text, at.Key.GetToken().Position, 0, said), true
+		case !removed && bytes.HasPrefix(text[byteOffset(text, mark.Key.GetToken().Position):], []byte(said)): // delete the key, because older builds reject it
+			return spliceAt(text, mark.Key.GetToken().Position, len(said), ""), true
 		default:
 			old := mark.Value.GetToken()
-			return insert(text, old.Position, len(old.Value), fmt.Sprint(removed)), true
+			return spliceAt(text, old.Position, len(old.Value), fmt.Sprint(removed)), true
 		}
 	}
 	return text, false
 }
 
 // incrementGeneration adds 1 to the "generation" key in the text of a topology.yaml. A missing key counts as 0.
-func raiseGeneration(text []byte) []byte {
-	if world := root(text); world != nil {
-		if last := field(world, "generation"); last != nil {
+func incrementGeneration(text []byte) []byte {
+	if world := rootMapping(text); world != nil {
+		if last := findField(world, "generation"); last != nil {
 			old := last.Value.GetToken()
 			n, _ := strconv.ParseUint(old.Value, 0, 64)
-			return insert(text, old.Position, len(old.Value), fmt.Sprint(n+1))
+			return spliceAt(text, old.Position, len(old.Value), fmt.Sprint(n+1))
 		}
 	}
-	return fmt.Appendf(bytes.TrimRight(text, "\r\n"), "%sgeneration: 1   # raised when regions are lost for good%[1]s", lineEnd(text))
+	return fmt.Appendf(bytes.TrimRight(text, "\r\n"), "%sgeneration: 1   # raised when regions are lost for good%[1]s", lineEnding(text))
 }
 
 // fieldSeparator returns the text that must follow a field inserted before next: a comma in flow style, or else a
 // newline and indentation.
-func separator(text []byte, region *ast.MappingNode, next *ast.MappingValueNode) string {
+func fieldSeparator(text []byte, region *ast.MappingNode, next *ast.MappingValueNode) string {
 	if region.IsFlowStyle {
 		return ", "
 	}
-	return lineEnd(text) + strings.Repeat(" ", next.Key.GetToken().Position.Column-1)
+	return lineEnding(text) + strings.Repeat(" ", next.Key.GetToken().Position.Column-1)
 }
 
 // regionNodes returns the YAML nodes of the regions in the text of a topology.yaml.
 func regionNodes(text []byte) (regions []*ast.MappingNode) {
-	world := root(text)
-	if world == nil || field(world, "regions") == nil {
+	world := rootMapping(text)
+	if world == nil || findField(world, "regions") == nil {
 		return nil
 	}
-	list, ok := field(world, "regions").Value.(*ast.SequenceNode)
+	list, ok := findField(world, "regions").Value.(*ast.SequenceNode)
 	if !ok {
 		return nil
 	}
@@ -75,7 +75,7 @@ func regionNodes(text []byte) (regions []*ast.MappingNode) {
 	return regions
 }
 
-func root(text []byte) *ast.MappingNode {
+func rootMapping(text []byte) *ast.MappingNode {
 	file, err := parser.ParseBytes(bytes.ReplaceAll(text, []byte("\r"), nil), 0) // the parser would count each CR as an extra line
 	if err != nil || len(file.Docs) == 0 {
 		return nil
@@ -84,7 +84,7 @@ func root(text []byte) *ast.MappingNode {
 	return world
 }
 
-func field(m *ast.MappingNode, key string) *ast.MappingValueNode {
+func findField(m *ast.MappingNode, key string) *ast.MappingValueNode {
 	for _, v := range m.Values {
 		if v.Key.GetToken().Value == key {
 			return v
@@ -94,13 +94,13 @@ func field(m *ast.MappingNode, key string) *ast.MappingValueNode {
 }
 
 // spliceAt returns a copy of text in which the n bytes at the given position are replaced.
-func insert(text []byte, at *token.Position, n int, with string) []byte {
-	i := offset(text, at)
+func spliceAt(text []byte, at *token.Position, n int, with string) []byte {
+	i := byteOffset(text, at)
 	return slices.Concat(text[:i], []byte(with), text[i+n:])
 }
 
 // byteOffset converts a line and column in text to a byte offset.
-func offset(text []byte, at *token.Position) int {
+func byteOffset(text []byte, at *token.Position) int {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	return len(bytes.Join(lines[:at.Line-1], nil)) + at.Column - 1
 }

@@ -15,35 +15,35 @@ import (
 
 // settings is the subset of topology.yaml that one process depends on.
 type settings struct {
-	fixed   any               // settings whose change requires a restart
-	follows map[string]string // settings that the running process can reload; nil if it cannot reload
+	static     any               // settings whose change requires a restart
+	reloadable map[string]string // settings that the running process can reload; nil if it cannot reload
 }
 
 // settingsSeparator separates the static from the reloadable settings in a settings file. Older builds, which cannot
 // reload, do not write it.
-const apart = "---\n"
+const settingsSeparator = "---\n"
 
-func (s settings) fixedText() (string, error) {
-	text, err := yaml.Marshal(s.fixed)
+func (s settings) staticText() (string, error) {
+	text, err := yaml.Marshal(s.static)
 	return string(text), err
 }
 
 func (s settings) text() (string, error) {
-	fixed, err := s.fixedText()
-	if err != nil || s.follows == nil {
+	fixed, err := s.staticText()
+	if err != nil || s.reloadable == nil {
 		return fixed, err
 	}
-	follows, err := yaml.Marshal(s.follows)
-	return fixed + apart + string(follows), err
+	follows, err := yaml.Marshal(s.reloadable)
+	return fixed + settingsSeparator + string(follows), err
 }
 
 // regionSettings returns the settings that the process of region r depends on.
 func regionSettings(r topology.Region, world topology.Topology) settings {
-	return settings{world.Fixed(r.Name), whole(others(world))}
+	return settings{world.Fixed(r.Name), asSingleSetting(peerSettings(world))}
 }
 
 // peerSettings returns the subset of world that a region or witness needs to work with its peers.
-func others(world topology.Topology) topology.Topology {
+func peerSettings(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
 		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin,
 	}
@@ -59,11 +59,11 @@ func routerSettings(r topology.Region, world topology.Topology) settings {
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}
-	return settings{withSecurity(r.Here().Router, &world), whole(needed)}
+	return settings{withTLSSettings(r.Here().Router, &world), asSingleSetting(needed)}
 }
 
 // asSingleSetting encodes world as one reloadable setting, for a process that reloads its whole configuration at once.
-func whole(world topology.Topology) map[string]string {
+func asSingleSetting(world topology.Topology) map[string]string {
 	text, err := yaml.Marshal(world)
 	if err != nil {
 		panic(err) // a topology parsed from YAML can always be encoded
@@ -72,17 +72,17 @@ func whole(world topology.Topology) map[string]string {
 }
 
 // settingsChange describes how topology.yaml differs from the settings that a running process uses.
-type change struct {
-	restart bool
-	alone   bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
-	follow  bool              // the process can apply the change without a restart
-	was     map[string]string // the reloadable settings before the change
+type settingsChange struct {
+	needsRestart    bool
+	incompatibleTLS bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
+	needsReload     bool              // the process can apply the change without a restart
+	previous        map[string]string // the reloadable settings before the change
 }
 
-func (s *Stack) changed(p part) (c change, err error) {
+func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	then, err := os.ReadFile(s.settingsFile(p.name))
 	if errors.Is(err, os.ErrNotExist) { // an older build, which wrote no settings file, started the process
-		return change{restart: newer(s.topologyFile(), s.pidFile(p.name))}, nil
+		return settingsChange{needsRestart: isNewerFile(s.topologyFile(), s.pidFile(p.name))}, nil
 	}
 	if err != nil {
 		return c, fmt.Errorf("read what %s was started with: %w", p.name, err)
@@ -91,25 +91,25 @@ func (s *Stack) changed(p part) (c change, err error) {
 	if err != nil || now == string(then) {
 		return c, err
 	}
-	fixed, follows, able := strings.Cut(string(then), apart)
-	if same, _ := p.settings.fixedText(); !able || fixed != same {
-		var was security
-		_ = yaml.Unmarshal([]byte(fixed), &was) // settings that are not a YAML mapping have no TLS keys
-		now := securityOf(s.topo)
-		return change{restart: true, alone: strings.HasPrefix(p.name, "region-") && (was.excludes(now) || now.excludes(was))}, nil
+	fixed, follows, able := strings.Cut(string(then), settingsSeparator)
+	if same, _ := p.settings.staticText(); !able || fixed != same {
+		var previous tlsSettings
+		_ = yaml.Unmarshal([]byte(fixed), &previous) // settings that are not a YAML mapping have no TLS keys
+		now := tlsSettingsOf(s.topo)
+		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejects(now) || now.rejects(previous))}, nil
 	}
-	c.follow = true
-	return c, yaml.Unmarshal([]byte(follows), &c.was)
+	c.needsReload = true
+	return c, yaml.Unmarshal([]byte(follows), &c.previous)
 }
 
-func newer(a, b string) bool {
+func isNewerFile(a, b string) bool {
 	x, errX := os.Stat(a)
 	y, errY := os.Stat(b)
 	return errX == nil && errY == nil && x.ModTime().After(y.ModTime())
 }
 
 // saveSettings records the settings with which p was started or reloaded, for diffSettings to compare later.
-func (s *Stack) keepSettings(p part) error {
+func (s *Stack) saveSettings(p part) error {
 	text, err := p.settings.text()
 	if err != nil {
 		return err
@@ -119,10 +119,10 @@ func (s *Stack) keepSettings(p part) error {
 
 const settingsSuffix = ".settings"
 
-func (s *Stack) settingsFile(part string) string { return s.state("run", part+settingsSuffix) }
+func (s *Stack) settingsFile(part string) string { return s.statePath("run", part+settingsSuffix) }
 
 // stopOutdated stops the named processes, which were changed in or removed from topology.yaml, and reports the reason.
-func (s *Stack) endAll(ctx context.Context, names []string, report Report) error {
+func (s *Stack) stopOutdated(ctx context.Context, names []string, report ProgressFunc) error {
 	for _, name := range names {
 		switch {
 		case !slices.Contains(s.PartNames(), name):
@@ -132,7 +132,7 @@ func (s *Stack) endAll(ctx context.Context, names []string, report Report) error
 		default:
 			report(name, "restarting: topology.yaml has changed, or an older build started it")
 		}
-		if err := s.end(ctx, name, silent); err != nil {
+		if err := s.stopPart(ctx, name, discardProgress); err != nil {
 			return err
 		}
 	}

@@ -17,18 +17,18 @@ import (
 )
 
 // ErrDecommissionIncomplete means that a removed region exited early, and may hold writes that no other region has.
-var ErrNotLeft = errors.New("it has ended before the others had its log")
+var ErrDecommissionIncomplete = errors.New("it has ended before the others had its log")
 
 // decommissionMarker replaces the content of a removed region's settings file until its peers have all its writes. It
 // is followed by the size of the region's log file when decommissioning began.
-const leaving = "leaving\n" + apart
+const decommissionMarker = "leaving\n" + settingsSeparator
 
 // removedParts returns the processes that are no longer in topology.yaml but are still running or have not finished
 // decommissioning.
-func (s *Stack) abandoned(pids map[string]int) []string {
+func (s *Stack) removedParts(pids map[string]int) []string {
 	names := slices.Collect(maps.Keys(pids))
-	for _, part := range s.recorded() {
-		if text, err := os.ReadFile(s.settingsFile(part)); err == nil && strings.HasPrefix(string(text), leaving) && pids[part] == 0 {
+	for _, part := range s.partsWithSettings() {
+		if text, err := os.ReadFile(s.settingsFile(part)); err == nil && strings.HasPrefix(string(text), decommissionMarker) && pids[part] == 0 {
 			names = append(names, part)
 		}
 	}
@@ -37,8 +37,8 @@ func (s *Stack) abandoned(pids map[string]int) []string {
 }
 
 // partsWithSettings returns the names of the processes that have a settings file.
-func (s *Stack) recorded() (parts []string) {
-	files, _ := os.ReadDir(s.state("run")) // the directory does not exist before the first start
+func (s *Stack) partsWithSettings() (parts []string) {
+	files, _ := os.ReadDir(s.statePath("run")) // the directory does not exist before the first start
 	for _, file := range files {
 		if part, is := strings.CutSuffix(file.Name(), settingsSuffix); is {
 			parts = append(parts, part)
@@ -49,18 +49,18 @@ func (s *Stack) recorded() (parts []string) {
 
 // stopRemoved stops the named processes, which are no longer in topology.yaml: first routers, then regions once their
 // peers have all their writes, then the rest.
-func (s *Stack) dismiss(ctx context.Context, names []string, report Report) error {
+func (s *Stack) stopRemoved(ctx context.Context, names []string, report ProgressFunc) error {
 	rank := func(name string) int {
 		return slices.IndexFunc([]string{"router-", "region-", ""}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
 	for _, name := range names {
 		if strings.HasPrefix(name, "region-") {
-			if err := s.release(ctx, name, report); err != nil {
+			if err := s.decommission(ctx, name, report); err != nil {
 				return err
 			}
 		}
-		if err := s.endAll(ctx, []string{name}, report); err != nil {
+		if err := s.stopOutdated(ctx, []string{name}, report); err != nil {
 			return err
 		}
 	}
@@ -69,13 +69,13 @@ func (s *Stack) dismiss(ctx context.Context, names []string, report Report) erro
 
 // decommission signals a removed region to hand over its writes, and waits until it exits. It fails for older builds,
 // which do not support this.
-func (s *Stack) release(ctx context.Context, name string, report Report) error {
+func (s *Stack) decommission(ctx context.Context, name string, report ProgressFunc) error {
 	const back = "put it back into topology.yaml, run `pangea up`, and remove it then"
 	if !s.Alive(name) {
-		return s.hasLeft(name, back)
+		return s.confirmDecommissioned(name, back)
 	}
 	settings, err := os.ReadFile(s.settingsFile(name))
-	if err != nil || !strings.Contains(string(settings), apart) {
+	if err != nil || !strings.Contains(string(settings), settingsSeparator) {
 		return fmt.Errorf("%s was started by an older build, which cannot hand over its writes: %s", name, back)
 	}
 	for _, r := range s.topo.Regions {
@@ -85,8 +85,8 @@ func (s *Stack) release(ctx context.Context, name string, report Report) error {
 	}
 	// The marker matches no real settings, so Up restarts the region if it is added back to topology.yaml before it
 	// exits.
-	if !strings.HasPrefix(string(settings), leaving) {
-		if err := os.WriteFile(s.settingsFile(name), fmt.Append([]byte(leaving), size(s.LogFile(name))), 0o600); err != nil {
+	if !strings.HasPrefix(string(settings), decommissionMarker) {
+		if err := os.WriteFile(s.settingsFile(name), fmt.Append([]byte(decommissionMarker), fileSize(s.LogFile(name))), 0o600); err != nil {
 			return err
 		}
 	}
@@ -99,31 +99,31 @@ func (s *Stack) release(ctx context.Context, name string, report Report) error {
 	if err := process.Stop(ctx, s.pidFile(name), syscall.SIGHUP); err != nil {
 		return errors.Join(fmt.Errorf("%s has not left yet: another region may lack entries of its log, see `pangea status`; `pangea up` goes on", name), err)
 	}
-	return s.hasLeft(name, back)
+	return s.confirmDecommissioned(name, back)
 }
 
 // confirmDecommissioned checks that a stopped region logged the completed handover of its writes, and then deletes its
 // settings file. Otherwise it returns ErrDecommissionIncomplete.
-func (s *Stack) hasLeft(name, back string) error {
+func (s *Stack) confirmDecommissioned(name, back string) error {
 	settings, err := os.ReadFile(s.settingsFile(name))
-	asked, _ := strconv.ParseInt(strings.TrimPrefix(string(settings), leaving), 10, 64)
+	asked, _ := strconv.ParseInt(strings.TrimPrefix(string(settings), decommissionMarker), 10, 64)
 	said := ""
 	if err == nil {
-		said, err = since(s.LogFile(name), asked)
+		said, err = readFromOffset(s.LogFile(name), asked)
 	}
 	if err != nil || !strings.Contains(said, region.Left) {
-		return errors.Join(fmt.Errorf("%s: %w: %s", name, ErrNotLeft, back), err)
+		return errors.Join(fmt.Errorf("%s: %w: %s", name, ErrDecommissionIncomplete, back), err)
 	}
 	return os.Remove(s.settingsFile(name))
 }
 
 // readFromOffset returns up to 1 MiB of file, beginning at byte start.
-func since(file string, first int64) (string, error) {
+func readFromOffset(file string, start int64) (string, error) {
 	in, err := os.Open(file)
 	if err != nil {
 		return "", err
 	}
 	defer in.Close()
-	text, err := io.ReadAll(io.NewSectionReader(in, first, 1<<20))
+	text, err := io.ReadAll(io.NewSectionReader(in, start, 1<<20))
 	return string(text), err
 }

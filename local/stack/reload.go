@@ -17,23 +17,23 @@ import (
 )
 
 // reloadTimeout bounds how long a running process may take to apply a changed topology.yaml.
-const followWithin = 30 * time.Second
+const reloadTimeout = 30 * time.Second
 
 // reloadPart makes the running process p apply the current topology.yaml. previous holds its old reloadable settings.
-func (s *Stack) catchUp(ctx context.Context, p part, was map[string]string, report Report) error {
+func (s *Stack) reloadPart(ctx context.Context, p part, previous map[string]string, report ProgressFunc) error {
 	report(p.name, "applying the changed topology.yaml")
-	ctx, cancel := context.WithTimeout(ctx, followWithin)
+	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
 	defer cancel()
-	if err := p.follow(ctx, was); err != nil {
+	if err := p.reload(ctx, previous); err != nil {
 		return fmt.Errorf("%s has not applied the changed topology.yaml; its log is %s: %w", p.name, s.LogFile(p.name), err)
 	}
 	report(p.name, Ready)
-	return s.keepSettings(p)
+	return s.saveSettings(p)
 }
 
 // sighupReloader returns a reload function that sends SIGHUP to a process, and then polls path at address until applied
 // returns true for the response.
-func reload[Page any](s *Stack, part, address, path string, read func(Page) bool) func(context.Context, map[string]string) error {
+func sighupReloader[Page any](s *Stack, part, address, path string, applied func(Page) bool) func(context.Context, map[string]string) error {
 	return func(ctx context.Context, _ map[string]string) error {
 		if err := process.Signal(s.pidFile(part), syscall.SIGHUP); err != nil {
 			return err
@@ -41,20 +41,20 @@ func reload[Page any](s *Stack, part, address, path string, read func(Page) bool
 		return poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 			var page Page
 			err := request.GetJSON(ctx, trust.Direct(s.topo), "http://"+address, path, &page)
-			return err == nil && read(page), nil
+			return err == nil && applied(page), nil
 		})
 	}
 }
 
-func (s *Stack) reloadWorld(part, address string) func(context.Context, map[string]string) error {
-	return reload(s, part, address, "/world", func(w region.WorldStatus) bool { return w.Topology == s.topo.World().Digest })
+func (s *Stack) voterReloader(part, address string) func(context.Context, map[string]string) error {
+	return sighupReloader(s, part, address, "/world", func(w region.WorldStatus) bool { return w.Topology == s.topo.World().Digest })
 }
 
-func (s *Stack) reloadRouter(r topology.Region) func(context.Context, map[string]string) error {
+func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[string]string) error {
 	type status struct {
 		Regions []struct{ Region string }
 	}
-	return reload(s, "router-"+r.Name, r.Router, "/router/status", func(st status) bool {
+	return sighupReloader(s, "router-"+r.Name, r.Router, "/router/status", func(st status) bool {
 		var names []string
 		for _, r := range st.Regions {
 			names = append(names, r.Region)
@@ -65,10 +65,10 @@ func (s *Stack) reloadRouter(r topology.Region) func(context.Context, map[string
 
 // updateLinks creates, recreates or removes the toxiproxy links whose settings differ from previous. Unchanged links
 // keep their injected faults.
-func (s *Stack) layChanged(ctx context.Context, was map[string]string) error {
+func (s *Stack) updateLinks(ctx context.Context, previous map[string]string) error {
 	var changed []string
 	now := s.linkSettings()
-	for name, settings := range was {
+	for name, settings := range previous {
 		if now[name] != settings {
 			changed = append(changed, name)
 		}

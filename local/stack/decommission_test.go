@@ -33,7 +33,7 @@ func TestUpForgetsNoRegionThatDiedWhileItWasLeaving(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := openStack(t, root).Up(t.Context(), silent); err != nil {
+		if _, err := openStack(t, root).Up(t.Context(), discardProgress); err != nil {
 			t.Fatalf("eu has left: %v", err)
 		}
 	}
@@ -42,7 +42,7 @@ func TestUpForgetsNoRegionThatDiedWhileItWasLeaving(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if _, err := openStack(t, root).Up(t.Context(), silent); !errors.Is(err, stack.ErrNotLeft) {
+		if _, err := openStack(t, root).Up(t.Context(), discardProgress); !errors.Is(err, stack.ErrDecommissionIncomplete) {
 			t.Errorf("up says %v", err)
 		}
 	}
@@ -50,7 +50,7 @@ func TestUpForgetsNoRegionThatDiedWhileItWasLeaving(t *testing.T) {
 		if err := change(root, "eu"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := openStack(t, root).Up(t.Context(), silent); err != nil {
+		if _, err := openStack(t, root).Up(t.Context(), discardProgress); err != nil {
 			t.Fatal(err)
 		}
 		if s.Alive("postgres-eu") && s.Alive("region-eu") {
@@ -70,13 +70,13 @@ func interrupted(t *testing.T, root string, s *stack.Stack) {
 	if err := s.Pause(t.Context(), "postgres-us"); err != nil {
 		t.Fatal(err)
 	}
-	ask(t, http.MethodPost, "http://"+s.Topology().Regions[1].HTTP+"/counter/kept/incr")
+	probeOnce(t, http.MethodPost, "http://"+s.Topology().Regions[1].HTTP+"/counter/kept/incr")
 	if err := stack.RemoveRegion(root, "eu"); err != nil {
 		t.Fatal(err)
 	}
 	impatient, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := openStack(t, root).Up(impatient, silent); err == nil || errors.Is(err, stack.ErrNotLeft) {
+	if _, err := openStack(t, root).Up(impatient, discardProgress); err == nil || errors.Is(err, stack.ErrDecommissionIncomplete) {
 		t.Fatalf("us is suspended, and eu leaves: %v", err)
 	}
 }
@@ -84,7 +84,7 @@ func interrupted(t *testing.T, root string, s *stack.Stack) {
 func counter(t *testing.T, url string) int {
 	t.Helper()
 	var c struct{ Value int }
-	if err := json.Unmarshal([]byte(ask(t, http.MethodGet, url)), &c); err != nil {
+	if err := json.Unmarshal([]byte(probeOnce(t, http.MethodGet, url)), &c); err != nil {
 		t.Fatal(err)
 	}
 	return c.Value
@@ -108,7 +108,7 @@ func TestStartReadsTheTopologyAgain(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, nil)
 	var world region.WorldStatus
-	if err := json.Unmarshal([]byte(ask(t, http.MethodGet, "http://"+s.Topology().Regions[0].HTTP+"/world")), &world); err != nil {
+	if err := json.Unmarshal([]byte(probeOnce(t, http.MethodGet, "http://"+s.Topology().Regions[0].HTTP+"/world")), &world); err != nil {
 		t.Fatal(err)
 	}
 	if want := s.Topology().World().Digest; world.Topology != want {

@@ -12,7 +12,7 @@ import (
 
 // InitTopology writes a default topology.yaml to root if there is none. A nonzero port offset, ports, is also written
 // to an existing file. It reports whether it wrote the file.
-func Found(root string, ports int) (written bool, err error) {
+func InitTopology(root string, ports int) (written bool, err error) {
 	file, mode := filepath.Join(root, "topology.yaml"), os.FileMode(0o644)
 	if info, err := os.Stat(file); err == nil {
 		mode = info.Mode().Perm() // keep the mode, because the file may contain a password
@@ -32,7 +32,7 @@ func Found(root string, ports int) (written bool, err error) {
 		return false, fmt.Errorf("%w: nothing was written", err)
 	}
 	// Replace the file atomically, because a concurrent `pangea up` may be reading it.
-	if err := replace(file, func(next string) error { return os.WriteFile(next, text, mode) }); err != nil {
+	if err := replaceAtomically(file, func(next string) error { return os.WriteFile(next, text, mode) }); err != nil {
 		return false, fmt.Errorf("write the topology: %w", err)
 	}
 	return true, nil
