@@ -92,8 +92,8 @@ func (r *Relay) page(ctx context.Context) bool {
 }
 
 // nextLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
-func (r *Relay) next() (w position.Wanted, ok bool) {
-	wanted, now := r.tracker.Look().LogsToRelay(r.cfg.After), time.Now()
+func (r *Relay) next() (w position.RelayRequest, ok bool) {
+	wanted, now := r.tracker.View().LogsToRelay(r.cfg.After), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, log := range r.turns.forget(wanted, now) {
@@ -103,7 +103,7 @@ func (r *Relay) next() (w position.Wanted, ok bool) {
 }
 
 // readFromHolders reads one page from the first region in w.Holders that can serve it.
-func (r *Relay) read(ctx context.Context, w position.Wanted) (err error) {
+func (r *Relay) read(ctx context.Context, w position.RelayRequest) (err error) {
 	for _, holder := range w.Holders {
 		if _, err = r.pager.read(ctx, holder, w.Origin, stored(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
 			return err

@@ -44,7 +44,7 @@ func newRelay(sink *sink, holders map[string]*logServer) *relay {
 		every: 20 * time.Millisecond, reports: map[string]region.Report{},
 	}
 	sink.tracker = position.New("eu", "eu", time.Now)
-	sink.tracker.Believe(region.World{Regions: []string{"us", "ap", "af"}})
+	sink.tracker.SetMembership(region.World{Regions: []string{"us", "ap", "af"}})
 	sink.advance()
 	return r
 }

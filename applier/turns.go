@@ -18,7 +18,7 @@ type turn struct {
 }
 
 // beginTurn picks the log in wanted that is due and has waited longest, and marks it as busy.
-func (t turns) take(wanted []position.Wanted, now time.Time) (next position.Wanted, ok bool) {
+func (t turns) take(wanted []position.RelayRequest, now time.Time) (next position.RelayRequest, ok bool) {
 	var best *turn
 	for _, w := range wanted {
 		if t[w.Origin] == nil {
@@ -43,10 +43,10 @@ func (t turns) end(log crdt.Origin, due time.Time) {
 
 // prune removes and returns the idle logs that are not in wanted. It keeps a log that is not due yet, so that the log's
 // retry delay still applies if it is needed again.
-func (t turns) forget(wanted []position.Wanted, now time.Time) (forgotten []crdt.Origin) {
+func (t turns) forget(wanted []position.RelayRequest, now time.Time) (forgotten []crdt.Origin) {
 	for log, turn := range t {
 		idle := !turn.busy && !now.Before(turn.due)
-		if idle && !slices.ContainsFunc(wanted, func(w position.Wanted) bool { return w.Origin == log }) {
+		if idle && !slices.ContainsFunc(wanted, func(w position.RelayRequest) bool { return w.Origin == log }) {
 			delete(t, log)
 			forgotten = append(forgotten, log)
 		}

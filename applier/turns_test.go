@@ -9,9 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-func wanted(names ...string) (all []position.Wanted) {
+func wanted(names ...string) (all []position.RelayRequest) {
 	for _, name := range names {
-		all = append(all, position.Wanted{Origin: crdt.Origin{Region: name, Epoch: 1}, Holders: []string{"us"}})
+		all = append(all, position.RelayRequest{Origin: crdt.Origin{Region: name, Epoch: 1}, Holders: []string{"us"}})
 	}
 	return all
 }
@@ -59,7 +59,7 @@ func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
 func TestTurns_Forget(t *testing.T) {
 	a, now, logs := wanted("a"), time.Now(), turns{}
 	due := now.Add(time.Second)
-	forget := func(wanted []position.Wanted, at time.Time, want int) {
+	forget := func(wanted []position.RelayRequest, at time.Time, want int) {
 		t.Helper()
 		if got := logs.forget(wanted, at); len(got) != want {
 			t.Errorf("pruned: %v, want %d", got, want)

@@ -139,8 +139,8 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 		Address:      func(name string) string { return w.topo.Address("eu", name, topology.HTTP) },
 	}
 	tracker := position.New("eu", "eu", time.Now)
-	tracker.Believe(region.World{Regions: []string{"us"}})
-	cfg.Head = func(name string) region.Position { return tracker.Look().PeerHead(name) }
+	tracker.SetMembership(region.World{Regions: []string{"us"}})
+	cfg.Head = func(name string) region.Position { return tracker.View().PeerHead(name) }
 	if change != nil {
 		change(&cfg)
 	}

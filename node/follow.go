@@ -67,7 +67,7 @@ func (n *Node) takeUp(next *topology.Topology) error {
 	}
 	n.links.Store(&links)
 	n.tracker.SetUnpin(next.Unpin)
-	n.tracker.Believe(next.World()) // update the tracker before any request can look up a handle's owner in next
+	n.tracker.SetMembership(next.World()) // update the tracker before any request can look up a handle's owner in next
 	n.topology.Store(next)
 	n.drop(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {

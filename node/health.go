@@ -17,9 +17,9 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 			problems = append(problems, region.Problem{Kind: kind, Detail: detail, Remedy: remedy})
 		}
 	}
-	view := n.tracker.Look()
+	view := n.tracker.View()
 	add("merge", view.WhyStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
-	add("topology", view.Disagreement(), "Give all regions and routers the same topology.yaml, and reload them.")
+	add("topology", view.TopologyMismatch(), "Give all regions and routers the same topology.yaml, and reload them.")
 	detail, remedy := n.pinProblem(view)
 	add("pins", detail, remedy)
 	for _, l := range n.peers() {
@@ -47,7 +47,7 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 
 // pinnedTopology returns topology.yaml with all pins that the region honours.
 func (n *Node) pinnedTopology() *topology.Topology {
-	view := n.tracker.Look()
+	view := n.tracker.View()
 	if len(view.Pins()) == 0 {
 		return n.topology.Load()
 	}

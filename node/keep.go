@@ -83,7 +83,7 @@ func (k *keeper) logFailure(ctx context.Context, err error) {
 
 // logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
 func (k *keeper) compareTopologies() {
-	was, now := k.found, k.node.tracker.Look().Disagreement()
+	was, now := k.found, k.node.tracker.View().TopologyMismatch()
 	k.found = now
 	switch {
 	case now == k.differ || now != was:
@@ -104,7 +104,7 @@ func (k *keeper) round(ctx context.Context, sweep bool) error {
 	if sweep {
 		errs = append(errs, k.measure(ctx))
 	}
-	applied := k.node.tracker.Look().AppliedByAll()
+	applied := k.node.tracker.View().AppliedByAll()
 	if k.moved() {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.saved))
 	}
@@ -129,8 +129,8 @@ func (k *keeper) deletable() (entries crdt.Vector, full bool) {
 // saveCompleteness records, for the SQL view report.complete, the time up to which each region's writes are applied. It
 // does nothing while the disk is full.
 func (k *keeper) saveCompleteness(ctx context.Context) error {
-	view := k.node.tracker.Look()
-	if view.Local().Full {
+	view := k.node.tracker.View()
+	if view.Local().DiskFull {
 		return nil
 	}
 	return k.node.store.SaveCompleteness(ctx, view.Completeness())
@@ -148,7 +148,7 @@ func (k *keeper) moved() bool {
 }
 
 func (k *keeper) peers() (peers []store.Peer) {
-	for _, p := range k.node.tracker.Look().Peers() {
+	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
 			Region: p.Region, Registered: p.Registered, Reported: p.Reported, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
 		})
@@ -166,7 +166,7 @@ func samePosition(now, saved store.Peer) bool {
 // unless all registered peers are reachable: if this region was restored from a backup, a peer may have the batch's
 // commit.
 func (k *keeper) unreserve(ctx context.Context) error {
-	view := k.node.tracker.Look()
+	view := k.node.tracker.View()
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
 		return nil
 	}

@@ -40,26 +40,26 @@ func (c collector) region(gauge gaugeFunc) {
 	n := c.node
 	ready, _ := n.tracker.Ready()
 	gauge("ready", "1 if the region serves clients.", number(ready), nil)
-	view := n.tracker.Look()
+	view := n.tracker.View()
 	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", number(view.WhyStalled() != ""), nil)
-	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", number(view.Disagreement() != ""), nil)
+	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", number(view.TopologyMismatch() != ""), nil)
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
 	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", number(n.undecided() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 
 func (c collector) peers(gauge gaugeFunc) {
-	for _, p := range c.node.tracker.Look().Peers() {
+	for _, p := range c.node.tracker.View().Peers() {
 		peer := prometheus.Labels{"peer": p.Region}
 		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", number(p.Registered), peer)
 		gauge("peer_reachable", "1 if the peer has reported within 5 s.", number(p.Reachable), peer)
 		gauge("peer_silent_seconds", "Time since the peer's last report.", p.Silent.Seconds(), peer)
-		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.Look().ClockOffset(p.Region).Seconds(), peer)
+		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.View().ClockOffset(p.Region).Seconds(), peer)
 	}
 }
 
 func (c collector) logs(gauge gaugeFunc) {
-	for log, lag := range c.node.tracker.Look().Lag() {
+	for log, lag := range c.node.tracker.View().Lag() {
 		origin := prometheus.Labels{"origin": log.String()}
 		gauge("lag_entries", "Entries of another log that are not applied here.", float64(lag.Entries), origin)
 		gauge("lag_writes", "Events of another log that are not applied here.", float64(lag.Writes), origin)

@@ -57,7 +57,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
-	n.tracker.Believe(n.cfg.Topology.World())
+	n.tracker.SetMembership(n.cfg.Topology.World())
 	n.election = election.New(election.Config{
 		Region: n.cfg.Region, Process: n.instance, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
@@ -153,8 +153,8 @@ func (n *Node) openAPI() (err error) {
 	}, api.Parts{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, Count: n.eraser.Count,
-		Rights: stock, Releaser: func() string { return n.tracker.Look().Releaser() }, Freeze: n.freeze,
-		Stall: func() string { return n.tracker.Look().WhyStalled() },
+		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freeze,
+		Stall: func() string { return n.tracker.View().WhyStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
@@ -166,12 +166,12 @@ func (n *Node) openAPI() (err error) {
 // snapshot are retained (I4). Once leaders are elected it refuses a peer whose build does not vote, because that peer
 // would act as an owner of handles by its topology.yaml (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.election.Leads() && slices.Contains(n.tracker.Look().PeersWithout(region.SupportsElections), peer) {
+	if n.election.Leads() && slices.Contains(n.tracker.View().PeersWithout(region.SupportsElections), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
-		if n.tracker.Look().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Life
+		if n.tracker.View().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Life
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)

@@ -48,8 +48,8 @@ func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
 	}
 	head := o.node.tracker.Local().Head
 	n = shipper.Needs{Kept: max(floors[o.origin], 1), Head: head.Seq, Checksum: head.Checksum}
-	n.Floor = max(n.Kept, o.node.tracker.Look().StoredByAll()+1)
-	for _, p := range o.node.tracker.Look().Peers() {
+	n.Floor = max(n.Kept, o.node.tracker.View().StoredByAll()+1)
+	for _, p := range o.node.tracker.View().Peers() {
 		n.Wanted = append(n.Wanted, p.Stored[o.origin]+1)
 	}
 	return n, nil

@@ -113,7 +113,7 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	log := run[0].Origin
 	before, _ := s.node.writer.Stored(log)
 	err := s.node.writer.Deliver(ctx, run)
-	peers := s.node.tracker.Look().Peers()
+	peers := s.node.tracker.View().Peers()
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
 		return p.Reachable && (!p.Heard || p.Stored[log] > before) // this peer may have the missing entries
 	}) {

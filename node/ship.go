@@ -37,7 +37,7 @@ func (n *Node) ship(ctx context.Context) error {
 		}
 		if why := contradiction(tail, local.Origin, local.Head); why != "" {
 			n.writer.Contradict(local.Origin, tail.Origin.Epoch, why) // the writer's own check may have run before the stream was readable
-			_ = n.tracker.WaitEnd(ctx, local.Origin)
+			_ = n.tracker.WaitLogEnded(ctx, local.Origin)
 			continue
 		}
 		n.salvage(ctx, local.Origin)
@@ -54,7 +54,7 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		_ = n.tracker.WaitEnd(ctx, origin)
+		_ = n.tracker.WaitLogEnded(ctx, origin)
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
@@ -123,7 +123,7 @@ func (n *Node) freeze(ctx context.Context) (crdt.Origin, error) {
 			return till, nil
 		}
 		n.writer.Contradict(local.Origin, 0, "an operator has frozen its stock")
-		if err := n.tracker.WaitEnd(ctx, local.Origin); err != nil {
+		if err := n.tracker.WaitLogEnded(ctx, local.Origin); err != nil {
 			return till, err
 		}
 	}

@@ -39,7 +39,7 @@ func (k *keeper) measure(ctx context.Context) error {
 	}
 	k.space.Store(&space{k.space.Load().stores, m.held, m.sizes.Written}) // publish the retained bytes before they cause a de-registration
 	k.register(m)
-	m.peers = k.node.tracker.Look().Peers()
+	m.peers = k.node.tracker.View().Peers()
 	stores, err := k.describe(m)
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (k *keeper) read(ctx context.Context) (_ *measurement, err error) {
 	local := k.node.tracker.Local()
 	m := &measurement{
 		own: local.Origin, stored: local.Stored, logs: map[crdt.Origin]int64{},
-		peers: k.node.tracker.Look().Peers(), held: map[string]int64{}, gain: map[string]float64{},
+		peers: k.node.tracker.View().Peers(), held: map[string]int64{}, gain: map[string]float64{},
 	}
 	if m.floors, err = k.node.store.Floors(ctx); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (k *keeper) read(ctx context.Context) (_ *measurement, err error) {
 func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.then != nil {
-		unsettled = k.node.tracker.Look().PeerDelaying(k.then)
+		unsettled = k.node.tracker.View().PeerDelaying(k.then)
 	}
 	stores := []region.Space{
 		k.logs(m, "outbox", func(log crdt.Origin) bool { return log == m.own }),

@@ -15,7 +15,7 @@ import (
 
 // Status returns the response to GET /status. It does not use the database.
 func (n *Node) Status(context.Context) (region.Status, error) {
-	r, view := n.tracker.Readiness(), n.tracker.Look()
+	r, view := n.tracker.Readiness(), n.tracker.View()
 	permitted := r.Log.Permissions() & r.Data.Permissions()
 	if !view.HasOwnDecisions() {
 		permitted &^= recovery.Lead
@@ -59,7 +59,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 
 // WorldStatus returns the response to GET /world. It does not use the database.
 func (n *Node) World() region.WorldStatus {
-	world := n.tracker.Look().World()
+	world := n.tracker.View().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
 		Reason: n.undecided(), Homes: n.election.Homes(),
@@ -90,7 +90,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 		Shards: n.topology.Load().Handles.Shards, Owned: n.election.Owned(), Durability: "peer", Reason: n.undecided(),
 	}
 	s.Decides = s.Reason == ""
-	if n.tracker.Look().NumRegistered() == 0 && !n.election.Leads() {
+	if n.tracker.View().NumRegistered() == 0 && !n.election.Leads() {
 		s.Durability = "local"
 	}
 	return s
@@ -101,7 +101,7 @@ func (n *Node) undecided() string {
 	if n.election.Leads() {
 		return n.election.Undecided()
 	}
-	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.Look().Alone() {
+	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.View().Isolated() {
 		return why
 	}
 	return "no other region is reachable to confirm a decision"

@@ -46,7 +46,7 @@ func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 	w := &world{registry: prometheus.NewRegistry(), log: new(logtest.Log)}
 	topo := w.lay(t, map[string]give{"eu": eu, "ap": ap})
 	w.tracker = position.New("us", "us-process", time.Now)
-	w.tracker.Believe(region.World{Regions: []string{"eu", "ap"}})
+	w.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
 	w.writer = &memory{tracker: w.tracker}
 	w.tracker.Advance(local(crdt.Vector{}))
 

@@ -116,7 +116,7 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 	if snap.Header.Donor != donor {
 		return fmt.Errorf("it is %s's: check the addresses of %s in topology.yaml", snap.Header.Donor, donor)
 	}
-	defer s.tracker.Receive()() // a snapshot contains peers' entries, so it counts as a delivery in progress
+	defer s.tracker.BeginDelivery()() // a snapshot contains peers' entries, so it counts as a delivery in progress
 	s.tracker.SetDonor(donor)
 	if err := s.join(ctx, s.begin(donor, snap)); err != nil {
 		s.tracker.SetDonor("")

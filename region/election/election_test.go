@@ -196,7 +196,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 		w.start("ap", w.disk("ap"))
 		for _, world := range []region.World{three, two, three} {
 			for _, name := range []string{"ap", "eu", region.Witness, "us"} {
-				w.members[name].tracker.Believe(world)
+				w.members[name].tracker.SetMembership(world)
 				time.Sleep(300 * time.Millisecond)
 			}
 			time.Sleep(5 * time.Second)
@@ -254,7 +254,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 			Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, Owners: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
 		}
 		for _, name := range present.Regions {
-			w.members[name].tracker.Believe(present)
+			w.members[name].tracker.SetMembership(present)
 		}
 		time.Sleep(5 * time.Second)
 		for _, name := range present.Regions {

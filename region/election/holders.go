@@ -69,7 +69,7 @@ func (c *Election) stuck(v *view) bool {
 // returns ctx's error if ctx ends first.
 func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
-	return c.tracker.WaitAmong(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
+	return c.tracker.WaitStoredByQuorum(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
 		rule := c.durable.Load()
 		return rule.accepted != nil && rule.met(stores)
 	})

@@ -144,7 +144,7 @@ func (w *world) start(name string, d *disk) {
 	process := fmt.Sprint(name, "-", rand.Uint64())
 	m := &member{world: w, name: name, disk: d, tracker: position.New(name, process, time.Now), last: map[string]time.Time{}}
 	m.ctx, m.kill = context.WithCancel(context.Background())
-	m.tracker.Believe(w.topology.World())
+	m.tracker.SetMembership(w.topology.World())
 	m.store(nil)
 	m.election = election.New(election.Config{Region: name, Process: process}, d, m.tracker)
 	w.mu.Lock()
@@ -154,7 +154,7 @@ func (w *world) start(name string, d *disk) {
 	w.running.Go(func() { _ = m.tracker.Report(m.ctx, m) })
 	w.running.Go(func() {
 		for m.ctx.Err() == nil {
-			m.tracker.Beat()
+			m.tracker.Heartbeat()
 			time.Sleep(time.Second)
 		}
 	})
@@ -201,7 +201,7 @@ func (m *member) store(entries crdt.Vector) {
 		sums[log] = region.Checksum{}
 	}
 	m.tracker.Advance(&position.Local{
-		Origin: m.disk.own, Head: region.Head{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Sums: sums, Log: recovery.Verified,
+		Origin: m.disk.own, Head: region.Head{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Checksums: sums, Log: recovery.Verified,
 	})
 }
 

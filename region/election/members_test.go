@@ -13,7 +13,7 @@ import (
 // believe gives some members another topology.yaml.
 func (w *world) believe(next region.World, names ...string) {
 	for _, name := range names {
-		w.members[name].tracker.Believe(next)
+		w.members[name].tracker.SetMembership(next)
 	}
 }
 

@@ -109,7 +109,7 @@ func (c *Election) learn(v *view, vote *region.Vote) bool {
 	if c.learned == nil || !answers.hasAll(c.from) {
 		c.learned, c.from = v.stored(answers), answers
 	}
-	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.Look().WithoutLost(c.learned))
+	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLost(c.learned))
 }
 
 // intersectsAllQuorums reports whether voters contains a member of every majority that this region may have voted in.

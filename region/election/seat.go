@@ -23,7 +23,7 @@ var (
 func (c *Election) Leads() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.vote.Assignment.HasLeaders() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
+	return c.vote.Assignment.HasLeaders() || !c.votes && len(c.tracker.View().World().Voters()) >= fewest
 }
 
 // Assignment returns the last assignment that this region has accepted, or nil. The caller must not modify it.
@@ -132,14 +132,14 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 			return r.Vote != nil && r.Vote.Assignment.Leader(s.home) == s.term.leader
 		}
 		enough := func(stores func(string) bool) bool { return s.term.over.Load() || c.durable.Load().met(stores) }
-		if err := c.tracker.WaitAmong(ctx, crdt.Vector{p.Origin: p.Seq}, follows, enough); err != nil {
+		if err := c.tracker.WaitStoredByQuorum(ctx, crdt.Vector{p.Origin: p.Seq}, follows, enough); err != nil {
 			return err
 		}
 	}
 	if err := s.follow(ctx); err != nil {
 		return err
 	}
-	if now := c.tracker.Look(); now.Replacements() != s.replaced || !now.HasOwnDecisions() {
+	if now := c.tracker.View(); now.Replacements() != s.replaced || !now.HasOwnDecisions() {
 		return errReplaced
 	}
 	return nil

@@ -81,7 +81,7 @@ func (c *Election) Owned() string {
 // Homes returns the shards, the current owner and the term of each home, sorted by home.
 func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
-	owners := c.tracker.Look().World().Owners
+	owners := c.tracker.View().World().Owners
 	if a.HasLeaders() {
 		owners = a.Owners
 	}

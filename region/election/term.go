@@ -131,7 +131,7 @@ func (c *Election) begin(v *view, home string, is region.Leader, followers set) 
 		t.inherits, t.from = v.stored(followers), followers
 	}
 	c.tracker.RelayEarly(t.inherits)
-	if v.Local.Applied.Covers(t.inherits) || v.Local.Applied.Covers(c.tracker.Look().WithoutLost(t.inherits)) {
+	if v.Local.Applied.Covers(t.inherits) || v.Local.Applied.Covers(c.tracker.View().WithoutLost(t.inherits)) {
 		c.tracker.RelayEarly(nil)
 		c.update(func() { t.open, t.doubtful = true, !followers.hasEach(v.vote.Assignment.Members) })
 	}
@@ -162,10 +162,10 @@ func (c *Election) prove(v *view, home string, is region.Leader, followers set) 
 func (c *Election) report(v *view, settled bool) {
 	c.mu.Lock()
 	vote := c.vote
-	s := position.Standing{Blank: c.blank, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.ended)}
+	s := position.ElectionState{NoStoredVote: c.blank, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.ended)}
 	c.mu.Unlock()
 	if settled {
 		s.Vote = &vote
 	}
-	c.tracker.SetStanding(s)
+	c.tracker.SetElectionState(s)
 }

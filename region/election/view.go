@@ -25,7 +25,7 @@ type view struct {
 // refreshView fills v from the tracker's current view, and returns the tracker's view.
 func (c *Election) look(v *view) position.View {
 	ready, _ := c.tracker.Ready()
-	seen := c.tracker.Look()
+	seen := c.tracker.View()
 	v.self, v.process = c.cfg.Region, c.cfg.Process
 	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.Voters()
 	v.Sound, v.Replaced = seen.HasOwnDecisions(), seen.Replacements()

@@ -40,12 +40,12 @@ func (r *agingJob) processPage(ctx context.Context, page []store.Erasure) (more 
 		if err != nil {
 			return false, err
 		}
-		if r.retained = &k; k.blockingData(r.Tracker.Look(), page[0]) != "" {
-			r.backlog.WaitsFor = "older " + k.blockingData(r.Tracker.Look(), page[0])
+		if r.retained = &k; k.blockingData(r.Tracker.View(), page[0]) != "" {
+			r.backlog.WaitsFor = "older " + k.blockingData(r.Tracker.View(), page[0])
 		}
 	}
 	var writes []region.Write
-	view := r.Tracker.Look()
+	view := r.Tracker.View()
 	more, own := true, view.Local().Origin
 	for _, e := range page {
 		if r.retained.blockingData(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {

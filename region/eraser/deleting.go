@@ -45,7 +45,7 @@ type deletingJob struct {
 
 // step continues the current search, or starts a search for the next page of erasures.
 func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
-	if r.search != nil && r.blockedReason(r.Tracker.Look()) == "" {
+	if r.search != nil && r.blockedReason(r.Tracker.View()) == "" {
 		done, err := r.search.step(ctx)
 		if done {
 			r.search = nil
@@ -67,8 +67,8 @@ func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
 // beginRound starts a round and reports whether it did. It skips rounds for up to blockedSearchInterval while a region
 // is unreachable and nothing has changed.
 func (r *deletingJob) beginRound() bool {
-	view := r.Tracker.Look()
-	if time.Since(r.startTime) < blockedSearchInterval && view.Local() == r.startView.Local() && len(view.Away()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachable(view) {
+	view := r.Tracker.View()
+	if time.Since(r.startTime) < blockedSearchInterval && view.Local() == r.startView.Local() && len(view.UnavailablePeers()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachable(view) {
 		return false
 	}
 	r.seen, r.startView, r.startTime = map[string]bool{}, view, time.Now()

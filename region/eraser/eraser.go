@@ -97,7 +97,7 @@ type round struct {
 
 // nextPage reads the next page of erasures. An empty page ends the round.
 func (r *round) nextPage(ctx context.Context) ([]store.Erasure, error) {
-	view := r.Tracker.Look()
+	view := r.Tracker.View()
 	if r.after.ID == "" {
 		r.backlog = gc.Progress{}
 	}
@@ -138,7 +138,7 @@ func stageWrites(view position.View, e store.Erasure, finished crdt.Vector) []re
 	switch {
 	case !slices.Contains(e.Finished, own):
 		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: e.Stage}
-	case len(view.Without(e.Finished))+len(view.Away()) > 0:
+	case len(view.RegionsNotIn(e.Finished))+len(view.UnavailablePeers()) > 0:
 		return nil
 	case e.Stage == region.Deleting:
 		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.Aging, AffectedEntries: finished}

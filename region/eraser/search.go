@@ -40,7 +40,7 @@ type search struct {
 }
 
 func (r *deletingJob) newSearch(page []store.Erasure) *search {
-	s, all := &search{Eraser: r.Eraser, page: page, startView: r.Tracker.Look(), found: map[string]bool{}}, region.Subject{}
+	s, all := &search{Eraser: r.Eraser, page: page, startView: r.Tracker.View(), found: map[string]bool{}}, region.Subject{}
 	for _, e := range page {
 		s.ids, r.seen[e.ID] = append(s.ids, e.ID), true
 		s.subjects.Add(e.ID, e.Subject)
@@ -70,7 +70,7 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 	case err != nil || n == conflictsPerPage:
 		return false, err
 	}
-	after := s.Tracker.Look()
+	after := s.Tracker.View()
 	var writes []region.Write
 	for _, e := range s.page {
 		if s.found[e.ID] || after.Replacements() != s.startView.Replacements() {
@@ -153,7 +153,7 @@ func (s *search) removalWrites(class region.Class, page []region.Remnant) (write
 // through their owners, because only this region knows that they are being erased. Rejected releases are retried in the
 // next round.
 func (s *search) releaseHandles(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseTimeout}
+	pins, peers := s.Tracker.View().Pins(), handles.Peers{Wait: releaseTimeout}
 	var all errgroup.Group
 	all.SetLimit(maxConcurrentReleases)
 	for _, w := range writes {

@@ -24,7 +24,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	if row.Stage == region.Erased {
 		return s, true, nil
 	}
-	view := e.Tracker.Look()
+	view := e.Tracker.View()
 	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", blockingRegions(view, row)
 	s.Detail = "Regions delete the records, and refuse writes to them."
 	if row.Stage == region.Aging {
@@ -38,7 +38,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	if blocked := e.blockedReason(view); blocked != "" {
 		s.Detail += fmt.Sprintf(" This region does none of that yet: the erasure waits for %s.", blocked)
 	}
-	if away := view.Away(); len(away) > 0 {
+	if away := view.UnavailablePeers(); len(away) > 0 {
 		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
 	} else if row.Stage == region.Deleting && time.Since(row.Since) > time.Minute {
 		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone is kept until that time."
@@ -49,9 +49,9 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 // blockingRegions returns the regions that delay e. No region can finish the stage Deleting while a region is
 // unreachable, so only the unreachable regions are returned then.
 func blockingRegions(view position.View, e store.Erasure) []string {
-	names := view.Away()
+	names := view.UnavailablePeers()
 	if len(names) == 0 || e.Stage == region.Aging {
-		names = append(names, view.Without(e.Finished)...)
+		names = append(names, view.RegionsNotIn(e.Finished)...)
 	}
 	if len(names) == 0 { // this region is about to begin the next stage
 		return []string{view.Local().Origin.Region}

@@ -52,7 +52,7 @@ func (c *Collector) expiryJobs() []*expiryJob {
 // noteExpiry schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
 func (c *Collector) noteExpiry(expiry store.Part) {
 	for _, j := range c.expiries {
-		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.Look(), expiry) {
+		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.View(), expiry) {
 			j.cursor.rescanWhenStable(expiry)
 		}
 	}
@@ -90,7 +90,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 }
 
 func (j *expiryJob) step(ctx context.Context) (Progress, error) {
-	view := j.Tracker.Look()
+	view := j.Tracker.View()
 	if view.Local().Format < format.Deletion || j.pinned && !hasPinnedKeys(view, j.Region) {
 		return Progress{}, nil
 	}

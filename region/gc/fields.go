@@ -26,7 +26,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil
 	}
-	view, unchanged := j.Tracker.Look(), false
+	view, unchanged := j.Tracker.View(), false
 	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if j.after == (state.Member{}) {
 		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)

@@ -29,7 +29,7 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 	if err != nil {
 		return Progress{}, err
 	}
-	view := j.Tracker.Look()
+	view := j.Tracker.View()
 	if len(page) == 0 || !view.HearsAll() {
 		p := Progress{Backlog: j.backlog + len(page)}
 		if j.after, j.backlog = "", 0; p.Backlog > 0 {

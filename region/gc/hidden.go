@@ -22,7 +22,7 @@ type hiddenJob struct {
 
 func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
-		swept := newWatermark(j.Tracker.Look()) // read before hasHiddenRows, which a commit sets before it updates the tracker
+		swept := newWatermark(j.Tracker.View()) // read before hasHiddenRows, which a commit sets before it updates the tracker
 		if !j.hasHiddenRows.Swap(false) {
 			j.hiddenWatermark.Store(swept)
 			return Progress{}, nil

@@ -30,7 +30,7 @@ type logJob struct {
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
 // the remaining deletions free space.
 func (j *logJob) step(ctx context.Context) (Progress, error) {
-	view := j.Tracker.Look()
+	view := j.Tracker.View()
 	p, trim := retainedForUnreachable(view), j.rounds%10 == 0 || j.retention.Age() < shortLogAge
 	var err error
 	if trim {
@@ -59,7 +59,7 @@ func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err e
 	age, now, applied := j.retention.Age(), view.WorldClock(), minVector(view.AppliedByAll(), deletable)
 	settled := j.history.add(applied, time.Now(), age/10)
 	for log, seq := range applied {
-		if !full && !view.Local().Full {
+		if !full && !view.Local().DiskFull {
 			seq = min(seq, settled[log])
 		}
 		if ended := view.LogEnded(log); ended || j.floors[log] <= seq {

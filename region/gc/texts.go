@@ -55,7 +55,7 @@ func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
 // beginRound starts a round that collects up to the vector that was stable when the previous round began. The round is
 // skipped if that vector has not changed.
 func (j *textJob) beginRound(ctx context.Context) error {
-	view := j.Tracker.Look()
+	view := j.Tracker.View()
 	next := view.Stable()
 	skip := j.nextStable == nil || j.stable != nil && maps.Equal(j.nextStable, j.stable)
 	*j = textJob{worker: j.worker, roundStart: time.Now(), nextStable: next, stable: j.nextStable, done: skip}
@@ -75,7 +75,7 @@ func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
 	if key == "" {
 		return Progress{}, nil
 	}
-	finished, err := j.collect(ctx, j.Tracker.Look().Stable(), key)
+	finished, err := j.collect(ctx, j.Tracker.View().Stable(), key)
 	if finished == 1 {
 		j.edited.remove(key)
 	}

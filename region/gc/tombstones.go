@@ -26,7 +26,7 @@ type tombstoneJob struct {
 // ends after one page.
 func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
-		j.after, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.Look()), Progress{}
+		j.after, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.View()), Progress{}
 	}
 	page, err := j.Store.Transients(ctx, j.after, j.rowLimit)
 	if err != nil {
@@ -37,7 +37,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		j.watermark = nil
 		return j.backlog, nil
 	}
-	view := j.Tracker.Look()
+	view := j.Tracker.View()
 	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if !view.HearsAll() {
 		horizon.Stable = nil
@@ -128,7 +128,7 @@ func (p *Progress) addBlocked(view position.View, tombstone crdt.Meta) {
 }
 
 // DescribeUnreachable formats the unreachable peers for Progress.WaitsFor. It returns "" if there are none.
-func DescribeUnreachable(view position.View) string { return DescribeRegions(view.Away()) }
+func DescribeUnreachable(view position.View) string { return DescribeRegions(view.UnavailablePeers()) }
 
 // DescribeRegions formats region names for Progress.WaitsFor. It returns "" if names is empty.
 func DescribeRegions(names []string) string {

@@ -11,25 +11,25 @@ import (
 
 // Advance records what the writer has committed.
 func (t *Tracker) Advance(l *Local) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	if t.local != nil {
-		t.compare(t.local, l)
+		t.handleDatabaseChange(t.local, l)
 	}
-	if w := l.World.Digest; w != "" && w != t.agreement.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
-		t.agreement.behind = true // A database of the first release records no membership, and is assumed to match.
+	if w := l.World.Digest; w != "" && w != t.membership.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
+		t.membership.mayLackDecisions = true // A database of the first release records no membership, and is assumed to match.
 	}
-	t.urgent = t.urgent || !l.Quiet && (t.local == nil || progressed(t.local, l))
+	t.reportNow = t.reportNow || !l.Quiet && (t.local == nil || progressed(t.local, l))
 	lacks := t.local != nil && hasLost(t.local, l)
-	if lacks || t.local == nil || t.writerError != "" || t.local.Origin != l.Origin || t.local.Log != l.Log || t.local.Full != l.Full {
-		defer t.stir()
+	if lacks || t.local == nil || t.writerError != "" || t.local.Origin != l.Origin || t.local.Log != l.Log || t.local.DiskFull != l.DiskFull {
+		defer t.broadcastStatus()
 	}
-	t.local, t.receipts.unsure = l, false
+	t.local, t.deliveries.unsure = l, false
 	t.recent.add(l.Origin, l.Head)
 	t.recordHeartbeat()
-	t.update()
+	t.updateDerived()
 	if lacks {
-		t.replaced++
+		t.replacements++
 	}
 }
 
@@ -42,7 +42,7 @@ func hasLost(was, is *Local) bool {
 
 // handleDatabaseChange updates the tracker when the writer's state changes from was to is. If the database has lost
 // entries, or may have, the region begins a new round, which also makes its peers discard its earlier reports.
-func (t *Tracker) compare(was, is *Local) {
+func (t *Tracker) handleDatabaseChange(was, is *Local) {
 	if !is.Stored.Covers(was.Stored) || was.Log == recovery.Verified && is.Log != recovery.Verified || was.Log.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
 		t.meeting = meeting{}
@@ -54,7 +54,7 @@ func (t *Tracker) compare(was, is *Local) {
 		return
 	}
 	for _, p := range t.peers {
-		p.confirmed = 0
+		p.acknowledgedSeq = 0
 	}
 	if t.data.Replay.Before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Log.RollbackDetected() {
 		// The log ended without a rollback, so the stream has none of its entries that the database lacks.
@@ -63,18 +63,18 @@ func (t *Tracker) compare(was, is *Local) {
 }
 
 // Heartbeat records that the writer and its database are alive.
-func (t *Tracker) Beat() {
-	t.lock()
+func (t *Tracker) Heartbeat() {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.recordHeartbeat()
 }
 
 // SetFailure records why the writer has no database.
 func (t *Tracker) SetFailure(err error) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.writerError = ": " + oneLine(err)
-	t.stir()
+	t.broadcastStatus()
 }
 
 func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
@@ -89,25 +89,25 @@ func (t *Tracker) SetFloors(floors crdt.Vector) {
 // SetReplayed records that the entries of logs before own were replayed from the region's stream. If complete is false,
 // the remaining entries are unavailable for now, and the region may serve without them.
 func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: own, Complete: whole}})
-	t.gather(t.view())
+	t.updateAllReady(t.lockedView())
 	t.broadcast()
 }
 
 // BeginDelivery records that entries of a peer were received, and may be stored at any time until done is called.
-func (t *Tracker) Receive() (done func()) {
-	t.lock()
+func (t *Tracker) BeginDelivery() (done func()) {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.receipts.begun++
-	receipt := t.receipts.begun
-	t.receipts.open = append(t.receipts.open, receipt)
+	t.deliveries.begun++
+	receipt := t.deliveries.begun
+	t.deliveries.open = append(t.deliveries.open, receipt)
 	return func() {
-		t.lock()
+		t.lockForUpdate()
 		defer t.mu.Unlock()
-		t.receipts.open = slices.DeleteFunc(t.receipts.open, func(open uint64) bool { return open == receipt })
-		if t.view().owesAnswer() {
+		t.deliveries.open = slices.DeleteFunc(t.deliveries.open, func(open uint64) bool { return open == receipt })
+		if t.lockedView().owesAnswer() {
 			t.broadcast()
 		}
 	}
@@ -115,7 +115,7 @@ func (t *Tracker) Receive() (done func()) {
 
 // CommitInDoubt records that a commit of peers' entries has an unknown outcome. The next Advance resolves it.
 func (t *Tracker) CommitInDoubt() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.receipts.unsure = true
+	t.deliveries.unsure = true
 }

@@ -37,7 +37,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
-				tracker.Believe(world("new", "ap", "eu", "sa", "us"))
+				tracker.SetMembership(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
 				l.World, l.Doubt, l.Log = c.before, c.doubt, recovery.Verified
 				tracker.Advance(l)
@@ -60,7 +60,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Believe(world("new", "eu", "us"))
+		tracker.SetMembership(world("new", "eu", "us"))
 		local := func(eus uint64) {
 			l := has(us, 1, crdt.Vector{eu: eus})
 			l.World, l.Log = world("old", "eu", "us"), recovery.Verified
@@ -84,20 +84,20 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 func TestDisagreement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Believe(world("old", "ap", "eu", "us"))
+		tracker.SetMembership(world("old", "ap", "eu", "us"))
 		l := has(us, 7, nil)
 		l.World, l.Log = world("old", "ap", "eu", "us"), recovery.Verified
 		tracker.Advance(l)
 		other := report(eu, 0, crdt.Vector{us: 7})
 		other.WorldDigest, other.Checksums = "new", map[crdt.Origin]region.Checksum{us: {}}
 		tracker.Observe(other)
-		if tracker.WhyUndecided() == "" || tracker.Look().Disagreement() == "" {
+		if tracker.WhyUndecided() == "" || tracker.View().TopologyMismatch() == "" {
 			t.Error("us decides beside another file")
 		}
 		confirmed := waitFor(func() error { return tracker.WaitConfirmed(t.Context(), crdt.Vector{us: 7}, false) })
 		confirmed.want(t, errWaiting)
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) }).want(t, nil)
-		if !tracker.Look().Alone() || tracker.WhyUndecided() != tracker.Look().Disagreement() {
+		if !tracker.View().Isolated() || tracker.WhyUndecided() != tracker.View().TopologyMismatch() {
 			t.Errorf("nobody in reach agrees, and %s", tracker.WhyUndecided())
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
@@ -153,7 +153,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Believe(world("new", "ap", "eu", "us"))
+		tracker.SetMembership(world("new", "ap", "eu", "us"))
 		tracker.Advance(has(us, 0, nil))
 		hear := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)

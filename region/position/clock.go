@@ -9,46 +9,46 @@ import (
 
 // peerClock estimates a peer's clock as NTP does, from the recent exchange with the shortest round trip (RFC 5905,
 // section 8). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
-type clock struct {
-	theirs time.Time // the estimated reading of the peer's clock
-	at     time.Time // the local time of that reading, or zero if there is no estimate
-	rtt    time.Duration
+type peerClock struct {
+	reading time.Time // the estimated reading of the peer's clock
+	at      time.Time // the local time of that reading, or zero if there is no estimate
+	rtt     time.Duration
 }
 
 // bestSampleTTL is how long the exchange with the shortest round trip is preferred to later, slower ones.
-const keepExchange = time.Minute
+const bestSampleTTL = time.Minute
 
 // observe updates the estimate from report r, which arrived at received by this region's clock. A slower exchange
 // replaces a faster one if the two are incompatible, because the peer's clock must then have stepped.
-func (c *clock) observe(r region.Report, self string, received time.Time) {
+func (c *peerClock) observe(r region.Report, self string, received time.Time) {
 	echo, ok := r.Echoes[self]
 	if !ok || echo.SentAt.IsZero() {
 		return
 	}
 	rtt := received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
 	theirs := r.SentAt.Round(0).Add(rtt / 2)
-	stepped := c.ahead(theirs, time.Now()).Abs() > (rtt+c.rtt)/2
-	if rtt < 0 || !c.at.IsZero() && rtt > c.rtt && time.Since(c.at) < keepExchange && !stepped {
+	stepped := c.offsetFrom(theirs, time.Now()).Abs() > (rtt+c.rtt)/2
+	if rtt < 0 || !c.at.IsZero() && rtt > c.rtt && time.Since(c.at) < bestSampleTTL && !stepped {
 		return
 	}
-	c.theirs, c.at, c.rtt = theirs, time.Now(), rtt
+	c.reading, c.at, c.rtt = theirs, time.Now(), rtt
 }
 
 // offsetFrom returns how far the peer's clock is ahead of a clock that read now at the monotonic time at. It returns 0
 // if there is no estimate.
-func (c *clock) ahead(now, at time.Time) time.Duration {
+func (c *peerClock) offsetFrom(now, at time.Time) time.Duration {
 	if c.at.IsZero() {
 		return 0
 	}
-	return c.theirs.Add(at.Sub(c.at)).Sub(now)
+	return c.reading.Add(at.Sub(c.at)).Sub(now)
 }
 
-func (v View) offset(p *peer) time.Duration { return p.clock.ahead(v.clock, v.at) }
+func (v View) clockOffset(p *peer) time.Duration { return p.clock.offsetFrom(v.clock, v.at) }
 
 // ClockOffset estimates how far a peer's clock is ahead of this region's; 0 if unknown.
 func (v View) ClockOffset(name string) time.Duration {
 	if p := v.peer(name); p != nil {
-		return v.offset(p)
+		return v.clockOffset(p)
 	}
 	return 0
 }
@@ -59,7 +59,7 @@ func (v View) ClockLead() time.Duration {
 	clocks := []time.Duration{0}
 	for _, p := range v.peers {
 		if !p.clock.at.IsZero() {
-			clocks = append(clocks, v.offset(p))
+			clocks = append(clocks, v.clockOffset(p))
 		}
 	}
 	slices.Sort(clocks)

@@ -22,13 +22,13 @@ func TestOffset_AcrossAnAsymmetricPath(t *testing.T) {
 				there.Advance(has(eu, 0, nil))
 				connect(t, here, there, 10*time.Millisecond, 90*time.Millisecond)
 				time.Sleep(3 * time.Second)
-				if got, want := here.Look().ClockOffset("eu"), ahead-40*time.Millisecond; got != want {
+				if got, want := here.View().ClockOffset("eu"), ahead-40*time.Millisecond; got != want {
 					t.Errorf("us takes eu for %s ahead, want %s", got, want)
 				}
-				if off := time.Since(here.Look().WorldClock()); ahead == 0 && off != 0 {
+				if off := time.Since(here.View().WorldClock()); ahead == 0 && off != 0 {
 					t.Errorf("records expire %s late in us, although the clocks agree", off)
 				}
-				if got, want := there.Look().ClockOffset("us"), 40*time.Millisecond-ahead; got != want {
+				if got, want := there.View().ClockOffset("us"), 40*time.Millisecond-ahead; got != want {
 					t.Errorf("eu takes us for %s ahead, want %s", got, want)
 				}
 			})
@@ -44,7 +44,7 @@ func TestOffset_KeepsTheBestExchange(t *testing.T) {
 			r := report(eu, 0, nil)
 			time.Sleep(back)
 			tracker.Observe(r)
-			return tracker.Look().ClockOffset("eu")
+			return tracker.View().ClockOffset("eu")
 		}
 		if got := exchange(time.Second); got != -500*time.Millisecond {
 			t.Errorf("offset %s at first", got)
@@ -68,11 +68,11 @@ func TestOffset_FollowsAStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ours, theirs time.Duration
 		tracker := position.New("us", "us", func() time.Time { return time.Now().Add(ours) })
-		tracker.Believe(region.World{Regions: []string{"eu"}})
+		tracker.SetMembership(region.World{Regions: []string{"eu"}})
 		tracker.Observe(saying(eu, theirs, ours))
 		check := func(when string) {
 			t.Helper()
-			if got, want := tracker.Look().ClockOffset("eu"), theirs-ours; (got - want).Abs() > 10*time.Millisecond {
+			if got, want := tracker.View().ClockOffset("eu"), theirs-ours; (got - want).Abs() > 10*time.Millisecond {
 				t.Errorf("%s: eu is taken for %v ahead, and is %v", when, got, want)
 			}
 		}
@@ -122,7 +122,7 @@ func TestLead_IsAheadOfTheMedian(t *testing.T) {
 			for i, name := range names {
 				tracker.Observe(saying(crdt.Origin{Region: name, Epoch: 1}, tt.peers[i], tt.us))
 			}
-			if got, past := tracker.Look().ClockLead(), time.Until(tracker.Look().EarliestClock()); got != tt.lead || past != tt.past {
+			if got, past := tracker.View().ClockLead(), time.Until(tracker.View().EarliestClock()); got != tt.lead || past != tt.past {
 				t.Errorf("us is %v ahead and its peers %v: it leads by %v, and what is %v ahead has passed", tt.us, tt.peers, got, past)
 			}
 		})

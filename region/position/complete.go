@@ -17,7 +17,7 @@ func writtenUntil(r region.Report, self string) time.Time {
 	if asked.IsZero() {
 		return time.Time{}
 	}
-	return earlier(asked, r.SentAt.Add(-Silence-readyFor))
+	return earlier(asked, r.SentAt.Add(-Silence-readinessTTL))
 }
 
 // begunBefore returns a time on this region's monotonic clock such that the last report of the ready peer p covers
@@ -25,14 +25,14 @@ func writtenUntil(r region.Report, self string) time.Time {
 // wrongly. It is zero if p has echoed no report of this region.
 func (v View) begunBefore(p *peer) time.Time {
 	r, echo := &p.report, p.report.Echoes[v.self]
-	if p.madeAfter.IsZero() || echo.SentAt.IsZero() {
+	if p.reportMadeAfter.IsZero() || echo.SentAt.IsZero() {
 		return time.Time{}
 	}
-	sinceBeat := Silence + readyFor // This upper bound applies to builds that do not report their heartbeat.
+	sinceBeat := Silence + readinessTTL // This upper bound applies to builds that do not report their heartbeat.
 	if !r.Beat.IsZero() {
 		sinceBeat = r.SentAt.Sub(r.Beat)
 	}
-	sinceMade := max(0, v.at.Sub(p.madeAfter)-r.SentAt.Sub(echo.ReceivedAt))
+	sinceMade := max(0, v.at.Sub(p.reportMadeAfter)-r.SentAt.Sub(echo.ReceivedAt))
 	return v.at.Add(-sinceMade - sinceBeat)
 }
 
@@ -46,7 +46,7 @@ func earlier(a, b time.Time) time.Time {
 // Completeness returns, for each region, the time up to which its writes are applied here. The times advance with every
 // report, even if the peer writes nothing. Local must not be nil.
 func (v View) Completeness() region.Completeness {
-	c := region.Completeness{Applied: v.local.Applied, Until: map[string]time.Time{v.self: v.ownUntil()}}
+	c := region.Completeness{Applied: v.local.Applied, Until: map[string]time.Time{v.self: v.ownWritesCompleteUntil()}}
 	for _, p := range v.peers {
 		c.Until[p.name] = p.stable.settledUntil
 	}
@@ -60,11 +60,11 @@ func (v View) Completeness() region.Completeness {
 
 // ownWritesCompleteUntil returns the time of the writer's last heartbeat, or zero if the database may lack a write of
 // this region.
-func (v View) ownUntil() time.Time {
+func (v View) ownWritesCompleteUntil() time.Time {
 	l := v.local
-	lacks := func(p *peer) bool { return !v.answers(p) || !l.Applied.Covers(v.formerLogs(p.report.Stored)) }
+	lacks := func(p *peer) bool { return !v.answers(p) || !l.Applied.Covers(v.ownEndedLogs(p.report.Stored)) }
 	if l.Log != recovery.Verified || l.Doubt != region.NoDoubt ||
-		!l.Applied.Covers(v.formerLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
+		!l.Applied.Covers(v.ownEndedLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}
 	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // Stamps have this precision.

@@ -16,7 +16,7 @@ const underWay = position.Silence + 10*time.Millisecond
 
 func wantUntil(t *testing.T, when string, tracker *position.Tracker, name string, want time.Time) {
 	t.Helper()
-	if got, has := tracker.Look().Completeness().Until[name]; !has || !got.Equal(want) {
+	if got, has := tracker.View().Completeness().Until[name]; !has || !got.Equal(want) {
 		t.Errorf("%s, the writes of %s are in until %s (%t), want %s", when, name, got, has, want)
 	}
 }
@@ -71,17 +71,17 @@ func TestCompleteUntil_StaysBeforeACommitUnderWay(t *testing.T) {
 			here.Advance(has(us, 0, nil))
 			there.Advance(has(eu, 0, nil))
 			connect(t, here, there, 40*time.Millisecond, 40*time.Millisecond)
-			behind := func() time.Duration { view := here.Look(); return view.WorldClock().Sub(view.CompleteUntil()) }
+			behind := func() time.Duration { view := here.View(); return view.WorldClock().Sub(view.CompleteUntil()) }
 			for range 10 {
 				time.Sleep(time.Second)
-				here.Beat()
-				there.Beat()
+				here.Heartbeat()
+				there.Heartbeat()
 			}
 			if got := behind(); got > 2200*time.Millisecond {
 				t.Errorf("with a clock %s ahead, and no commit under way, it is %s behind", ahead, got)
 			}
 			for begun := time.Now(); time.Since(begun) < 3*position.Silence; time.Sleep(100 * time.Millisecond) {
-				if here.Beat(); behind() < time.Since(begun) {
+				if here.Heartbeat(); behind() < time.Since(begun) {
 					t.Fatalf("with a clock %s ahead, it is only %s behind when a commit has taken %s", ahead, behind(), time.Since(begun))
 				}
 			}
@@ -95,7 +95,7 @@ func TestCompleteUntil_OfAnOlderBuild(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 5, nil))
 		tracker.Observe(report(eu, 0, nil))
-		if got, want := tracker.Look().CompleteUntil(), time.Now().Add(-underWay); !got.Equal(want) {
+		if got, want := tracker.View().CompleteUntil(), time.Now().Add(-underWay); !got.Equal(want) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	})

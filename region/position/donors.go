@@ -9,39 +9,39 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-func (v View) yields() bool { return v.at.Before(v.data.GapSince) }
+func (v View) snapshotPostponed() bool { return v.at.Before(v.data.GapSince) }
 
 // mayStopServing reports whether the region may stop serving in order to install a snapshot. Another region must be
 // serving, and must not be about to stop too: if several need a snapshot, they go in the order of their names, after a
 // delay in which each learns of the others. If all reachable peers are leaving, the region does not wait, because they
 // in turn wait for it to install the snapshot.
 func (v View) mayStopServing() bool {
-	reachable := v.which(v.reachable)
+	reachable := v.peersWhere(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.report.Leaving })
 	for _, p := range reachable {
 		if !p.report.Ready {
 			continue
 		}
-		if p.report.Needs && (p.name < v.self || v.yields()) {
+		if p.report.Needs && (p.name < v.self || v.snapshotPostponed()) {
 			return false
 		}
 		serves = true
 	}
-	return serves && (v.yields() || v.at.Sub(v.data.GapSince) >= Silence)
+	return serves && (v.snapshotPostponed() || v.at.Sub(v.data.GapSince) >= Silence)
 }
 
 // findGap looks for an entry that is missing here and that no reachable peer still has in its log.
-func (v View) gap() recovery.Gap {
-	unstored := v.unstored()
+func (v View) findGap() recovery.Gap {
+	unstored := v.storedOnlyByPeers()
 	if len(unstored) == 0 {
 		return recovery.Gap{}
 	}
-	if former := v.formerLogs(unstored); v.empty() && len(former) > 0 {
+	if former := v.ownEndedLogs(unstored); v.databaseEmpty() && len(former) > 0 {
 		return recovery.Gap{Reason: fmt.Sprintf("this database is empty, and the region had written %s", former)}
 	}
 	for _, log := range unstored.Origins() {
 		next := v.local.Stored[log] + 1
-		if log != v.local.Origin && !slices.ContainsFunc(v.peers, func(p *peer) bool { return v.has(p, log, next) }) {
+		if log != v.local.Origin && !slices.ContainsFunc(v.peers, func(p *peer) bool { return v.canServe(p, log, next) }) {
 			return recovery.Gap{Reason: fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), First: region.Position{Origin: log, Seq: next}}
 		}
 	}
@@ -51,7 +51,7 @@ func (v View) gap() recovery.Gap {
 // donors returns the reachable peers whose snapshots would close the gap: ready ones first, and then the nearest. A
 // peer that needs a snapshot itself qualifies, because two regions may each lack the other's log.
 func (v View) donors() []string {
-	able := v.which(func(p *peer) bool { return v.reachable(p) && v.helps(p) })
+	able := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.closesGap(p) })
 	slices.SortStableFunc(able, func(a, b *peer) int {
 		switch {
 		case a.report.Ready == b.report.Ready:
@@ -62,11 +62,11 @@ func (v View) donors() []string {
 			return 1
 		}
 	})
-	return names(able)
+	return peerNames(able)
 }
 
 // closesGap reports whether a snapshot of p contains the entries that are missing here.
-func (v View) helps(p *peer) bool {
+func (v View) closesGap(p *peer) bool {
 	if at := v.data.Gap.First; at.Seq > 0 {
 		return p.report.Stored[at.Origin] >= at.Seq
 	}

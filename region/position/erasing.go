@@ -8,15 +8,15 @@ import (
 
 // UnavailablePeers returns the peers that are unreachable, are not ready, have another topology.yaml, or may have been
 // rolled back. De-registered peers are included, because their disks still hold data.
-func (v View) Away() []string {
-	return names(v.which(func(p *peer) bool {
-		return !v.reachable(p) || !v.answers(p) || !v.agrees(p) || !p.report.Ready || p.report.Salvaging || p.report.Unproven
+func (v View) UnavailablePeers() []string {
+	return peerNames(v.peersWhere(func(p *peer) bool {
+		return !v.reachable(p) || !v.answers(p) || !v.sameTopology(p) || !p.report.Ready || p.report.Salvaging || p.report.Unproven
 	}))
 }
 
 // RegionsNotIn returns the regions, including this one, whose current log is not among logs.
-func (v View) Without(logs []crdt.Origin) []string {
-	lacking := names(v.which(func(p *peer) bool { return !slices.Contains(logs, p.report.Origin) }))
+func (v View) RegionsNotIn(logs []crdt.Origin) []string {
+	lacking := peerNames(v.peersWhere(func(p *peer) bool { return !slices.Contains(logs, p.report.Origin) }))
 	if v.local == nil || !slices.Contains(logs, v.local.Origin) {
 		lacking = append(lacking, v.self)
 	}

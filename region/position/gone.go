@@ -13,7 +13,7 @@ import (
 // RegionExists reports whether this region or a peer has ever known a region called name. It also returns true while a
 // registered peer is unreachable, because that peer may know the name.
 func (v View) RegionExists(name string) bool {
-	return v.local == nil || v.heardOf(name) || v.missesPeer()
+	return v.local == nil || v.heardOf(name) || v.registeredPeerMissing()
 }
 
 func (v View) heardOf(name string) bool {
@@ -32,16 +32,16 @@ func (v View) heardOf(name string) bool {
 // All registered peers must be reachable, and at least one must confirm the absence, because a region that has
 // de-registered all others may itself be the isolated one. A region that this topology.yaml does not list may be new,
 // so every reporting peer must then have the same file, and must never have received a report from it.
-func (v View) gone(name string) bool {
+func (v View) permanentlyGone(name string) bool {
 	p := v.peer(name)
-	if name == v.self || !v.heardOf(name) || v.missesPeer() || p != nil && (p.registered || v.reachable(p)) {
+	if name == v.self || !v.heardOf(name) || v.registeredPeerMissing() || p != nil && (p.registered || v.reachable(p)) {
 		return false
 	}
-	others := v.which(v.hears)
+	others := v.peersWhere(v.hears)
 	return (len(v.peers) == 0 || len(others) > 0) && !slices.ContainsFunc(others, func(q *peer) bool {
 		echo, ever := q.report.Echoes[name]
 		lately := ever && q.report.SentAt.Sub(echo.ReceivedAt) < Silence
-		return !q.report.Ready || lately || p == nil && (ever || !v.agrees(q))
+		return !q.report.Ready || lately || p == nil && (ever || !v.sameTopology(q))
 	})
 }
 
@@ -50,15 +50,15 @@ func (v View) LogEnded(log crdt.Origin) bool {
 	if v.local == nil {
 		return false
 	}
-	now := v.current(log.Region).Epoch
-	if log.Epoch > now && now > 0 && v.together() { // The region began this epoch while isolated, and then lost its database.
+	now := v.currentLog(log.Region).Epoch
+	if log.Epoch > now && now > 0 && v.allReadyLongEnough() { // The region began this epoch while isolated, and then lost its database.
 		return true
 	}
-	return log.Epoch < now || v.gone(log.Region)
+	return log.Epoch < now || v.permanentlyGone(log.Region)
 }
 
 // currentLog returns the log that the named region last reported as its own, or zero if it has not reported.
-func (v View) current(name string) crdt.Origin {
+func (v View) currentLog(name string) crdt.Origin {
 	if name == v.self {
 		return v.local.Origin
 	}
@@ -72,10 +72,10 @@ func (v View) current(name string) crdt.Origin {
 // unchanged unless all registered peers have passed the barrier and no region is replaying its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
-	if v.salvaging() || v.missesPeer() || !v.united(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
+	if v.salvaging() || v.registeredPeerMissing() || !v.united(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
 		return vec
 	}
-	known, out := v.known(), vec.Clone()
+	known, out := v.storedByPeers(), vec.Clone()
 	for log, seq := range vec {
 		if v.LogEnded(log) {
 			out[log] = min(seq, max(known[log], v.local.Stored[log]))
@@ -92,23 +92,23 @@ const lostAfter = 2 * Silence
 // ended, no region still reads that log, and no region stores the entry although all regions, including de-registered
 // ones, have been ready for lostAfter. since is when the caller learned of the entry.
 func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
-	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.together() || v.mayBeNew(crdt.Vector{log: seq}, since) {
+	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.allReadyLongEnough() || v.mayNameNewEpoch(crdt.Vector{log: seq}, since) {
 		return seq
 	}
-	return min(seq, max(v.local.Stored[log], v.known()[log]))
+	return min(seq, max(v.local.Stored[log], v.storedByPeers()[log]))
 }
 
 // mayNameNewEpoch reports whether vec names an epoch that a peer may have begun after its last report. Only a report
 // made after since, when vec was received, shows that such an epoch was lost.
-func (v View) mayBeNew(vec crdt.Vector, since time.Time) bool {
+func (v View) mayNameNewEpoch(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		return v.hears(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.madeAfter.Before(since)
+		return v.hears(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.reportMadeAfter.Before(since)
 	})
 }
 
 // allReadyLongEnough reports whether all regions have been reachable and ready for lostAfter.
-func (v View) together() bool {
-	return !v.gathered.IsZero() && v.at.Sub(v.gathered) >= lostAfter && v.allReady()
+func (v View) allReadyLongEnough() bool {
+	return !v.allReadySince.IsZero() && v.at.Sub(v.allReadySince) >= lostAfter && v.allReady()
 }
 
 // allReady reports whether all regions are reachable and ready.

@@ -10,32 +10,32 @@ import (
 
 // RelayRequest names a log whose next entry no stream will deliver, and the reachable peers that store that entry.
 // Holders begins with the peer that stores most of the log.
-type Wanted struct {
+type RelayRequest struct {
 	Origin  crdt.Origin
 	Holders []string
 }
 
 // LogsToRelay returns the logs that must be read from a third region: earlier epochs, logs whose origin no longer
 // retains the next entry and, unless relayAfter is zero, logs whose origin has not reported for that long.
-func (v View) LogsToRelay(relayAfter time.Duration) []Wanted {
+func (v View) LogsToRelay(relayAfter time.Duration) []RelayRequest {
 	if v.local == nil {
 		return nil
 	}
-	var wanted []Wanted
-	for _, origin := range v.unstored().Origins() {
+	var wanted []RelayRequest
+	for _, origin := range v.storedOnlyByPeers().Origins() {
 		next := v.local.Stored[origin] + 1
-		if origin == v.local.Origin || !v.relayed(origin, next, relayAfter) {
+		if origin == v.local.Origin || !v.needsRelay(origin, next, relayAfter) {
 			continue
 		}
 		if holders := v.holders(origin, next); len(holders) > 0 {
-			wanted = append(wanted, Wanted{origin, holders})
+			wanted = append(wanted, RelayRequest{origin, holders})
 		}
 	}
 	return wanted
 }
 
 // storedByPeers returns the last entry of each log that any reachable peer stores.
-func (v View) known() crdt.Vector {
+func (v View) storedByPeers() crdt.Vector {
 	known := crdt.Vector{}
 	for _, p := range v.peers {
 		if v.reachable(p) {
@@ -47,7 +47,7 @@ func (v View) known() crdt.Vector {
 
 // storedOnlyByPeers returns the members of storedByPeers that exceed this region's positions. It is usually nil, and
 // then allocates nothing.
-func (v View) unstored() (vec crdt.Vector) {
+func (v View) storedOnlyByPeers() (vec crdt.Vector) {
 	for _, p := range v.peers {
 		if !v.reachable(p) {
 			continue
@@ -67,8 +67,8 @@ func (v View) unstored() (vec crdt.Vector) {
 
 // lowerToAvailable lowers target to the entries that this region can apply now: those that it or a reachable peer
 // stores, together with their dependencies.
-func (v View) available(target crdt.Vector) crdt.Vector {
-	can := v.known()
+func (v View) lowerToAvailable(target crdt.Vector) crdt.Vector {
+	can := v.storedByPeers()
 	can.Join(v.local.Stored)
 	for lowered := true; lowered; {
 		lowered = false
@@ -78,16 +78,16 @@ func (v View) available(target crdt.Vector) crdt.Vector {
 			}
 		}
 	}
-	return lower(target, can)
+	return vectorMin(target, can)
 }
 
 // needsRelay reports whether the origin's stream will not deliver entry next of log.
-func (v View) relayed(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
+func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
 	p := v.peer(log.Region)
 	switch {
 	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
-	case relayAfter > 0 && (v.silent(p) >= relayAfter || v.sought[log] >= next && v.silent(p) >= Absent):
+	case relayAfter > 0 && (v.silent(p) >= relayAfter || v.relayEarly[log] >= next && v.silent(p) >= Absent):
 		return true
 	case p.lastSeen.IsZero():
 		return false
@@ -99,12 +99,12 @@ func (v View) relayed(log crdt.Origin, next uint64, relayAfter time.Duration) bo
 // holders lists the reachable peers that can serve an entry, without the log's own origin. A peer may have
 // dropped the entry since its last report.
 func (v View) holders(log crdt.Origin, seq uint64) []string {
-	holders := v.which(func(p *peer) bool { return p.report.Origin != log && v.has(p, log, seq) })
+	holders := v.peersWhere(func(p *peer) bool { return p.report.Origin != log && v.canServe(p, log, seq) })
 	slices.SortStableFunc(holders, func(a, b *peer) int { return cmp.Compare(b.report.Stored[log], a.report.Stored[log]) })
-	return names(holders)
+	return peerNames(holders)
 }
 
 // canServe reports whether p is reachable and retains entry seq of log.
-func (v View) has(p *peer, log crdt.Origin, seq uint64) bool {
+func (v View) canServe(p *peer, log crdt.Origin, seq uint64) bool {
 	return v.reachable(p) && p.report.Stored[log] >= seq && p.report.FirstRetained[log] <= seq
 }

@@ -16,9 +16,9 @@ var af = crdt.Origin{Region: "af", Epoch: 1}
 const relayAfter = 2 * time.Second
 
 // wantWanted checks which logs are to be read from whom, with the relay on or off.
-func wantWanted(t *testing.T, tracker *position.Tracker, after time.Duration, want ...position.Wanted) {
+func wantWanted(t *testing.T, tracker *position.Tracker, after time.Duration, want ...position.RelayRequest) {
 	t.Helper()
-	if got := tracker.Look().LogsToRelay(after); len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
+	if got := tracker.View().LogsToRelay(after); len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
 		t.Errorf("relay after %s: %v, want %v", after, got, want)
 	}
 }
@@ -46,7 +46,7 @@ func TestWanted_ASilentOriginsLog(t *testing.T) {
 		hold(tracker, relayAfter-time.Second, map[crdt.Origin]crdt.Vector{ap: {eu: 5}})
 		wantWanted(t, tracker, relayAfter)
 		hold(tracker, time.Second, map[crdt.Origin]crdt.Vector{ap: {eu: 5}})
-		wantWanted(t, tracker, relayAfter, position.Wanted{Origin: eu, Holders: []string{"ap"}})
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
 		wantWanted(t, tracker, 0)
 		tracker.Advance(has(us, 3, crdt.Vector{eu: 5})) // there is no more of it
 		wantWanted(t, tracker, relayAfter)
@@ -64,7 +64,7 @@ func TestWanted_FormerEpochs(t *testing.T) {
 	tracker.Observe(report(eu2, 9, crdt.Vector{us2: 7, eu: 6}))
 	tracker.Observe(report(ap, 0, crdt.Vector{us: 5}))
 	for _, after := range []time.Duration{0, relayAfter} {
-		wantWanted(t, tracker, after, position.Wanted{Origin: eu, Holders: []string{"eu"}}, position.Wanted{Origin: us, Holders: []string{"ap"}})
+		wantWanted(t, tracker, after, position.RelayRequest{Origin: eu, Holders: []string{"eu"}}, position.RelayRequest{Origin: us, Holders: []string{"ap"}})
 	}
 }
 
@@ -76,7 +76,7 @@ func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 	dropped.FirstRetained = crdt.Vector{eu: 6}
 	tracker.Observe(dropped)
 	tracker.Observe(report(ap, 0, crdt.Vector{eu: 9}))
-	wantWanted(t, tracker, 0, position.Wanted{Origin: eu, Holders: []string{"ap"}})
+	wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
 	tracker.Advance(has(us, 3, crdt.Vector{eu: 5}))
 	wantWanted(t, tracker, 0)
 }
@@ -90,7 +90,7 @@ func TestWanted_APeerNeverHeardOf(t *testing.T) {
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5, eu2: 2}))
 		wantWanted(t, tracker, relayAfter)
 		hold(tracker, relayAfter, map[crdt.Origin]crdt.Vector{ap: {eu: 5, eu2: 2}})
-		wantWanted(t, tracker, relayAfter, position.Wanted{Origin: eu, Holders: []string{"ap"}}, position.Wanted{Origin: eu2, Holders: []string{"ap"}})
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}}, position.RelayRequest{Origin: eu2, Holders: []string{"ap"}})
 		wantWanted(t, tracker, 0)
 	})
 }
@@ -111,7 +111,7 @@ func TestWanted_TheHolders(t *testing.T) {
 			if want == "" {
 				wantWanted(t, tracker, 0)
 			} else {
-				wantWanted(t, tracker, 0, position.Wanted{Origin: eu, Holders: strings.Fields(want)})
+				wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, Holders: strings.Fields(want)})
 			}
 		}
 	})
@@ -127,6 +127,6 @@ func TestWanted_AnOriginDoesNotRelayItsOwnLog(t *testing.T) {
 		time.Sleep(relayAfter) // within Silence: it still counts as reachable
 		wantWanted(t, tracker, relayAfter)
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
-		wantWanted(t, tracker, relayAfter, position.Wanted{Origin: eu, Holders: []string{"ap"}})
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
 	})
 }

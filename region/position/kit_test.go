@@ -21,7 +21,7 @@ var (
 // track is the tracker of a region that knows peers and whose clock is ahead.
 func track(self string, ahead time.Duration, peers ...string) *position.Tracker {
 	t := position.New(self, self, func() time.Time { return time.Now().Add(ahead) })
-	t.Believe(region.World{Regions: append(peers, self)})
+	t.SetMembership(region.World{Regions: append(peers, self)})
 	return t
 }
 
@@ -86,6 +86,6 @@ func connect(t *testing.T, a, b *position.Tracker, there, back time.Duration) (a
 }
 
 func survey(t *position.Tracker) (records []recovery.PeerRecord, complete, finished bool) {
-	s := t.Look().Survey()
+	s := t.View().Survey()
 	return s.Records, s.Complete, s.Finished
 }

@@ -11,30 +11,30 @@ import (
 
 // headHistory records when a log was known to have reached each position, which gives the age of a missing entry. Views
 // share the points, so they are never overwritten.
-type marks struct{ points []mark }
+type headHistory struct{ points []headSample }
 
-type mark struct {
+type headSample struct {
 	origin crdt.Origin
 	seq    uint64
 	at     time.Time
 }
 
 // maxHeadSamples bounds a headHistory. At ten reports a second it covers several minutes.
-const maxMarks = 4096
+const maxHeadSamples = 4096
 
-func (m *marks) add(origin crdt.Origin, seq uint64, at time.Time) {
+func (m *headHistory) add(origin crdt.Origin, seq uint64, at time.Time) {
 	last := len(m.points) - 1
 	if last >= 0 && m.points[last].origin == origin && m.points[last].seq >= seq {
 		return
 	}
-	if len(m.points) == maxMarks {
-		m.points = slices.Concat(m.points[:1], m.points[maxMarks/16:]) // The oldest sample is kept, because it determines the lag.
+	if len(m.points) == maxHeadSamples {
+		m.points = slices.Concat(m.points[:1], m.points[maxHeadSamples/16:]) // The oldest sample is kept, because it determines the lag.
 	}
-	m.points = append(m.points, mark{origin, seq, at})
+	m.points = append(m.points, headSample{origin, seq, at})
 }
 
 // after returns the history without the leading samples that are not beyond entry seq of origin.
-func (m marks) after(origin crdt.Origin, seq uint64) marks {
+func (m headHistory) after(origin crdt.Origin, seq uint64) headHistory {
 	for len(m.points) > 0 && (m.points[0].origin != origin || m.points[0].seq <= seq) {
 		m.points = m.points[1:]
 	}
@@ -42,7 +42,7 @@ func (m marks) after(origin crdt.Origin, seq uint64) marks {
 }
 
 // firstBeyond returns when the log origin was first known to go beyond seq, or zero if it does not.
-func (m marks) since(origin crdt.Origin, seq uint64) time.Time {
+func (m headHistory) firstBeyond(origin crdt.Origin, seq uint64) time.Time {
 	if m = m.after(origin, seq); len(m.points) > 0 {
 		return m.points[0].at
 	}
@@ -54,12 +54,12 @@ func (m marks) since(origin crdt.Origin, seq uint64) time.Time {
 // the time since the last contact.
 func (v View) Lag() map[crdt.Origin]region.Lag {
 	lags := map[crdt.Origin]region.Lag{}
-	for o, head := range v.heads() {
+	for o, head := range v.remoteHeads() {
 		lags[o] = v.lag(o, head)
 	}
 	for _, p := range v.peers {
 		if p.lastSeen.IsZero() && v.local != nil && v.silent(p) > Absent { // The peer has been unreachable since this process started.
-			o := crdt.Origin{Region: p.name, Epoch: max(1, lastEpoch(p.name, v.local.Stored), lastEpoch(p.name, v.known()))}
+			o := crdt.Origin{Region: p.name, Epoch: max(1, lastEpoch(p.name, v.local.Stored), lastEpoch(p.name, v.storedByPeers()))}
 			lags[o] = v.silenced(lags[o], p)
 		}
 	}
@@ -67,10 +67,10 @@ func (v View) Lag() map[crdt.Origin]region.Lag {
 }
 
 func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
-	lag := v.missing(o, head)
-	if f, measured := v.flows[o]; lag.Entries > 0 && measured {
-		lag.TimeToCatchUp = f.left(lag.Writes, v.at)
-		if since := f.missing.since(o, v.local.Applied[o]); !since.IsZero() {
+	lag := v.unapplied(o, head)
+	if f, measured := v.rates[o]; lag.Entries > 0 && measured {
+		lag.TimeToCatchUp = f.timeToCatchUp(lag.Writes, v.at)
+		if since := f.missing.firstBeyond(o, v.local.Applied[o]); !since.IsZero() {
 			lag.Age = v.at.Sub(since)
 		}
 	}
@@ -78,8 +78,8 @@ func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 	if p == nil || p.report.Origin != o {
 		return lag
 	}
-	if since := p.marks.since(o, v.local.Applied[o]); !since.IsZero() {
-		lag.Age = max(lag.Age, v.clock.Sub(since)+v.offset(p))
+	if since := p.heads.firstBeyond(o, v.local.Applied[o]); !since.IsZero() {
+		lag.Age = max(lag.Age, v.clock.Sub(since)+v.clockOffset(p))
 	}
 	if v.silent(p) <= Absent {
 		return lag
@@ -89,7 +89,7 @@ func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 
 // lagOfUnreachable adjusts lag for a peer p whose reports do not reach this region.
 func (v View) silenced(lag region.Lag, p *peer) region.Lag {
-	if near := v.between(p.name); len(near) > 0 {
+	if near := v.intermediaries(p.name); len(near) > 0 {
 		lag.Via = near[0]
 	} else if unheard := v.sinceContact(p); unheard > lag.Age {
 		lag.Age, lag.Silent = unheard, true
@@ -110,7 +110,7 @@ func (v View) sinceContact(p *peer) time.Duration {
 
 // unapplied counts the entries and writes of log o up to head that are not applied here. An entry of unknown size
 // counts as one write.
-func (v View) missing(o crdt.Origin, head region.Head) region.Lag {
+func (v View) unapplied(o crdt.Origin, head region.Head) region.Lag {
 	applied := v.local.Applied[o]
 	if head.Seq <= applied {
 		return region.Lag{}
@@ -120,7 +120,7 @@ func (v View) missing(o crdt.Origin, head region.Head) region.Lag {
 }
 
 // remoteHeads returns the head of each log other than this region's current one, according to the peers' reports.
-func (v View) heads() map[crdt.Origin]region.Head {
+func (v View) remoteHeads() map[crdt.Origin]region.Head {
 	heads := map[crdt.Origin]region.Head{}
 	if v.local == nil {
 		return heads
@@ -150,11 +150,11 @@ func (v View) heads() map[crdt.Origin]region.Head {
 
 // timeLeft returns a phrase that estimates the time to apply that many entries of log o, or "" if the rate is unknown.
 func (v View) timeLeft(o crdt.Origin, entries uint64) string {
-	lag, f, now := v.missing(o, v.heads()[o]), v.flows[o], v.at
+	lag, f, now := v.unapplied(o, v.remoteHeads()[o]), v.rates[o], v.at
 	if lag.Entries == 0 {
 		return ""
 	}
-	left := lasting(entries*lag.Writes/lag.Entries, f.applying(now))
+	left := durationAtRate(entries*lag.Writes/lag.Entries, f.applyRate(now))
 	if left < 0 {
 		return ""
 	}

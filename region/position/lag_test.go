@@ -21,7 +21,7 @@ func TestLag_AgeWhateverTheClocks(t *testing.T) {
 				time.Sleep(3 * time.Second)
 				there.Advance(has(eu, 7, nil))
 				time.Sleep(10 * time.Second)
-				lag := here.Look().Lag()[eu]
+				lag := here.View().Lag()[eu]
 				if lag.Entries != 7 || lag.Writes != 70 {
 					t.Errorf("behind by %d entries, %d writes", lag.Entries, lag.Writes)
 				}
@@ -43,7 +43,7 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 		}
 		for applied := uint64(0); applied <= 10; applied++ {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: applied}))
-			lag, want := tracker.Look().Lag()[eu], region.Lag{}
+			lag, want := tracker.View().Lag()[eu], region.Lag{}
 			if applied < 10 {
 				want = region.Lag{Entries: 10 - applied, Writes: 10 * (10 - applied), Age: time.Duration(9-applied) * time.Second, TimeToCatchUp: -time.Second}
 			}
@@ -61,13 +61,13 @@ func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		tracker.Observe(report(eu, 2, nil))
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5}))
-		if lag := tracker.Look().Lag()[eu]; lag.Entries != 3 || lag.Writes != 30 {
+		if lag := tracker.View().Lag()[eu]; lag.Entries != 3 || lag.Writes != 30 {
 			t.Errorf("ap has applied 5: %+v", lag)
 		}
 		stored := report(ap, 0, crdt.Vector{eu: 2})
 		stored.Stored = crdt.Vector{eu: 6}
 		tracker.Observe(stored)
-		if lag := tracker.Look().Lag()[eu]; lag.Entries != 4 || lag.Writes != 4 {
+		if lag := tracker.View().Lag()[eu]; lag.Entries != 4 || lag.Writes != 4 {
 			t.Errorf("ap stores 6, nobody says how many events: %+v, want one for each entry", lag)
 		}
 	})
@@ -80,11 +80,11 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		tracker.Observe(report(eu, 2, nil))
 		time.Sleep(2 * time.Second)
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{}) {
 			t.Errorf("after 2 s of silence: %+v", lag)
 		}
 		time.Sleep(time.Minute)
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second, Silent: true}) {
 			t.Errorf("after 62 s of silence: %+v", lag)
 		}
 	})
@@ -101,16 +101,16 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 		again := crdt.Origin{Region: "eu", Epoch: 2}
 		tracker.Observe(report(again, 1, nil))
 		time.Sleep(time.Second)
-		if lag := tracker.Look().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, TimeToCatchUp: -time.Second}) {
+		if lag := tracker.View().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("an entry of a second ago: %+v", lag)
 		}
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{}) {
 			t.Errorf("of the former log, which nobody has more of: %+v", lag)
 		}
 		former := crdt.Origin{Region: "us", Epoch: 9}
 		tracker.Observe(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
 		time.Sleep(time.Second)
-		lags := tracker.Look().Lag()
+		lags := tracker.View().Lag()
 		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("of the former log, once eu has more of it: %+v", lag)
 		}
@@ -135,12 +135,12 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		}
 		for applied, want := range []time.Duration{29 * time.Second, 28 * time.Second} {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: uint64(applied)}))
-			if lag := tracker.Look().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.Silent {
+			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.Silent {
 				t.Errorf("%d of 30 applied: %+v, want %s by way of ap", applied, lag, want)
 			}
 		}
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 30}))
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
 			t.Errorf("all is relayed: %+v", lag)
 		}
 
@@ -149,7 +149,7 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		deaf := report(ap, 0, crdt.Vector{eu: 30})
 		deaf.Echoes["eu"] = last
 		tracker.Observe(deaf)
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, Silent: true}) {
 			t.Errorf("ap has not heard eu for 7 s: %+v", lag)
 		}
 	})
@@ -161,11 +161,11 @@ func TestLag_BehindAPeerThatWasNeverHeard(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		time.Sleep(time.Minute)
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: time.Minute, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: time.Minute, Silent: true}) {
 			t.Errorf("after a minute alone: %+v", lag)
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
 			t.Errorf("when ap hears eu: %+v", lag)
 		}
 	})

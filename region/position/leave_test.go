@@ -68,8 +68,8 @@ func TestLeave_IsConfirmedByARegionThatHasJustStarted(t *testing.T) {
 		ours.Log, ours.Head.Checksum = recovery.Verified, region.Checksum{7}
 		leaver.Advance(ours)
 		theirs := has(eu, 0, crdt.Vector{us: 5})
-		theirs.Sums = map[crdt.Origin]region.Checksum{us: {7}}
-		fresh.Believe(region.World{Digest: "without us", Regions: []string{"eu"}})
+		theirs.Checksums = map[crdt.Origin]region.Checksum{us: {7}}
+		fresh.SetMembership(region.World{Digest: "without us", Regions: []string{"eu"}})
 		fresh.Advance(theirs)
 		if err := waitLeft(t, leaver, []string{"eu"}); err != nil {
 			t.Errorf("it cannot leave: %v", err)
@@ -84,7 +84,7 @@ func waitLeft(t *testing.T, tracker *position.Tracker, stay []string) error {
 	defer cancel()
 	go func() {
 		for ctx.Err() == nil {
-			tracker.Beat()
+			tracker.Heartbeat()
 			select {
 			case <-ctx.Done():
 			case <-time.After(100 * time.Millisecond):
@@ -104,7 +104,7 @@ func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 5, ap: 3}))
 		tracker.Leave(region.World{})
 		time.AfterFunc(50*time.Millisecond, func() {
-			if !tracker.Look().Sealed() {
+			if !tracker.View().Sealed() {
 				t.Error("the writer is not told to store nothing more")
 			}
 			more := has(us, 5, crdt.Vector{ap: 4})
@@ -130,7 +130,7 @@ func TestLeave_IsRecordedInTheDatabase(t *testing.T) {
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 5}))
 		without := region.World{Digest: "eu alone", Regions: []string{"eu"}}
 		tracker.Leave(without)
-		if w := tracker.Look().SettledWorld(); w.Digest != without.Digest {
+		if w := tracker.View().SettledWorld(); w.Digest != without.Digest {
 			t.Errorf("the database is to record the world %q, want %q", w.Digest, without.Digest)
 		}
 		if waitLeft(t, tracker, without.Regions) == nil {
@@ -159,13 +159,13 @@ func TestStable_PeersAreAskedAgainWhenOneIsRemoved(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 1, ap: 0}))
 		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
-		tracker.Believe(region.World{Regions: []string{"eu", "us"}})
+		tracker.SetMembership(region.World{Regions: []string{"eu", "us"}})
 		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
-		if v := tracker.Look().Stable(); v[us] > 0 {
+		if v := tracker.View().Stable(); v[us] > 0 {
 			t.Errorf("%s is stable, though eu has not answered yet", v)
 		}
 		tracker.Observe(report(eu, 1, crdt.Vector{us: 1, ap: 0}))
-		if v := tracker.Look().Stable(); v[us] != 1 {
+		if v := tracker.View().Stable(); v[us] != 1 {
 			t.Errorf("%s is stable, want us=1", v)
 		}
 	})

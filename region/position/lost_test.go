@@ -55,7 +55,7 @@ func TestLastRecoverable(t *testing.T) {
 						time.Sleep(time.Second)
 					}
 				}
-				if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != c.want {
+				if got := tracker.View().LastRecoverable(ap, 7, time.Now()); got != c.want {
 					t.Errorf("of 7 entries of ap %d remain, want %d", got, c.want)
 				}
 			})
@@ -75,7 +75,7 @@ func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 			time.Sleep(time.Second)
 			tracker.Observe(report(eu2, 1, nil))
 		}
-		if got := tracker.Look().LastRecoverable(eu, 7, time.Now()); got != 7 {
+		if got := tracker.View().LastRecoverable(eu, 7, time.Now()); got != 7 {
 			t.Errorf("of 7 entries of eu %d remain", got)
 		}
 	})
@@ -98,7 +98,7 @@ func TestLost_IsNoLogThatMayHaveJustBegun(t *testing.T) {
 		for lost, r := range []region.Report{delayed, report(eu, 0, nil)} {
 			tracker.Observe(r)
 			synctest.Wait()
-			if left := tracker.Look().LastRecoverable(eu2, 1, since); int(left) != 1-lost || len(served) != lost {
+			if left := tracker.View().LastRecoverable(eu2, 1, since); int(left) != 1-lost || len(served) != lost {
 				t.Errorf("after report %d: %d entries are recoverable, %d clients are served", lost+1, left, len(served))
 			}
 		}

@@ -12,39 +12,39 @@ import (
 )
 
 // SetMembership adopts the membership w from this region's topology.yaml, and adds and removes peers to match it.
-func (t *Tracker) Believe(w region.World) {
-	t.lock()
+func (t *Tracker) SetMembership(w region.World) {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	for _, gone := range names(t.which(func(p *peer) bool { return !slices.Contains(w.Regions, p.name) })) {
-		t.remove(gone)
+	for _, gone := range peerNames(t.peersWhere(func(p *peer) bool { return !slices.Contains(w.Regions, p.name) })) {
+		t.removePeer(gone)
 	}
 	for _, name := range w.Regions {
 		if name != t.self && t.peer(name) == nil {
-			t.add(name)
+			t.addPeer(name)
 		}
 	}
 	switch {
 	case !w.Witness || t.self == region.Witness:
 		t.witness = nil
 	case t.witness == nil:
-		t.witness = &peer{name: region.Witness, added: time.Now(), stored: crdt.Vector{}, applied: crdt.Vector{}}
+		t.witness = &peer{name: region.Witness, addedAt: time.Now(), stored: crdt.Vector{}, applied: crdt.Vector{}}
 	}
 	former := region.World{}
 	if t.local != nil {
-		former = t.view().reportedWorld()
+		former = t.lockedView().reportedWorld()
 	}
-	t.agreement = agreement{world: w, since: time.Now(), former: former, behind: t.local != nil && w.Digest != t.agreement.world.Digest}
+	t.membership = membership{world: w, changedAt: time.Now(), previous: former, mayLackDecisions: t.local != nil && w.Digest != t.membership.world.Digest}
 	t.setPins(t.pins.known)
-	t.update()
-	t.stir()
+	t.updateDerived()
+	t.broadcastStatus()
 }
 
 // addPeer adds a registered peer. From now on, log entries are retained until that peer has applied them.
-func (t *Tracker) add(name string) {
+func (t *Tracker) addPeer(name string) {
 	now := time.Now()
 	last := t.removed[name].Clone() // A region that is added again must not reuse its last epoch.
 	t.peers = append(t.peers, &peer{
-		name: name, registered: true, added: now, reported: now, former: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
+		name: name, registered: true, addedAt: now, lastReported: now, epochBeforeRestart: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
 	})
 	slices.SortFunc(t.peers, func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
 	delete(t.removed, name)
@@ -53,7 +53,7 @@ func (t *Tracker) add(name string) {
 
 // removePeer discards all state of a peer except its last log, which version vectors may still name. The remaining
 // peers must report again, because they may have been storing entries of the removed peer.
-func (t *Tracker) remove(name string) {
+func (t *Tracker) removePeer(name string) {
 	t.removed[name], t.parting[name] = lastLog(name, t.peer(name).stored), stillRead
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
 	t.stepRecovery(recovery.DataInput{Event: recovery.PeerRemoved})
@@ -65,19 +65,19 @@ func (t *Tracker) remove(name string) {
 // RestorePeer adds what the database has recorded of a peer. Of a region that is no longer in
 // topology.yaml only the last log is kept.
 func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, stored, applied crdt.Vector) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	p := t.peer(name)
 	if p == nil {
 		t.removed[name] = lastLog(name, stored)
 		return
 	}
-	p.registered = registered || t.distrusted
-	p.stored = joined(p.stored, lastLog(name, stored))
-	p.former = max(p.former, lastEpoch(name, stored))
+	p.registered = registered || t.registrationOutdated
+	p.stored = vectorMax(p.stored, lastLog(name, stored))
+	p.epochBeforeRestart = max(p.epochBeforeRestart, lastEpoch(name, stored))
 	if p.lastSeen.IsZero() { // Otherwise a report has arrived, which is newer than the database's record.
-		p.reported = reported
-		p.stored, p.applied = joined(p.stored, stored), joined(p.applied, applied)
+		p.lastReported = reported
+		p.stored, p.applied = vectorMax(p.stored, stored), vectorMax(p.applied, applied)
 	}
 	t.broadcast()
 }
@@ -85,9 +85,9 @@ func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, 
 // RegisterAll registers every peer, regardless of the database. It is called after a rollback, because a peer that the
 // restored database lists as de-registered may have been registered again since (I10).
 func (t *Tracker) RegisterAll() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.distrusted = true
+	t.registrationOutdated = true
 	for _, p := range t.peers {
 		p.registered = true
 	}
@@ -97,30 +97,30 @@ func (t *Tracker) RegisterAll() {
 // SetRegistered sets whether log entries are retained for the named peer (I4), and restarts the timeout after which it
 // is de-registered.
 func (t *Tracker) SetRegistered(name string, registered bool) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	if p := t.peer(name); p != nil {
-		p.registered, p.reported = registered, time.Now()
+		p.registered, p.lastReported = registered, time.Now()
 	}
 	t.broadcast()
 }
 
 // WhyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
 func (t *Tracker) WhyUndecided() string {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v := t.view()
-	t.inherit(v) // A peer may have timed out since the last update.
+	v := t.lockedView()
+	t.updateHandover(v) // A peer may have timed out since the last update.
 	return v.undecided()
 }
 
 // Leave makes the region refuse writes, because topology.yaml no longer lists it. The writer then stores remaining, the
 // membership that continues. If the region is added again, that record shows that others have led its handles
 // meanwhile.
-func (t *Tracker) Leave(without region.World) {
-	t.lock()
+func (t *Tracker) Leave(remaining region.World) {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.leaving, t.without = time.Now(), without
+	t.leavingSince, t.remainingWorld = time.Now(), remaining
 	t.broadcast()
 }
 
@@ -128,27 +128,27 @@ func (t *Tracker) Leave(without region.World) {
 // since it may have the only copy of some. If ctx ends first, WaitLeft unseals the region and returns the error: a
 // change of membership may need the region to store more entries before the next attempt.
 func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
-	err := t.waitPeers(ctx, func() bool {
-		t.copied.Store(nil) // Unlike the conditions of other waits, this one changes the tracker's facts.
+	err := t.waitProbing(ctx, func() bool {
+		t.sharedFacts.Store(nil) // Unlike the conditions of other waits, this one changes the tracker's facts.
 		switch {
 		case t.local == nil:
 			return false
-		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.view().salvaging(): // The region may have writes that its database lacks.
-			t.sealed = time.Time{}
+		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.lockedView().salvaging(): // The region may have writes that its database lacks.
+			t.sealedAt = time.Time{}
 			return false
-		case t.sealed.IsZero():
-			t.sealed = time.Now()
+		case t.sealedAt.IsZero():
+			t.sealedAt = time.Now()
 		}
-		if !t.heartbeat.After(t.sealed) || t.local.World.Digest != t.without.Digest { // The writer may not have noticed the seal yet.
+		if !t.heartbeat.After(t.sealedAt) || t.local.World.Digest != t.remainingWorld.Digest { // The writer may not have noticed the seal yet.
 			return false
 		}
-		heirs := t.which(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
-		return len(heirs) > 0 && !slices.ContainsFunc(heirs, func(p *peer) bool { return p.lastSeen.IsZero() || !t.view().stores(p, t.local.Stored) })
+		heirs := t.peersWhere(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
+		return len(heirs) > 0 && !slices.ContainsFunc(heirs, func(p *peer) bool { return p.lastSeen.IsZero() || !t.lockedView().peerStores(p, t.local.Stored) })
 	})
 	if err != nil {
-		t.lock()
+		t.lockForUpdate()
 		defer t.mu.Unlock()
-		t.sealed = time.Time{}
+		t.sealedAt = time.Time{}
 		t.broadcast()
 	}
 	return err

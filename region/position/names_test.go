@@ -20,7 +20,7 @@ func TestExists(t *testing.T) {
 		tracker.RestorePeer("sa", true, time.Now(), nil, nil) // in topology.yaml once
 		want := func(name string, exists bool) {
 			t.Helper()
-			if tracker.Look().RegionExists(name) != exists {
+			if tracker.View().RegionExists(name) != exists {
 				t.Errorf("%s exists: %t, want %t", name, !exists, exists)
 			}
 		}
@@ -102,7 +102,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 				}
 				waitFor(func() error { return tracker.WaitApplied(t.Context(), c.seen) }).want(t, c.want)
 				for log := range c.seen {
-					if ended := tracker.Look().LogEnded(log); ended != (c.want == nil) {
+					if ended := tracker.View().LogEnded(log); ended != (c.want == nil) {
 						t.Errorf("the log of %s has ended: %t", log.Region, ended)
 					}
 				}
@@ -141,7 +141,7 @@ func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
 				tracker.Observe(r)
 				time.Sleep(time.Second)
 			}
-			if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != want {
+			if got := tracker.View().LastRecoverable(ap, 7, time.Now()); got != want {
 				t.Errorf("eu still reads %v: of 7 entries of ap %d remain, want %d", parting, got, want)
 			}
 		})
@@ -154,7 +154,7 @@ func TestStable_WaitsForTheLogsOfARemovedRegion(t *testing.T) {
 	tracker := track("us", 0, "eu")
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 1}))
 	tracker.Observe(report(eu, 3, crdt.Vector{us: 5, ap: 2}))
-	wantVector(t, "stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "stable is", tracker.View().Stable(), nil)
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 2}))
-	wantVector(t, "stable is", tracker.Look().Stable(), crdt.Vector{us: 5, eu: 3, ap: 2})
+	wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3, ap: 2})
 }

@@ -10,12 +10,12 @@ import (
 
 // Observe records a peer's report. It ignores reports from unknown regions.
 func (t *Tracker) Observe(r region.Report) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v := t.view()
+	v := t.lockedView()
 	if t.witness != nil && r.Origin.Region == region.Witness {
 		t.witness.observe(r)
-		t.stir()
+		t.broadcastStatus()
 		return
 	}
 	p := t.peer(r.Origin.Region)
@@ -24,49 +24,49 @@ func (t *Tracker) Observe(r region.Report) {
 	}
 	restarted := r.Instance != p.report.Instance
 	if restarted || !v.reachable(p) {
-		t.gathered = time.Time{}
+		t.allReadySince = time.Time{}
 	}
-	if restarted && !p.lastSeen.IsZero() && v.cutOff() {
-		t.agreement.behind = true // The peers may have used another topology.yaml during the partition.
+	if restarted && !p.lastSeen.IsZero() && v.mayBeReplaced() {
+		t.membership.mayLackDecisions = true // The peers may have used another topology.yaml during the partition.
 	}
-	if t.stirs(&p.report, &r) {
-		defer t.stir()
+	if t.statusDiffers(&p.report, &r) {
+		defer t.broadcastStatus()
 	}
 	if asked(r) != asked(p.report) || p.lastSeen.IsZero() {
-		p.received = t.receipts.begun
+		p.deliveriesBefore = t.deliveries.begun
 	}
 	if restarted {
-		p.former = lastEpoch(p.name, p.stored)
+		p.epochBeforeRestart = lastEpoch(p.name, p.stored)
 	}
 	if restarted || r.Round > p.report.Round && !r.Stored.Covers(p.report.Stored) { // The peer's database may have lost entries.
-		p.stored, p.applied, p.confirmed, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
+		p.stored, p.applied, p.acknowledgedSeq, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
 	}
 	p.observe(r)
 	t.learnPins(r.Pins, p.name)
 	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // A send time in the future means that this region's clock was set back.
-		p.madeAfter = v.at.Add(sent.Sub(v.clock))
+		p.reportMadeAfter = v.at.Add(sent.Sub(v.clock))
 	}
 	if t.local != nil {
-		p.confirmed = max(p.confirmed, t.confirms(r))
-		p.marks = p.marks.after(r.Origin, t.local.Applied[r.Origin])
+		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
+		p.heads = p.heads.after(r.Origin, t.local.Applied[r.Origin])
 	}
 	p.clock.observe(r, t.self, t.now())
-	if v.agrees(p) {
+	if v.sameTopology(p) {
 		p.stable.observe(r, v.begunBefore(p), writtenUntil(r, t.self))
 	}
-	t.update()
+	t.updateDerived()
 }
 
 // statusDiffers reports whether two reports of a peer differ in more than their positions.
-func (t *Tracker) stirs(was, is *region.Report) bool {
+func (t *Tracker) statusDiffers(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
 	heard := before.Instance == now.Instance && before.Round == now.Round && before.Ask == now.Ask && before.Promised == now.Promised
 	return !heard || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Able != is.Able || was.Ready != is.Ready ||
-		ballots(was) != ballots(is) || !maps.Equal(was.Resigned, is.Resigned)
+		reportedBallots(was) != reportedBallots(is) || !maps.Equal(was.Resigned, is.Resigned)
 }
 
 // reportedBallots returns the promised, the accepted and the proposed ballot of r.
-func ballots(r *region.Report) (named [3]region.Ballot) {
+func reportedBallots(r *region.Report) (named [3]region.Ballot) {
 	if r.Vote != nil {
 		named[0], named[1] = r.Vote.Promised, r.Vote.Accepted
 	}
@@ -78,7 +78,7 @@ func ballots(r *region.Report) (named [3]region.Ballot) {
 
 // acknowledgedSeq returns the entry up to which r acknowledges the own log, or 0 if its checksum shows that the peer
 // stores a different history. The first release sends no checksum, so its sequence number is trusted.
-func (t *Tracker) confirms(r region.Report) uint64 {
+func (t *Tracker) acknowledgedSeq(r region.Report) uint64 {
 	own := t.local.Origin
 	seq := r.Stored[own]
 	sum, said := r.Checksums[own]

@@ -13,17 +13,17 @@ const stillRead = math.MaxUint64
 
 // LinkClosed records that the log of the named removed region is no longer read.
 func (t *Tracker) Parted(name string) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	if _, parts := t.parting[name]; parts {
-		t.parting[name] = t.receipts.begun
+		t.parting[name] = t.deliveries.begun
 	}
 }
 
 // decommissioningRegions returns the removed regions from which this region may still store entries directly.
 func (v View) partingFrom() (names []string) {
 	for name, received := range v.parting {
-		if received == stillRead || !v.receipts.ended(received) {
+		if received == stillRead || !v.deliveries.ended(received) {
 			names = append(names, name)
 		}
 	}
@@ -40,15 +40,15 @@ func (v View) stillRead(name string) bool {
 // FullyRemoved reports whether no region lists the named region in its topology.yaml or reads its log, and all of its
 // entries that any region stores are applied here.
 func (v View) Departed(name string) bool {
-	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.missesPeer() {
+	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.registeredPeerMissing() {
 		return false
 	}
-	stored := v.known()
+	stored := v.storedByPeers()
 	stored.Join(v.local.Stored)
 	for log, seq := range stored {
 		if log.Region == name && v.local.Applied[log] < seq {
 			return false
 		}
 	}
-	return v.united(v.which(v.hears))
+	return v.united(v.peersWhere(v.hears))
 }

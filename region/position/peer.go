@@ -15,10 +15,10 @@ type peer struct {
 	registered bool
 	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. It is
 	// echoed, so that a peer with a new database does not reuse an epoch.
-	former uint32
+	epochBeforeRestart uint32
 	// deliveriesBefore is the number of deliveries that had begun when the peer's current round was first seen. The
 	// round is acknowledged only after all of them have ended.
-	received uint64
+	deliveriesBefore uint64
 	// acknowledgedRound is the peer's last round that a report of this region has acknowledged.
 	answered question
 	// echoedProbe is the peer's last probe that a report of this region has echoed.
@@ -27,31 +27,31 @@ type peer struct {
 	// vote.
 	promised region.Ballot
 	// acknowledgedSeq is the last entry of this region's current log that the peer stores with a matching checksum.
-	confirmed uint64
-	added     time.Time
+	acknowledgedSeq uint64
+	addedAt         time.Time
 	// lastSeen is when the peer's last report arrived, or zero if this process has received none.
 	lastSeen time.Time
 	// lastReported is like lastSeen, but is restored from the database after a restart.
-	reported time.Time
+	lastReported time.Time
 	// report is the peer's last report.
 	report region.Report
 	// reportMadeAfter is when this region sent the report that the peer's last report echoes.
-	madeAfter time.Time
+	reportMadeAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
 	// no harm. They are reset when the peer restarts or loses entries.
 	stored  crdt.Vector
 	applied crdt.Vector
 	stable  stability
-	clock   clock
-	marks   marks // when the peer's own log reached each position, by the peer's clock
+	clock   peerClock
+	heads   headHistory // when the peer's own log reached each position, by the peer's clock
 }
 
 // observe records the positions and the vote in the peer's report r.
 func (p *peer) observe(r region.Report) {
 	now := time.Now()
-	p.lastSeen, p.reported, p.report = now, now, r
-	p.stored, p.applied = joined(p.stored, r.Stored), joined(p.applied, r.Applied)
-	p.marks.add(r.Origin, r.Head.Seq, r.SentAt)
+	p.lastSeen, p.lastReported, p.report = now, now, r
+	p.stored, p.applied = vectorMax(p.stored, r.Stored), vectorMax(p.applied, r.Applied)
+	p.heads.add(r.Origin, r.Head.Seq, r.SentAt)
 	if r.Vote != nil && r.Vote.Promised.Compare(p.promised) > 0 {
 		p.promised = r.Vote.Promised
 	}
@@ -68,7 +68,7 @@ func (f *facts) peer(name string) *peer {
 }
 
 // peersWhere returns the peers for which match is true, sorted by name.
-func (f *facts) which(match func(*peer) bool) (peers []*peer) {
+func (f *facts) peersWhere(match func(*peer) bool) (peers []*peer) {
 	for _, p := range f.peers {
 		if match(p) {
 			peers = append(peers, p)
@@ -77,7 +77,7 @@ func (f *facts) which(match func(*peer) bool) (peers []*peer) {
 	return peers
 }
 
-func (f *facts) registered() []*peer { return f.which(func(p *peer) bool { return p.registered }) }
+func (f *facts) registered() []*peer { return f.peersWhere(func(p *peer) bool { return p.registered }) }
 
 // voters returns the peers, and the witness if there is one.
 func (f *facts) voters() []*peer {
@@ -92,7 +92,7 @@ func (f *facts) wasPeer(name string) bool {
 	return was
 }
 
-func names(peers []*peer) (names []string) {
+func peerNames(peers []*peer) (names []string) {
 	for _, p := range peers {
 		names = append(names, p.name)
 	}
@@ -119,7 +119,7 @@ func (v View) Peers() []PeerState {
 	for _, p := range v.peers {
 		states = append(states, PeerState{
 			Region: p.name, Registered: p.registered, Reachable: v.reachable(p), Ready: p.report.Ready,
-			Heard: !p.lastSeen.IsZero(), Silent: v.silent(p), Reported: p.reported,
+			Heard: !p.lastSeen.IsZero(), Silent: v.silent(p), Reported: p.lastReported,
 			Head:   region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq},
 			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
 		})

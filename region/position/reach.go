@@ -28,7 +28,7 @@ func (v View) reachable(p *peer) bool { return v.silent(p) < Silence }
 // one.
 func (v View) silent(p *peer) time.Duration {
 	if p.lastSeen.IsZero() {
-		return max(0, min(v.at.Sub(v.data.RoundBegan), v.at.Sub(p.added)))
+		return max(0, min(v.at.Sub(v.data.RoundBegan), v.at.Sub(p.addedAt)))
 	}
 	return max(0, v.at.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
 }
@@ -39,11 +39,11 @@ func (v View) hears(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p
 
 // AllRegisteredAcknowledge reports whether every registered peer is reachable and has acknowledged this process.
 func (v View) HearsRegistered() bool {
-	return !v.missesPeer() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.answers(p) })
+	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.answers(p) })
 }
 
 // registeredPeerMissing reports whether a registered peer is unreachable, or has not reported yet.
-func (v View) missesPeer() bool {
+func (v View) registeredPeerMissing() bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.hears(p) })
 }
 
@@ -59,7 +59,7 @@ func (v View) answers(p *peer) bool {
 // registered, all peers count, because this region was probably the isolated one.
 func (v View) unheard() []string {
 	none := len(v.registered()) == 0
-	return names(v.which(func(p *peer) bool { return (p.registered || none) && !v.answers(p) }))
+	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.answers(p) }))
 }
 
 // surveyFinished reports whether every registered peer has acknowledged the current round, or the round has timed out.
@@ -68,7 +68,7 @@ func (v View) heardEnough() bool { return !v.data.AwaitsPeers(v.unheard(), v.at)
 // RoutesTo returns the regions through which a request can reach the named region, best first: that region itself
 // unless it is unreachable, and the peers that receive its reports.
 func (v View) RoutesTo(name string) []string {
-	p, ways := v.peer(name), v.between(name)
+	p, ways := v.peer(name), v.intermediaries(name)
 	switch {
 	case p == nil: // The region is not in topology.yaml, so its address is unknown.
 	case v.silent(p) < Absent:
@@ -80,11 +80,11 @@ func (v View) RoutesTo(name string) []string {
 }
 
 // intermediaries returns the peers that have recently received a report from the named region, nearest first.
-func (v View) between(name string) []string {
-	near := v.which(func(p *peer) bool {
+func (v View) intermediaries(name string) []string {
+	near := v.peersWhere(func(p *peer) bool {
 		echo, heard := p.report.Echoes[name]
 		return p.name != name && v.hears(p) && v.silent(p) < Absent && heard && p.report.SentAt.Sub(echo.ReceivedAt) < Absent
 	})
 	slices.SortStableFunc(near, func(a, b *peer) int { return cmp.Compare(a.clock.rtt, b.clock.rtt) })
-	return names(near)
+	return peerNames(near)
 }

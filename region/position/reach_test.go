@@ -16,7 +16,7 @@ func TestWays(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		want := func(when string, ways ...string) {
 			t.Helper()
-			if got := tracker.Look().RoutesTo("eu"); !slices.Equal(got, ways) {
+			if got := tracker.View().RoutesTo("eu"); !slices.Equal(got, ways) {
 				t.Errorf("%s: got %v, want %v", when, got, ways)
 			}
 		}
@@ -34,7 +34,7 @@ func TestWays(t *testing.T) {
 		deaf.SentAt = deaf.SentAt.Add(position.Absent)
 		tracker.Observe(deaf)
 		want("ap does not hear eu either")
-		if got := tracker.Look().RoutesTo(""); len(got) > 0 {
+		if got := tracker.View().RoutesTo(""); len(got) > 0 {
 			t.Errorf("a request for nobody, as long as nobody decides, goes to %v", got)
 		}
 	})

@@ -15,8 +15,8 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 		return recovery.DataInput{Event: event, Log: recovery.Unchecked, Closed: "the database is not open" + v.writerError}
 	}
 	in := recovery.DataInput{
-		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Doubt, Empty: v.empty(), Gap: v.gap(),
-		PeerMissing: v.missesPeer(), Unacknowledged: v.unheard(), Leaving: v.WhyLeaving(), Unlisted: v.unknownToPeers(),
+		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Doubt, Empty: v.databaseEmpty(), Gap: v.findGap(),
+		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.unheard(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlisted(),
 	}
 	if blocked := v.at.Sub(v.heartbeat); blocked > Silence {
 		in.Blocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
@@ -33,10 +33,10 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 // applied, and all that they or this region store of this region's earlier logs. A reachable peer counts even if it is
 // de-registered or does not receive this region's reports.
 func (v View) catchUpTarget() crdt.Vector {
-	target := v.formerLogs(v.local.Stored)
-	for _, p := range v.which(v.reachable) {
+	target := v.ownEndedLogs(v.local.Stored)
+	for _, p := range v.peersWhere(v.reachable) {
 		target.Join(p.report.Applied)
-		target.Join(v.formerLogs(p.report.Stored))
+		target.Join(v.ownEndedLogs(p.report.Stored))
 	}
 	return target
 }
@@ -44,10 +44,10 @@ func (v View) catchUpTarget() crdt.Vector {
 // backlog describes the first log that is not applied up to target, or returns "" if there is none. It ignores entries
 // that no reachable region stores, because the loss of a peer must not keep this region from serving.
 func (v View) backlog(target crdt.Vector) string {
-	target = v.available(target)
+	target = v.lowerToAvailable(target)
 	for _, origin := range target.Origins() {
 		if seq, have := target[origin], v.local.Applied[origin]; have < seq {
-			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.timeLeft(origin, seq-have), v.newerBuild(origin.Region))
+			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.timeLeft(origin, seq-have), v.newerBuildHint(origin.Region))
 		}
 	}
 	return ""

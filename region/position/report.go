@@ -17,13 +17,13 @@ type Publisher interface {
 }
 
 const (
-	reportEvery = time.Second
+	reportInterval = time.Second
 	// unreadyReportInterval is the interval between reports while the region is not ready (I13).
 	askEvery = 200 * time.Millisecond
 	// reportDelay is how long after the last change a report is sent if no peer waits for it.
-	calm = 100 * time.Millisecond
+	reportDelay = 100 * time.Millisecond
 	// minReportInterval is the minimum time between two reports. It may delay an acknowledgement by that long.
-	reportPause = 10 * time.Millisecond
+	minReportInterval = 10 * time.Millisecond
 )
 
 // Report publishes this region's report every second until ctx is cancelled. It publishes at once if a peer waits for
@@ -35,7 +35,7 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
-		changed, local, owes := t.changed, t.local, t.urgent || t.view().owesAnswer()
+		changed, local, owes := t.changed, t.local, t.reportNow || t.lockedView().owesAnswer()
 		t.mu.Unlock()
 		if local != latest {
 			latest, since = local, time.Now()
@@ -43,11 +43,11 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 		wait := every - time.Since(sent)
 		switch {
 		case local == nil:
-			wait = reportEvery
+			wait = reportInterval
 		case last == nil, owes:
-			wait, changed = pause(local)-time.Since(sent), nil
+			wait, changed = minInterval(local)-time.Since(sent), nil
 		case progressed(last, local):
-			wait = min(wait, calm-time.Since(since))
+			wait = min(wait, reportDelay-time.Since(since))
 		}
 		if wait > 0 {
 			select {
@@ -57,9 +57,9 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 			}
 			continue
 		}
-		r := t.report()
+		r := t.buildReport()
 		_ = to.PublishReport(r)
-		last, sent, every = local, time.Now(), reportEvery
+		last, sent, every = local, time.Now(), reportInterval
 		if !r.Ready {
 			every = askEvery
 		}
@@ -68,7 +68,9 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 }
 
 // minInterval returns the minimum time between two reports, which grows with the size of their vectors.
-func pause(l *Local) time.Duration { return reportPause * time.Duration(1+len(l.Applied)/longVector) }
+func minInterval(l *Local) time.Duration {
+	return minReportInterval * time.Duration(1+len(l.Applied)/maxVectorLogs)
+}
 
 // progressed reports whether from and to differ in the positions of other regions' logs, or in their missing
 // dependencies.
@@ -84,28 +86,28 @@ func progressed(from, to *Local) bool {
 	return false
 }
 
-func (t *Tracker) report() region.Report {
-	t.lock()
+func (t *Tracker) buildReport() region.Report {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v, l := t.view(), t.local
+	v, l := t.lockedView(), t.local
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, FirstRetained: t.floors,
-		Ready: ready, Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
+		Ready: ready, Needs: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
 		Unproven: l.Log != recovery.Verified, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, Till: l.Till.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.standing.Vote, Proposal: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, FoldsNames: true, Ask: t.question.N,
-		VoteWithheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Ask: t.question.N,
+		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
-	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.heartbeat)), false
+	r.Beat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
 			r.Echoes[p.name] = t.echo(p, r.SentAt)
 		}
 	}
-	for log, sum := range l.Sums {
+	for log, sum := range l.Checksums {
 		p := t.peer(log.Region)
 		if p != nil && log.Epoch >= p.report.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
 			// A leaving region waits for this checksum too, although this process may never have known it as a peer.
@@ -118,12 +120,12 @@ func (t *Tracker) report() region.Report {
 // echo returns the echo of the last report of p. It acknowledges the peer's process and round only if mayAcknowledge
 // allows that.
 func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
-	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), Former: p.former, Ask: p.report.Ask}
+	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), Former: p.epochBeforeRestart, Ask: p.report.Ask}
 	p.told = e.Ask
 	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
 		e.Promised = p.promised
 	}
-	if t.view().vouches(p) {
+	if t.lockedView().vouches(p) {
 		p.answered = asked(p.report)
 		e.Instance, e.Round = p.answered.instance, p.answered.round
 	}

@@ -7,11 +7,11 @@ import (
 // SnapshotNeed returns why the region needs a snapshot, or "" if it does not, and the peers that can provide one, best
 // first. While the region serves, donors is empty until the region may stop serving for the installation.
 func (t *Tracker) SnapshotNeed() (why string, donors []string) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v := t.view()
-	why = t.need(v)
-	if why == "" || !t.sealed.IsZero() || t.data.ServesDespiteGap(v.empty()) && !v.mayStopServing() {
+	v := t.lockedView()
+	why = t.snapshotReason(v)
+	if why == "" || !t.sealedAt.IsZero() || t.data.ServesDespiteGap(v.databaseEmpty()) && !v.mayStopServing() {
 		return why, nil
 	}
 	return why, v.donors()
@@ -20,21 +20,21 @@ func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 // MayNeedSnapshot reports whether the database is empty and may need a snapshot. The writer merges nothing while it
 // does.
 func (t *Tracker) MayNeedSnapshot() bool {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v := t.view()
-	return t.local != nil && v.empty() && (!v.heardEnough() || t.need(v) != "")
+	v := t.lockedView()
+	return t.local != nil && v.databaseEmpty() && (!v.heardEnough() || t.snapshotReason(v) != "")
 }
 
 // snapshotReason returns why the region needs a snapshot, or "" if it does not.
-func (t *Tracker) need(v View) string {
+func (t *Tracker) snapshotReason(v View) string {
 	t.data = t.data.Step(v.dataInput(recovery.CheckSnapshot))
 	return t.data.Gap.Reason
 }
 
 // PostponeSnapshot records that no donor could give a snapshot.
 func (t *Tracker) PostponeSnapshot() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.stepRecovery(recovery.DataInput{Event: recovery.InstallPostponed})
 	t.broadcast()
@@ -43,7 +43,7 @@ func (t *Tracker) PostponeSnapshot() {
 // SetDonor records that the region is installing the snapshot of donor. An empty donor records that the installation
 // has failed.
 func (t *Tracker) SetDonor(donor string) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	event := recovery.InstallBegun
 	if donor == "" {
@@ -55,10 +55,10 @@ func (t *Tracker) SetDonor(donor string) {
 
 // SnapshotInstalled records that a snapshot was committed. The region must still catch up with later writes (I13).
 func (t *Tracker) SnapshotJoined() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	clear(t.flows) // The jump in positions would distort the measured rates.
-	t.measure(t.view())
+	clear(t.rates) // The jump in positions would distort the measured rates.
+	t.updateRates(t.lockedView())
 	t.stepRecovery(recovery.DataInput{Event: recovery.Installed})
 	t.broadcast()
 }

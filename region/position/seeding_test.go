@@ -116,7 +116,7 @@ func TestNeed_BelowRetention(t *testing.T) {
 func TestNeed_Donors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := position.New("us", "us", time.Now)
-		tracker.Believe(region.World{Regions: []string{"eu", "ap", "af", "sa"}})
+		tracker.SetMembership(region.World{Regions: []string{"eu", "ap", "af", "sa"}})
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 1}))
 		far, near, unready, behind := report(eu, 9, nil), report(ap, 0, crdt.Vector{eu: 9}),
 			report(crdt.Origin{Region: "af", Epoch: 1}, 0, crdt.Vector{eu: 9}), report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 1})
@@ -145,7 +145,7 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 			a.Ready, a.Needs, e.Ready = apReady, apNeeds, euReady
 			tracker.Observe(a)
 			tracker.Observe(e)
-			tracker.Beat()
+			tracker.Heartbeat()
 		}
 		for name, c := range map[string]struct {
 			apReady, apNeeds, euReady bool

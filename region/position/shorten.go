@@ -8,14 +8,14 @@ import (
 
 // maxVectorLogs is how many logs a vector may name before Shorten shortens it. A hundred fit in 2 KiB, and most servers
 // accept 8 KiB of headers.
-const longVector = 100
+const maxVectorLogs = 100
 
 // Shorten returns a vector that is equivalent to vec and fits in an HTTP header. Each restart during a partition may
 // add a log to vectors. If vec has more than maxVectorLogs, Shorten omits the ended logs on which another entry in vec
 // depends, because a region that has applied that entry has applied those logs too (I6).
 func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	local := v.local
-	if len(vec) <= longVector || local == nil {
+	if len(vec) <= maxVectorLogs || local == nil {
 		return vec
 	}
 	var causes []Cause

@@ -11,18 +11,18 @@ import (
 
 func TestLengthen_RestoresOnlyWhatShortenOmits(t *testing.T) {
 	us := func(epoch uint32) crdt.Origin { return crdt.Origin{Region: "us", Epoch: epoch} }
-	const latest = longVector + 2
+	const latest = maxVectorLogs + 2
 	eu, former := crdt.Origin{Region: "eu", Epoch: 1}, crdt.Vector{}
 	for epoch := uint32(1); epoch < latest; epoch++ {
 		former[us(epoch)] = 3
 	}
 	former[eu] = 4
-	applied := joined(former, crdt.Vector{us(latest): 5})
+	applied := vectorMax(former, crdt.Vector{us(latest): 5})
 	tracker := New("us", "process", time.Now)
 	tracker.Advance(&Local{Origin: us(latest), Applied: applied, Stored: applied, Causes: map[string]Cause{
 		"us": {At: region.Position{Origin: us(latest), Seq: 2}, Deps: former},
 	}})
-	view := tracker.Look()
+	view := tracker.View()
 	short := view.Shorten(applied)
 	if whole := view.Lengthen(short); len(short) != 2 || !maps.Equal(whole, applied) {
 		t.Errorf("%s is lengthened to %s", short, whole)

@@ -15,27 +15,27 @@ import (
 // A report therefore stays pending until this region has applied the peer's logs up to the head in that report. Reports
 // of a peer that is not ready, or is replaying its stream, are ignored.
 type stability struct {
-	claimed crdt.Vector     // the applied positions in the pending report, or nil if none is pending
-	upTo    region.Position // the head of the peer's log in the pending report
-	settled crdt.Vector     // the applied positions in the last report that is no longer pending
+	pending     crdt.Vector     // the applied positions in the pending report, or nil if none is pending
+	pendingHead region.Position // the head of the peer's log in the pending report
+	settled     crdt.Vector     // the applied positions in the last report that is no longer pending
 
-	claimedBegun, settledBegun time.Time // the result of begunBefore for each of the two reports
-	claimedUntil, settledUntil time.Time // the result of writtenUntil for each of the two reports
+	pendingBegun, settledBegun time.Time // the result of begunBefore for each of the two reports
+	pendingUntil, settledUntil time.Time // the result of writtenUntil for each of the two reports
 }
 
 // observe makes r the pending report unless one is pending already. Replacing that one would keep reports from ever
 // settling under load.
 func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
-	if s.claimed == nil && r.Ready && !r.Salvaging {
-		s.claimed, s.upTo = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
-		s.claimedBegun, s.claimedUntil = begunBefore, until
+	if s.pending == nil && r.Ready && !r.Salvaging {
+		s.pending, s.pendingHead = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
+		s.pendingBegun, s.pendingUntil = begunBefore, until
 	}
 }
 
 // reportsConclusive reports whether the peers' reports account for every entry that may still arrive: each entry that
 // any region stores is applied here, or is covered by the head that its origin reports. A region whose database was
 // lost or restored may report a lower head than others store.
-func (v View) conclusive() bool {
+func (v View) reportsConclusive() bool {
 	if !v.acquainted() || !v.united(v.peers) || v.salvaging() {
 		return false
 	}
@@ -50,12 +50,12 @@ func (v View) conclusive() bool {
 // concurrent event can still arrive. De-registered peers count too, because they may return with earlier writes. The
 // vector is empty until every peer has reported.
 func (v View) Stable() crdt.Vector {
-	return v.lowest(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
+	return v.minimumWith(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
 }
 
 // AllReporting reports whether every peer has reported within ReportTimeout. A peer that has not may have been restored
 // since, and may lack events that Stable covers.
-func (v View) HearsAll() bool { return len(v.which(v.hears)) == len(v.peers) }
+func (v View) HearsAll() bool { return len(v.peersWhere(v.hears)) == len(v.peers) }
 
 // CompleteUntil returns a time on WorldClock such that every write that a peer began earlier is applied here or has
 // failed, however long its commit took. It is zero until every peer has reported.
@@ -85,7 +85,7 @@ func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 // AppliedByAll returns the last entry of each log that every registered peer has applied. Later entries must be
 // retained (I4).
 func (v View) AppliedByAll() crdt.Vector {
-	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.applied })
+	return v.minimumWith(v.registered(), func(p *peer) crdt.Vector { return p.applied })
 }
 
 // StoredByAll is the last entry of the own log that every registered peer has stored.
@@ -93,17 +93,17 @@ func (v View) StoredByAll() uint64 {
 	if v.local == nil {
 		return 0
 	}
-	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.stored })[v.local.Origin]
+	return v.minimumWith(v.registered(), func(p *peer) crdt.Vector { return p.stored })[v.local.Origin]
 }
 
 // minimumWith returns the elementwise minimum of this region's applied positions and of(p) for each of peers.
-func (v View) lowest(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector {
+func (v View) minimumWith(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return crdt.Vector{}
 	}
 	low := v.local.Applied
 	for _, p := range peers {
-		low = lower(low, of(p))
+		low = vectorMin(low, of(p))
 	}
 	return low
 }

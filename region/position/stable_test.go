@@ -22,19 +22,19 @@ func wantVector(t *testing.T, what string, got, want crdt.Vector) {
 // time it said what it had applied: that may be concurrent.
 func TestStable_NeedsThePeersLogUpToItsClaim(t *testing.T) {
 	tracker := track("us", 0, "eu")
-	wantVector(t, "with no database, stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "with no database, stable is", tracker.View().Stable(), nil)
 	tracker.Advance(has(us, 5, nil))
-	wantVector(t, "with nothing heard, stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "with nothing heard, stable is", tracker.View().Stable(), nil)
 	tracker.Observe(report(eu, 7, crdt.Vector{us: 4}))
-	wantVector(t, "with eu's entries under way, stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "with eu's entries under way, stable is", tracker.View().Stable(), nil)
 	tracker.Observe(report(eu, 9, crdt.Vector{us: 5})) // later claims do not hold the first one up
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 6}))
-	wantVector(t, "with one entry under way, stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "with one entry under way, stable is", tracker.View().Stable(), nil)
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 7}))
-	wantVector(t, "with eu at 7, stable is", tracker.Look().Stable(), crdt.Vector{us: 4, eu: 7})
+	wantVector(t, "with eu at 7, stable is", tracker.View().Stable(), crdt.Vector{us: 4, eu: 7})
 	tracker.Observe(report(eu, 9, crdt.Vector{us: 5}))
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 9}))
-	wantVector(t, "with eu at 9, stable is", tracker.Look().Stable(), crdt.Vector{us: 5, eu: 9})
+	wantVector(t, "with eu at 9, stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 9})
 }
 
 // Stable counts every peer, for one that is lost may come back with what it wrote;
@@ -44,25 +44,25 @@ func TestStable_CountsEveryPeerKeptTheRegistered(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 5, crdt.Vector{eu: 3}))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 4}))
-		wantVector(t, "with ap unheard, stable is", tracker.Look().Stable(), nil)
-		wantVector(t, "with ap unheard, kept is", tracker.Look().AppliedByAll(), nil)
+		wantVector(t, "with ap unheard, stable is", tracker.View().Stable(), nil)
+		wantVector(t, "with ap unheard, kept is", tracker.View().AppliedByAll(), nil)
 		wantFetched(t, tracker, 0)
 		behind := report(ap, 0, crdt.Vector{us: 1, eu: 2})
 		behind.Stored = crdt.Vector{us: 3, eu: 3}
 		tracker.Observe(behind)
-		wantVector(t, "stable is", tracker.Look().Stable(), crdt.Vector{us: 1, eu: 2})
-		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 1, eu: 2})
+		wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 1, eu: 2})
+		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 1, eu: 2})
 		wantFetched(t, tracker, 3)
 		tracker.SetRegistered("ap", false)
-		wantVector(t, "without ap, stable is", tracker.Look().Stable(), crdt.Vector{us: 1, eu: 2})
-		wantVector(t, "without ap, kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 4, eu: 3})
+		wantVector(t, "without ap, stable is", tracker.View().Stable(), crdt.Vector{us: 1, eu: 2})
+		wantVector(t, "without ap, kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 4, eu: 3})
 		wantFetched(t, tracker, 4)
 	})
 }
 
 func wantFetched(t *testing.T, tracker *position.Tracker, want uint64) {
 	t.Helper()
-	if got := tracker.Look().StoredByAll(); got != want {
+	if got := tracker.View().StoredByAll(); got != want {
 		t.Errorf("fetched up to %d, want %d", got, want)
 	}
 }
@@ -75,9 +75,9 @@ func TestStable_WaitsForThePeerToBeReady(t *testing.T) {
 	restored := report(eu2, 0, crdt.Vector{us: 5, eu: 3})
 	restored.Ready = false
 	tracker.Observe(restored)
-	wantVector(t, "stable is", tracker.Look().Stable(), nil)
+	wantVector(t, "stable is", tracker.View().Stable(), nil)
 	tracker.Observe(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
-	wantVector(t, "once eu is ready, stable is", tracker.Look().Stable(), crdt.Vector{us: 5, eu: 3})
+	wantVector(t, "once eu is ready, stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3})
 }
 
 // A peer was lost and has come back under a new epoch. What it wrote before, and another
@@ -90,8 +90,8 @@ func TestStable_WaitsForFormerLogs(t *testing.T) {
 		holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
 		holder.Stored = crdt.Vector{us: 5, eu: 4}
 		tracker.Observe(holder)
-		wantVector(t, "stable is", tracker.Look().Stable(), nil)
+		wantVector(t, "stable is", tracker.View().Stable(), nil)
 		tracker.Advance(has(us, 5, crdt.Vector{eu: 4}))
-		wantVector(t, "stable is", tracker.Look().Stable(), crdt.Vector{us: 5, eu: 3})
+		wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3})
 	})
 }

@@ -9,36 +9,36 @@ import (
 
 // maxRetryInterval bounds the time between two attempts of a merge. If no attempt follows, no peer offers the entries
 // any more.
-const retriedWithin = time.Minute
+const maxRetryInterval = time.Minute
 
 // mergeStall describes a series of failed merges. It ends when the region has stored and applied the entries of the
 // first failure. The success of another merge does not end it, because other logs may proceed.
-type stall struct {
+type mergeStall struct {
 	first, last     time.Time // the times of the first and the last failure
 	err             string    // the error of the last failure
 	stored, applied crdt.Vector
 	withdrawn       bool // whether the region has stopped serving because of the stall
 }
 
-func (s *stall) passed(stored, applied crdt.Vector) bool {
+func (s *mergeStall) resolvedBy(stored, applied crdt.Vector) bool {
 	return stored.Covers(s.stored) && applied.Covers(s.applied)
 }
 
 // MergeFailed records that the writer could not store and apply the logs up to these positions.
 func (t *Tracker) MergeFailed(stored, applied crdt.Vector, err error) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	v := t.view()
+	v := t.lockedView()
 	if !v.MergeFails() {
-		t.stall = stall{first: v.at, stored: stored, applied: applied, withdrawn: t.stall.withdrawn}
+		t.stall = mergeStall{first: v.at, stored: stored, applied: applied, withdrawn: t.stall.withdrawn}
 	}
 	t.stall.last, t.stall.err = v.at, oneLine(err)
-	t.stir()
+	t.broadcastStatus()
 }
 
 // MergeFails reports whether a merge has failed, and has not succeeded since.
 func (v View) MergeFails() bool {
-	return v.at.Sub(v.stall.last) < retriedWithin && !v.stall.passed(v.local.Stored, v.local.Applied)
+	return v.at.Sub(v.stall.last) < maxRetryInterval && !v.stall.resolvedBy(v.local.Stored, v.local.Applied)
 }
 
 // WhyStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
@@ -52,21 +52,21 @@ func (v View) WhyStalled() string {
 // healthyPeersSuffice reports whether most reporting peers are ready, are merging, and have the entries that fail here.
 // One such peer is not enough: the origin of an entry always has it, so a bad entry would send all clients to that one
 // region.
-func (v View) replaceable() bool {
-	healthy := v.which(func(p *peer) bool {
-		return v.hears(p) && p.report.Ready && !p.report.Stalled && v.stall.passed(p.report.Stored, p.report.Applied)
+func (v View) healthyPeersSuffice() bool {
+	healthy := v.peersWhere(func(p *peer) bool {
+		return v.hears(p) && p.report.Ready && !p.report.Stalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
 	})
-	return 2*len(healthy) > len(v.which(v.hears))
+	return 2*len(healthy) > len(v.peersWhere(v.hears))
 }
 
 // updateWithdrawal returns why failing merges keep the region from serving, or "" if they do not. It marks the region
 // as stale when they resume. A region with a full disk still serves reads.
-func (t *Tracker) withdraw(v View) string {
+func (t *Tracker) updateWithdrawal(v View) string {
 	why := v.WhyStalled()
 	if why == "" && t.stall.withdrawn {
 		t.markStale("merging has resumed")
 	}
-	t.stall.withdrawn = why != "" && !t.data.AllowStale && !t.local.Full && v.replaceable()
+	t.stall.withdrawn = why != "" && !t.data.AllowStale && !t.local.DiskFull && v.healthyPeersSuffice()
 	if !t.stall.withdrawn {
 		return ""
 	}

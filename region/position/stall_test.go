@@ -31,7 +31,7 @@ func TestStall_WhoGoesOnServing(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			tracker, local := track("us", 0, "eu", "ap"), has(us, 1, nil)
-			local.Full = c.full
+			local.DiskFull = c.full
 			tracker.Advance(local)
 			tracker.Observe(report(eu, 0, nil))
 			tracker.Observe(lacking)
@@ -46,12 +46,12 @@ func TestStall_WhoGoesOnServing(t *testing.T) {
 					tracker.Observe(r)
 				}
 			}
-			if r := tracker.Readiness(); r.Ready != c.serves || !strings.HasSuffix(tracker.Look().WhyStalled(), "refused") {
-				t.Errorf("%s: %+v, stalled by %q", name, r, tracker.Look().WhyStalled())
+			if r := tracker.Readiness(); r.Ready != c.serves || !strings.HasSuffix(tracker.View().WhyStalled(), "refused") {
+				t.Errorf("%s: %+v, stalled by %q", name, r, tracker.View().WhyStalled())
 			}
 			tracker.Observe(report(eu, 2, nil))
 			tracker.Advance(has(us, 1, entry))
-			if r := tracker.Readiness(); r.Ready != c.serves || tracker.Look().MergeFails() {
+			if r := tracker.Readiness(); r.Ready != c.serves || tracker.View().MergeFails() {
 				t.Errorf("%s: while it catches up: %+v", name, r)
 			}
 		})

@@ -6,11 +6,11 @@ import (
 )
 
 // peerStores reports whether p has all entries of vec in its database.
-func (v View) stores(p *peer, vec crdt.Vector) bool {
+func (v View) peerStores(p *peer, vec crdt.Vector) bool {
 	for log, seq := range vec {
 		has := p.stored[log]
 		if v.local != nil && log == v.local.Origin {
-			has = p.confirmed
+			has = p.acknowledgedSeq
 		}
 		if has < seq {
 			return false

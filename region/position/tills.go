@@ -26,7 +26,7 @@ func (v View) Tills() region.Tills {
 
 // StockReleaser returns the only region that may release frozen stock. If two could, both might put the same units on
 // sale.
-func (v View) Releaser() string {
+func (v View) StockReleaser() string {
 	if len(v.peers) == 0 {
 		return v.self
 	}
@@ -35,12 +35,12 @@ func (v View) Releaser() string {
 
 // WhyNotReleasing returns why the region must not release frozen stock now, or "" if it may. It needs all regions,
 // because any of them may store sales or a release that this region lacks.
-func (v View) WhyUnreleased() string {
-	if away := v.Away(); len(away) > 0 {
+func (v View) WhyNotReleasing() string {
+	if away := v.UnavailablePeers(); len(away) > 0 {
 		return fmt.Sprintf("a release of stock waits until %s is back, or removed from topology.yaml", strings.Join(away, " and "))
 	}
-	if v.Releaser() != v.self {
-		return v.Releaser() + " releases stock"
+	if v.StockReleaser() != v.self {
+		return v.StockReleaser() + " releases stock"
 	}
 	for _, p := range v.peers {
 		for log, seq := range p.report.Stored {

@@ -15,15 +15,15 @@ type Tracker struct {
 
 	mu sync.Mutex
 	facts
-	floors     crdt.Vector // the first entry of each log that this region retains
-	recent     recentEntries
-	standing   Standing // this region's election state, as sent in reports
-	question   Question // the last probe sent to the peers
-	urgent     bool     // whether a change must be reported without delay
-	distrusted bool     // whether the database's list of registered peers is outdated by a rollback
+	floors               crdt.Vector // the first entry of each log that this region retains
+	recent               recentEntries
+	electionState        ElectionState // this region's election state, as sent in reports
+	question             Question      // the last probe sent to the peers
+	reportNow            bool          // whether a change must be reported without delay
+	registrationOutdated bool          // whether the database's list of registered peers is outdated by a rollback
 
-	copied atomic.Pointer[facts]     // the copy of the facts that views share, or nil after a change
-	ready  atomic.Pointer[Readiness] // the last result of Readiness, or nil after a change
+	sharedFacts atomic.Pointer[facts]     // the copy of the facts that views share, or nil after a change
+	ready       atomic.Pointer[Readiness] // the last result of Readiness, or nil after a change
 }
 
 // New returns a tracker for the region self. No other process may ever have the same
@@ -31,8 +31,8 @@ type Tracker struct {
 func New(self, instance string, now func() time.Time) *Tracker {
 	t := &Tracker{now: now, question: Question{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
 	t.facts = facts{
-		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, flows: map[crdt.Origin]flow{},
-		changed: make(chan struct{}), stirred: make(chan struct{}),
+		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
+		changed: make(chan struct{}), statusChanged: make(chan struct{}),
 	}
 	t.markStale("starting")
 	return t
@@ -40,32 +40,32 @@ func New(self, instance string, now func() time.Time) *Tracker {
 
 // View returns an immutable view of the current state. It takes no lock unless the state has changed since the last
 // call.
-func (t *Tracker) Look() View {
+func (t *Tracker) View() View {
 	at, clock := time.Now(), t.now() // The time is read first, so that the age of a report is never overestimated.
-	return View{t.published(), at, clock}
+	return View{t.currentFacts(), at, clock}
 }
 
-// published returns an immutable copy of the facts.
-func (t *Tracker) published() *facts {
-	if f := t.copied.Load(); f != nil {
+// currentFacts returns an immutable copy of the facts.
+func (t *Tracker) currentFacts() *facts {
+	if f := t.sharedFacts.Load(); f != nil {
 		return f
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.copied.Load() == nil {
-		t.copied.Store(t.clone())
+	if t.sharedFacts.Load() == nil {
+		t.sharedFacts.Store(t.clone())
 	}
-	return t.copied.Load()
+	return t.sharedFacts.Load()
 }
 
 // lockForUpdate locks t and discards the shared copy of its facts. View blocks until t is unlocked.
-func (t *Tracker) lock() {
+func (t *Tracker) lockForUpdate() {
 	t.mu.Lock()
-	t.copied.Store(nil)
+	t.sharedFacts.Store(nil)
 }
 
 // lockedView returns a view that shares its facts with t. It is valid only while t is locked.
-func (t *Tracker) view() View { return View{&t.facts, time.Now(), t.now()} }
+func (t *Tracker) lockedView() View { return View{&t.facts, time.Now(), t.now()} }
 
 func (t *Tracker) broadcast() {
 	t.ready.Store(nil)
@@ -74,14 +74,14 @@ func (t *Tracker) broadcast() {
 }
 
 // broadcastStatus wakes all waiters, including those that ignore changes of positions.
-func (t *Tracker) stir() {
-	close(t.stirred)
-	t.stirred = make(chan struct{})
+func (t *Tracker) broadcastStatus() {
+	close(t.statusChanged)
+	t.statusChanged = make(chan struct{})
 	t.broadcast()
 }
 
 // Local is the last committed state; nil before the writer has opened the database.
-func (t *Tracker) Local() *Local { return t.published().local }
+func (t *Tracker) Local() *Local { return t.currentFacts().local }
 
 // Vector returns the region's applied positions, for the X-Version-Vector of a response. Callers must call it before
 // they read the row, and must not modify the result.
@@ -94,4 +94,4 @@ func (t *Tracker) Vector() crdt.Vector {
 
 // Replacements returns how often the database was replaced by a copy that lacks data. If the count changes during a
 // read, the row may be older than a vector taken before the read.
-func (t *Tracker) Replacements() uint64 { return t.published().replaced }
+func (t *Tracker) Replacements() uint64 { return t.currentFacts().replacements }

@@ -97,12 +97,12 @@ func TestWaitStored(t *testing.T) {
 func TestDistrust(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
 	tracker.RestorePeer("eu", false, time.Now(), nil, nil)
-	if n := tracker.Look().NumRegistered(); n != 1 {
+	if n := tracker.View().NumRegistered(); n != 1 {
 		t.Errorf("%d peers are registered, want 1", n)
 	}
 	tracker.RegisterAll()
 	tracker.RestorePeer("ap", false, time.Now(), nil, nil)
-	if n := tracker.Look().NumRegistered(); n != 2 {
+	if n := tracker.View().NumRegistered(); n != 2 {
 		t.Errorf("%d peers are registered, want 2", n)
 	}
 }
@@ -115,14 +115,14 @@ func TestRemember(t *testing.T) {
 		tracker.RestorePeer("eu", true, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
 		tracker.RestorePeer("xx", true, earlier, nil, nil)
 		wantFetched(t, tracker, 7)
-		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 6})
-		wantVector(t, "stable is", tracker.Look().Stable(), nil) // it says nothing of eu's own log
-		if p := tracker.Look().Peers()[0]; p.Heard || !p.Reported.Equal(earlier) {
+		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 6})
+		wantVector(t, "stable is", tracker.View().Stable(), nil) // it says nothing of eu's own log
+		if p := tracker.View().Peers()[0]; p.Heard || !p.Reported.Equal(earlier) {
 			t.Errorf("%+v", p)
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 8}))
 		tracker.RestorePeer("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		if p := tracker.Look().Peers()[0]; !p.Heard || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
+		if p := tracker.View().Peers()[0]; !p.Heard || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
 			t.Errorf("%+v", p)
 		}
 	})

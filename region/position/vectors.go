@@ -6,15 +6,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// joined returns the elementwise maximum of a and b, and changes neither.
-func joined(a, b crdt.Vector) crdt.Vector {
+// vectorMax returns the elementwise maximum of a and b, and changes neither.
+func vectorMax(a, b crdt.Vector) crdt.Vector {
 	a = a.Clone()
 	a.Join(b)
 	return a
 }
 
-// lower returns the elementwise minimum of v and to.
-func lower(v, to crdt.Vector) crdt.Vector {
+// vectorMin returns the elementwise minimum of v and to.
+func vectorMin(v, to crdt.Vector) crdt.Vector {
 	low := make(crdt.Vector, len(v))
 	for log, seq := range v {
 		low[log] = min(seq, to[log])

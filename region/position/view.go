@@ -24,32 +24,32 @@ type facts struct {
 	self     string
 	instance string // the ID of this process, which peers echo
 
-	local    *Local
-	replaced uint64                 // how often the database was replaced by a copy that lacks data
-	peers    []*peer                // the other regions, sorted by name
-	witness  *peer                  // the voter that stores no data, or nil if there is none
-	removed  map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	parting  map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
-	flows    map[crdt.Origin]flow
-	sought   crdt.Vector // the positions last passed to Tracker.RelayEarly
+	local        *Local
+	replacements uint64                 // how often the database was replaced by a copy that lacks data
+	peers        []*peer                // the other regions, sorted by name
+	witness      *peer                  // the voter that stores no data, or nil if there is none
+	removed      map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
+	parting      map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
+	rates        map[crdt.Origin]logRates
+	relayEarly   crdt.Vector // the positions last passed to Tracker.RelayEarly
 
 	heartbeat   time.Time // when the writer last showed that it is alive
 	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
 
-	data      recovery.Data
-	receipts  receipts
-	agreement agreement
-	meeting   meeting
-	pins      pinning
-	stall     stall
+	data       recovery.Data
+	deliveries deliveries
+	membership membership
+	meeting    meeting
+	pins       pinState
+	stall      mergeStall
 
-	leaving  time.Time    // when the region began to leave the world, or zero
-	without  region.World // the membership that continues after the region has left
-	sealed   time.Time    // when the region stopped storing the entries of others, or zero
-	gathered time.Time    // since when all regions have been reachable and ready, or zero
+	leavingSince   time.Time    // when the region began to leave the world, or zero
+	remainingWorld region.World // the membership that continues after the region has left
+	sealedAt       time.Time    // when the region stopped storing the entries of others, or zero
+	allReadySince  time.Time    // since when all regions have been reachable and ready, or zero
 
-	changed chan struct{} // closed and replaced whenever anything above changes
-	stirred chan struct{} // like changed, but not closed when only positions change
+	changed       chan struct{} // closed and replaced whenever anything above changes
+	statusChanged chan struct{} // like changed, but not closed when only positions change
 }
 
 // clone returns a copy that later changes of f do not affect.
@@ -62,8 +62,8 @@ func (f *facts) clone() *facts {
 	if f.witness != nil {
 		c.witness = new(*f.witness)
 	}
-	c.removed, c.flows, c.meeting = maps.Clone(f.removed), maps.Clone(f.flows), f.meeting.clone()
-	c.parting, c.receipts.open = maps.Clone(f.parting), slices.Clone(f.receipts.open)
+	c.removed, c.rates, c.meeting = maps.Clone(f.removed), maps.Clone(f.rates), f.meeting.clone()
+	c.parting, c.deliveries.open = maps.Clone(f.parting), slices.Clone(f.deliveries.open)
 	return &c
 }
 
@@ -71,10 +71,10 @@ func (f *facts) clone() *facts {
 func (v View) Local() *Local { return v.local }
 
 // Replacements returns how often the database was replaced by a copy that lacks data.
-func (v View) Replacements() uint64 { return v.replaced }
+func (v View) Replacements() uint64 { return v.replacements }
 
 // Changed returns a channel that is closed when the view is outdated.
 func (v View) Changed() <-chan struct{} { return v.changed }
 
 // StatusChanged returns a channel that is closed when anything other than positions has changed.
-func (v View) StatusChanged() <-chan struct{} { return v.stirred }
+func (v View) StatusChanged() <-chan struct{} { return v.statusChanged }

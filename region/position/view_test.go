@@ -28,10 +28,10 @@ func TestView_IsImmutable(t *testing.T) {
 			func() { tracker.Observe(report(ap, 3, crdt.Vector{us: 1, eu: 5})) },
 			func() { tracker.RestorePeer("sa", true, time.Now(), nil, nil) },
 			func() { time.Sleep(3 * time.Second) },
-			func() { tracker.Beat() },
+			func() { tracker.Heartbeat() },
 			func() { tracker.Advance(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },
 			func() { tracker.SetRegistered("eu", false) },
-			func() { tracker.Believe(region.World{Regions: []string{"eu", "us"}, Witness: true}) },
+			func() { tracker.SetMembership(region.World{Regions: []string{"eu", "us"}, Witness: true}) },
 			func() { tracker.Observe(report(crdt.Origin{Region: region.Witness, Epoch: 1}, 0, crdt.Vector{})) },
 			func() { tracker.Leave(region.World{}) },
 		} {
@@ -41,7 +41,7 @@ func TestView_IsImmutable(t *testing.T) {
 					t.Fatalf("change %d altered a view from\n%s\nto\n%s", i, was, is)
 				}
 			}
-			view := tracker.Look()
+			view := tracker.View()
 			if earlier[answers(view)] = view; len(earlier) != i+1 {
 				t.Fatalf("a new view does not show change %d", i)
 			}

@@ -9,12 +9,12 @@ import (
 )
 
 // ElectionState is a region's part in the election of handle leaders (package election). Reports carry it to the peers.
-type Standing struct {
-	Vote     *region.Vote
-	Blank    bool // whether the region's database has no stored vote
-	Proposes *region.Proposal
-	Able     bool
-	Resigned map[string]uint64
+type ElectionState struct {
+	Vote         *region.Vote
+	NoStoredVote bool // whether the region's database has no stored vote
+	Proposes     *region.Proposal
+	Able         bool
+	Resigned     map[string]uint64
 }
 
 // Probe is a request that peers echo at once. An echo shows that the peer's report was made after Sent.
@@ -27,25 +27,25 @@ type Question struct {
 func (q Question) AnsweredBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
 
 // SetElectionState reports s to the peers at once, unless it is unchanged.
-func (t *Tracker) SetStanding(s Standing) {
-	t.lock()
+func (t *Tracker) SetElectionState(s ElectionState) {
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	if reflect.DeepEqual(s, t.standing) {
+	if reflect.DeepEqual(s, t.electionState) {
 		return
 	}
-	t.standing, t.urgent = s, true
-	t.stir()
+	t.electionState, t.reportNow = s, true
+	t.broadcastStatus()
 }
 
 // SendProbe sends a new probe to all peers, and returns it.
 func (t *Tracker) Ask() Question {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	return t.ask()
 }
 
 func (t *Tracker) ask() Question {
-	t.question, t.urgent = Question{t.question.N + 1, time.Now()}, true
+	t.question, t.reportNow = Question{t.question.N + 1, time.Now()}, true
 	t.broadcast()
 	return t.question
 }
@@ -55,7 +55,7 @@ const inquireEvery = 100 * time.Millisecond
 
 // RequestReports asks the peers to report their positions, unless a probe was just sent.
 func (t *Tracker) RequestReports() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	if time.Since(t.question.Sent) >= inquireEvery {
 		t.ask()
@@ -64,7 +64,7 @@ func (t *Tracker) RequestReports() {
 
 // RelayEarly requests that entries up to v are relayed as soon as their origin has not reported for FailoverTimeout.
 func (t *Tracker) RelayEarly(v crdt.Vector) {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.sought = v
+	t.relayEarly = v
 }

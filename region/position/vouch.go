@@ -11,14 +11,14 @@ import (
 // A region that restarts asks its peers how much of its log they store (I14). If a peer responded while it might still
 // store entries received earlier, the region could reuse their numbers. A report therefore acknowledges a peer's new
 // round only after all deliveries have ended that began before the round was first seen.
-type receipts struct {
+type deliveries struct {
 	begun  uint64
 	open   []uint64 // the numbers of the deliveries in progress, in ascending order
 	unsure bool     // whether a commit of peers' entries has an unknown outcome
 }
 
 // ended reports whether the first n deliveries have ended.
-func (r *receipts) ended(n uint64) bool { return !r.unsure && (len(r.open) == 0 || r.open[0] > n) }
+func (r *deliveries) ended(n uint64) bool { return !r.unsure && (len(r.open) == 0 || r.open[0] > n) }
 
 // roundID identifies one request of a peer for current positions: the peer's process, and the number of its round.
 type question struct {
@@ -29,7 +29,7 @@ type question struct {
 func asked(r region.Report) question { return question{r.Instance, r.Round} }
 
 // mayAcknowledge reports whether this region may acknowledge the current round of p.
-func (v View) vouches(p *peer) bool { return v.receipts.ended(p.received) }
+func (v View) vouches(p *peer) bool { return v.deliveries.ended(p.deliveriesBefore) }
 
 // owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
 func (v View) owesAnswer() bool {
@@ -46,7 +46,7 @@ func (v View) united(peers []*peer) bool {
 		if q.lastSeen.IsZero() {
 			continue
 		}
-		if !v.vouches(q) || !v.answers(q) || !v.agrees(q) {
+		if !v.vouches(q) || !v.answers(q) || !v.sameTopology(q) {
 			return false
 		}
 		for _, p := range peers {

@@ -21,13 +21,13 @@ func TestReport_AnswersWhenWhatCameBeforeIsStored(t *testing.T) {
 			_, all, _ := survey(there)
 			return all
 		}
-		before := here.Receive()
+		before := here.BeginDelivery()
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
 		if answered() {
 			t.Error("eu answers while it may store more")
 		}
-		later := here.Receive()
+		later := here.BeginDelivery()
 		defer later()
 		before()
 		time.Sleep(20 * time.Millisecond)

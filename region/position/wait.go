@@ -13,21 +13,21 @@ import (
 // for entries that were lost with the region that wrote them.
 func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	since, wait := time.Now(), t.wait
-	if t.Look().mayBeNew(v, since) {
-		wait = t.waitPeers
+	if t.View().mayNameNewEpoch(v, since) {
+		wait = t.waitProbing
 	}
 	return wait(ctx, func() bool {
 		if t.local == nil || t.local.Applied.Covers(v) {
 			return t.local != nil
 		}
-		view := t.view()
-		return t.local.Applied.Covers(view.WithoutLost(v)) && !view.mayBeNew(v, since)
+		view := t.lockedView()
+		return t.local.Applied.Covers(view.WithoutLost(v)) && !view.mayNameNewEpoch(v, since)
 	})
 }
 
 // WaitLogEnded waits until the region has begun another log than log. It returns ctx's error if ctx ends first.
-func (t *Tracker) WaitEnd(ctx context.Context, log crdt.Origin) error {
-	return t.await(ctx, &t.stirred, func() bool { return t.local != nil && t.local.Origin != log })
+func (t *Tracker) WaitLogEnded(ctx context.Context, log crdt.Origin) error {
+	return t.waitOn(ctx, &t.statusChanged, func() bool { return t.local != nil && t.local.Origin != log })
 }
 
 // WaitStored waits until one registered peer has v in its database or, if all is true, until every one has. If the
@@ -38,20 +38,20 @@ func (t *Tracker) WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 
 // WaitConfirmed is like WaitStored, but ignores peers with another topology.yaml. Decisions about handles use it.
 func (t *Tracker) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
-	return t.waitStored(ctx, v, all, View.agrees)
+	return t.waitStored(ctx, v, all, View.sameTopology)
 }
 
 func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, counts func(View, *peer) bool) error {
-	wait := t.waitPeers
-	if t.Look().reportedAtOnce(v) {
+	wait := t.waitProbing
+	if t.View().reportedAtOnce(v) {
 		wait = t.wait
 	}
 	return wait(ctx, func() bool {
-		view, have, registered := t.view(), 0, 0
+		view, have, registered := t.lockedView(), 0, 0
 		for _, p := range t.peers {
 			if p.registered {
 				registered++
-				if counts(view, p) && view.stores(p, v) {
+				if counts(view, p) && view.peerStores(p, v) {
 					have++
 				}
 			}
@@ -62,14 +62,14 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 
 // WaitStoredByQuorum waits until enough accepts the set of regions that store v. A peer belongs to the set only if
 // counts accepts its last report. It returns ctx's error if ctx ends first.
-func (t *Tracker) WaitAmong(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
+func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
 	return t.wait(ctx, func() bool {
 		return t.local != nil && enough(func(name string) bool {
 			if name == t.self {
 				return t.local.Stored.Covers(v)
 			}
 			p := t.peer(name)
-			return p != nil && counts(&p.report) && t.view().stores(p, v)
+			return p != nil && counts(&p.report) && t.lockedView().peerStores(p, v)
 		})
 	})
 }
@@ -79,13 +79,13 @@ func (t *Tracker) WaitAmong(ctx context.Context, v crdt.Vector, counts func(*reg
 func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error {
 	return t.wait(ctx, func() bool {
 		return !slices.ContainsFunc(t.peers, func(p *peer) bool {
-			return slices.Contains(regions, p.name) && !p.applied.Covers(v) && t.view().silent(p) < Absent
+			return slices.Contains(regions, p.name) && !p.applied.Covers(v) && t.lockedView().silent(p) < Absent
 		})
 	})
 }
 
 // waitProbing is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
-func (t *Tracker) waitPeers(ctx context.Context, done func() bool) error {
+func (t *Tracker) waitProbing(ctx context.Context, done func() bool) error {
 	for every := time.Duration(0); ; every = inquireEvery {
 		soon, stop := context.WithTimeout(ctx, every)
 		err := t.wait(soon, done)
@@ -99,15 +99,15 @@ func (t *Tracker) waitPeers(ctx context.Context, done func() bool) error {
 
 // wait blocks until done, which is called with t locked, returns true.
 func (t *Tracker) wait(ctx context.Context, done func() bool) error {
-	return t.await(ctx, &t.changed, done)
+	return t.waitOn(ctx, &t.changed, done)
 }
 
 // waitOn blocks until done returns true. It calls done with t locked, and again whenever *signal is closed. signal is
 // &t.changed or &t.statusChanged.
-func (t *Tracker) await(ctx context.Context, news *chan struct{}, done func() bool) error {
+func (t *Tracker) waitOn(ctx context.Context, signal *chan struct{}, done func() bool) error {
 	for {
 		t.mu.Lock()
-		ok, changed := done(), *news
+		ok, changed := done(), *signal
 		t.mu.Unlock()
 		if ok {
 			return nil

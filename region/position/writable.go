@@ -12,11 +12,11 @@ import (
 
 // heartbeatTimeout is how long the writer may send no heartbeat before its region is not eligible to lead handles. The
 // writer sends one every second.
-const stalls = 2500 * time.Millisecond
+const heartbeatTimeout = 2500 * time.Millisecond
 
 // CanCommit reports whether the writer is alive, and has a database that takes writes.
 func (v View) CanCommit() bool {
-	return v.local != nil && !v.local.Full && v.writerError == "" && v.at.Sub(v.heartbeat) < stalls
+	return v.local != nil && !v.local.DiskFull && v.writerError == "" && v.at.Sub(v.heartbeat) < heartbeatTimeout
 }
 
 // CanSettle reports whether the writer could now commit or abort a reservation of handles for a batch of this region
@@ -25,7 +25,7 @@ func (v View) CanSettle() bool { return v.CanCommit() && v.WhyLeaving() == "" &&
 
 // WhyLeaving returns why the region accepts no more writes if it is leaving the world, and "" otherwise.
 func (v View) WhyLeaving() string {
-	if v.leaving.IsZero() {
+	if v.leavingSince.IsZero() {
 		return ""
 	}
 	return "topology.yaml does not have this region any more"
@@ -34,17 +34,17 @@ func (v View) WhyLeaving() string {
 // Sealed reports whether the leaving region has stopped storing the entries of others, so that it acknowledges no more
 // writes.
 func (v View) Sealed() bool {
-	return !v.sealed.IsZero()
+	return !v.sealedAt.IsZero()
 }
 
 // PeersWithout returns the peers whose last report shows that their build lacks a feature.
-func (v View) PeersWithout(than region.Feature) []string {
-	return names(v.which(func(p *peer) bool { return !p.lastSeen.IsZero() && !than(&p.report) }))
+func (v View) PeersWithout(feature region.Feature) []string {
+	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.report) }))
 }
 
 // newerBuildHint returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
 // otherwise.
-func (v View) newerBuild(name string) string {
+func (v View) newerBuildHint(name string) string {
 	if p := v.peer(name); p != nil && p.report.Format > format.Newest {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
 	}
@@ -53,7 +53,7 @@ func (v View) newerBuild(name string) string {
 
 // AllReadFormat reports whether every peer can read entries of that version. Unlike WhyFormatUnavailable it is cheap
 // enough for each commit.
-func (v View) AllRead(version format.Version) bool {
+func (v View) AllReadFormat(version format.Version) bool {
 	inUse := v.local != nil && v.local.Format >= version
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		if p.lastSeen.IsZero() {
@@ -65,14 +65,14 @@ func (v View) AllRead(version format.Version) bool {
 
 // WhyFormatUnavailable returns why the region must not write events of a version yet, or "" if it may. version must be
 // format.Deletion or later, and what names such events in the message.
-func (v View) WhyUnread(version format.Version, what string) string {
+func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 	switch older := v.PeersWithout(region.ReadsFormat(version)); {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
 	case v.local != nil && v.local.Format >= version:
 		return ""
 	}
-	if unheard := names(v.which(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
+	if unheard := peerNames(v.peersWhere(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
 		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unheard, " and "))
 	}
 	return ""

@@ -14,7 +14,7 @@ import (
 
 func wantUneditable(t *testing.T, tracker *position.Tracker, want string) {
 	t.Helper()
-	if why := tracker.Look().WhyUnwritable(region.Text); (why == "") != (want == "") || !strings.Contains(why, want) {
+	if why := tracker.View().WhyUnwritable(region.Text); (why == "") != (want == "") || !strings.Contains(why, want) {
 		t.Errorf("got %q, want %q", why, want)
 	}
 }
@@ -83,11 +83,11 @@ func TestMet_NotByAPeerThatIsUnmet(t *testing.T) {
 	tracker.Advance(has(us, 0, nil))
 	r := report(eu, 0, nil)
 	r.Ready, r.Unmet = true, true
-	if tracker.Observe(r); tracker.Look().Met() {
+	if tracker.Observe(r); tracker.View().Met() {
 		t.Error("the region is met by a peer that is unmet")
 	}
 	r.Unmet = false
-	if tracker.Observe(r); !tracker.Look().Met() {
+	if tracker.Observe(r); !tracker.View().Met() {
 		t.Error("the region is not met by a peer that is met")
 	}
 }

@@ -29,7 +29,7 @@ func answer(out http.ResponseWriter, page any) {
 }
 
 func (w *Witness) world() region.WorldStatus {
-	world := w.voter.tracker.Look().World()
+	world := w.voter.tracker.View().World()
 	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.Undecided(), Homes: w.voter.election.Homes()}
 	if a := w.voter.election.Assignment(); a != nil {
 		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members

@@ -74,7 +74,7 @@ func (v *Voter) Follow(t *topology.Topology) error {
 		v.peers[name] = p
 	}
 	v.topology = t
-	v.tracker.Believe(t.World())
+	v.tracker.SetMembership(t.World())
 	return nil
 }
 
@@ -97,7 +97,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 			case <-ctx.Done():
 				return nil
 			case <-beat.C:
-				v.tracker.Beat()
+				v.tracker.Heartbeat()
 			case next := <-changes:
 				if err := v.Follow(next); err != nil {
 					v.parts.Reloads.Refuse(v.parts.Logger, err)

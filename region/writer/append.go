@@ -132,7 +132,7 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 // planCommit applies the merged entries of g and then its writes to the affected rows in memory, and builds a log entry
 // from the writes' events. It returns nil if there is nothing to commit.
 func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
-	view := w.tracker.Look()
+	view := w.tracker.View()
 	now := view.WorldClock()
 	rows, err := w.fill(ctx, g, now)
 	if err != nil {
@@ -144,7 +144,7 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.Look()
+	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.View()
 	p.Tills, p.Collected = view.Tills(), &w.collected
 	p.Tills.Own = w.session.Till().Name
 	for i := range g.members {

@@ -83,10 +83,10 @@ func (w *Writer) advance(stores ...*region.Entry) {
 	}
 	state := w.ownLog.State
 	w.tracker.Advance(&position.Local{
-		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Sums: sums,
+		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
 		Log: state, Doubt: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
-		Full: !w.disk.since.IsZero(), Format: head.Format,
+		DiskFull: !w.disk.since.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),
 		Awaited: w.awaited,
 	})

@@ -26,11 +26,11 @@ func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 	if local == nil {
 		return 0, region.Checksum{}
 	}
-	return local.Stored[log], local.Sums[log]
+	return local.Stored[log], local.Checksums[log]
 }
 
 // BeginDelivery records that entries were received and may be passed to Deliver, until done is called.
-func (w *Writer) Receive() (done func()) { return w.tracker.Receive() }
+func (w *Writer) Receive() (done func()) { return w.tracker.BeginDelivery() }
 
 // WaitAccepting waits until the writer accepts deliveries, or returns ctx's error. It accepts none while the database
 // is unavailable, or may need a snapshot first.
@@ -73,7 +73,7 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 			}
 		}
 	})
-	d := &delivery{entries: entries, done: make(chan error, 1), stored: w.tracker.Receive()}
+	d := &delivery{entries: entries, done: make(chan error, 1), stored: w.tracker.BeginDelivery()}
 	select {
 	case w.deliveries <- d:
 	case <-ctx.Done():

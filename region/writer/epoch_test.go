@@ -31,7 +31,7 @@ func rigWithPeer(t *testing.T, dsn string) *rig {
 	t.Helper()
 	r := &rig{dsn: dsn, wire: regiontest.NewDBProxy(t, dsn)}
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
-	r.tracker.Believe(region.World{Regions: []string{"eu"}})
+	r.tracker.SetMembership(region.World{Regions: []string{"eu"}})
 	return r
 }
 
@@ -213,7 +213,7 @@ func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r.claim(0, region.Checksum{})
 	r.waitProven(t)
 	r.write(t)
-	r.tracker.Believe(region.World{Regions: []string{"eu", "ap"}})
+	r.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
 	r.wire.Kill(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
@@ -400,7 +400,7 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 			if restart {
 				stop()
 				r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
-				r.tracker.Believe(region.World{Regions: []string{"eu"}})
+				r.tracker.SetMembership(region.World{Regions: []string{"eu"}})
 				stop = r.start(t, r.writer)
 				r.claim(0, region.Checksum{})
 			}

@@ -37,7 +37,7 @@ func TestHousekeeping_HoldsUpNobody(t *testing.T) {
 	for i := range prefixes {
 		pins[fmt.Sprintf("customer%d:", i)] = "us"
 	}
-	r.tracker.Believe(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: pins})
+	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: pins})
 
 	const noticeable = 250 * time.Millisecond
 	late := time.Duration(0) // by how much writes took longer than that, in all

@@ -91,7 +91,7 @@ func ends(entries []*region.Entry) crdt.Vector {
 func (w *Writer) basis() state.TxContext {
 	return state.TxContext{
 		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
-		GenerationsEnabled: w.tracker.Look().AllRead(format.Generation), MaxDropped: w.cfg.MaxDropped,
+		GenerationsEnabled: w.tracker.View().AllReadFormat(format.Generation), MaxDropped: w.cfg.MaxDropped,
 	}
 }
 
@@ -133,11 +133,11 @@ func (w *Writer) merged(a arrivals, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.run {
 		trace.Follow(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
-		w.metrics.applied(e, now, w.tracker.Look().ClockOffset(e.Origin.Region))
+		w.metrics.applied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.observe(w.metrics.merge, len(a.run), time.Since(start))
 	w.paceMerges(max(events(a.run), events(a.fresh)), start)
-	if w.paused != "" && !w.tracker.Look().MergeFails() {
+	if w.paused != "" && !w.tracker.View().MergeFails() {
 		w.cfg.Logger.Info("merging has resumed")
 		w.paused = ""
 	}

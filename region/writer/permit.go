@@ -36,19 +36,19 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 func (w *Writer) notYet(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
-		return view.WhyUnread(format.Atomic, "batches with handles")
+		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
 	case write.Op == region.ReleaseStock && !w.session.Pins().Keep(region.Stock, write.Key):
-		return cmp.Or(view.WhyUnread(format.Stock, "writes to stock"), view.WhyUnreleased())
+		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyNotReleasing())
 	case write.Class() == region.Stock:
-		return view.WhyUnread(format.Stock, "writes to stock")
+		return view.WhyFormatUnavailable(format.Stock, "writes to stock")
 	case !write.Deletes() && write.Erasure == nil:
 		return view.WhyUnwritable(write.Class())
 	case w.cfg.IgnoreDeps:
 		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"
 	case write.Erasure != nil:
-		return view.WhyUnread(format.Erasure, "erasures")
+		return view.WhyFormatUnavailable(format.Erasure, "erasures")
 	}
-	return cmp.Or(view.WhyUnread(format.Deletion, "deletions and expiries"), view.WhyUnwritable(write.Class()))
+	return cmp.Or(view.WhyFormatUnavailable(format.Deletion, "deletions and expiries"), view.WhyUnwritable(write.Class()))
 }
 
 // whyUnavailable returns why the region must refuse write because it is leaving or must not lead handles (I10), or "".

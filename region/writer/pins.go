@@ -63,7 +63,7 @@ func (w *Writer) pinSome(ctx context.Context) error {
 // savePins stores the pins that the region honours, and ends those of its own pins that topology.yaml lists under
 // unpin.
 func (w *Writer) savePins(ctx context.Context) error {
-	view := w.tracker.Look()
+	view := w.tracker.View()
 	if w.savedPins == nil || !maps.Equal(view.Pins(), w.savedPins) {
 		if err := w.session.SetKnownPins(ctx, view.Pins()); err != nil {
 			if w.savedPins != nil {
@@ -97,7 +97,7 @@ func (w *Writer) wants(view position.View, prefix string) bool {
 // prefixesToPin returns the prefixes that topology.yaml pins to this region, and that are not in effect yet. It returns
 // none while another region may still have keys under them.
 func (w *Writer) toPin() (wanted []string) {
-	view := w.tracker.Look()
+	view := w.tracker.View()
 	for prefix := range view.World().Pins {
 		if _, kept := w.session.Pins().Find(prefix); kept == "" && w.wants(view, prefix) {
 			wanted = append(wanted, prefix)
@@ -118,7 +118,7 @@ func (w *Writer) toPin() (wanted []string) {
 
 // pin pins those of prefixes under which no key exists. It checks them again, because topology.yaml may have changed.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
-	view := w.tracker.Look()
+	view := w.tracker.View()
 	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.wants(view, prefix) })
 	if len(prefixes) == 0 || view.WhyUnpinnable() != "" {
 		return nil

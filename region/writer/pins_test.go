@@ -20,7 +20,7 @@ import (
 // pin has topology.yaml keep keys in us, and waits until one of them can be written.
 func (r *rig) pin(t *testing.T, write region.Write, pins region.Pins) {
 	t.Helper()
-	r.tracker.Believe(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: pins})
+	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: pins})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if _, err := r.writer.Do(t.Context(), write); err != nil {
 			return err.Error()
@@ -66,7 +66,7 @@ func TestPins_OthersCannotChangeARecord(t *testing.T) {
 func TestPins_NoPeerStoresARecord(t *testing.T) {
 	r := newRig(t, nil)
 	r.pin(t, incr("a"), region.Pins{"a": "us"})
-	r.tracker.Believe(region.World{Regions: []string{"us"}, Digest: "unpinned"})
+	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "unpinned"})
 	w := incr("a")
 	w.Awaited = true
 	if _, err := r.writer.Do(t.Context(), w); !errors.Is(err, region.ErrKept) {
@@ -139,7 +139,7 @@ func TestPins_AChangeEndsTheTakingUp(t *testing.T) {
 		for i := range 5000 {
 			pins[fmt.Sprintf("customer%d:", i)] = home
 		}
-		r.tracker.Believe(region.World{Regions: []string{"us"}, Digest: digest, Pins: pins})
+		r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: digest, Pins: pins})
 	}
 	db := r.sql(t)
 	pinned := func() int64 { return number(t, db, "select count(*) from pin where prefix <> 'last:'") }

@@ -37,9 +37,9 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		}
 	}
 	readOnly("on")
-	r.tracker.Believe(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: region.Pins{"b": "us"}})
+	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: region.Pins{"b": "us"}})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if !r.tracker.Local().Full { // others are to decide about handles
+		if !r.tracker.Local().DiskFull { // others are to decide about handles
 			return "the region has not noticed, though it could not pin keys"
 		}
 		return ""

@@ -31,7 +31,7 @@ func storedFlags(s Session) recovery.Flags {
 // noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
 // actions, which the caller performs once the session is usable.
 func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
-	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.Look()))
+	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.View()))
 	return a
 }
 
@@ -42,7 +42,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	if head := w.session.Head(); verifies && w.ownLog.State.StreamUnchecked() {
 		stream = w.cfg.Evidence(ctx, head.Origin, head.Head)
 	}
-	view := w.tracker.Look()
+	view := w.tracker.View()
 	in := w.logInput(event, w.session, view)
 	if verifies {
 		in.Stream, in.Peers = stream, view.Survey()

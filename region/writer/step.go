@@ -11,7 +11,7 @@ const cycleTimeout = 30 * time.Second
 // step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
 	w.drain()
-	w.setMerging(!w.tracker.Look().Sealed() && (w.merges || !w.tracker.MayNeedSnapshot()))
+	w.setMerging(!w.tracker.View().Sealed() && (w.merges || !w.tracker.MayNeedSnapshot()))
 	if !w.merges {
 		w.turnAway()
 	}

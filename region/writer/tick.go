@@ -31,7 +31,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 		return err
 	}
 	w.noteOffer(nil)
-	if w.ownLog.Suspicion != region.NoDoubt && w.tracker.Look().HasOwnWrites() {
+	if w.ownLog.Suspicion != region.NoDoubt && w.tracker.View().HasOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}
@@ -53,15 +53,15 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.session.Ping(ctx); err != nil {
 		return err
 	}
-	w.tracker.Beat()
+	w.tracker.Heartbeat()
 	return nil
 }
 
 // storeWorld stores the current membership. If that lacks this region, the escrow account first loses its verification,
 // because an operator may then release its units (I18).
 func (w *Writer) storeWorld(ctx context.Context) error {
-	world := w.tracker.Look().SettledWorld()
-	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.Look()).Rejoined() {
+	world := w.tracker.View().SettledWorld()
+	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
 		return nil
 	}
 	if !slices.Contains(world.Regions, w.cfg.Region) {
@@ -81,7 +81,7 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 // writes, and drop all rows of its record at once (state.TxContext).
 func (w *Writer) storeStableUnmet(ctx context.Context) error {
 	stored := w.session.StableUnmet()
-	stable := w.tracker.Look().Stable().Clone()
+	stable := w.tracker.View().Stable().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unmet() })
 	if stored.Covers(stable) || !w.disk.since.IsZero() {
 		return nil

@@ -123,7 +123,7 @@ func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 		if have >= seq {
 			continue
 		}
-		if have < w.tracker.Look().LastRecoverable(log, seq, since) {
+		if have < w.tracker.View().LastRecoverable(log, seq, since) {
 			return false
 		}
 		lost = region.Position{Origin: log, Seq: seq}

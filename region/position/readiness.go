@@ -22,27 +22,27 @@ type Readiness struct {
 // AllowStale lets the region serve before it has caught up, which gives up I13. The region still does not serve a
 // database that was rolled back (I14).
 func (t *Tracker) AllowStale() {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.data.AllowStale = true
 }
 
 // Readiness evaluates whether the region may serve clients now (I13).
 func (t *Tracker) Readiness() Readiness {
-	t.lock()
+	t.lockForUpdate()
 	defer t.mu.Unlock()
-	return t.checkReadiness(t.view())
+	return t.checkReadiness(t.lockedView())
 }
 
 // checkReadiness steps the recovery state machine with the facts of v, and caches the result for Ready.
 func (t *Tracker) checkReadiness(v View) Readiness {
-	stalled := t.withdraw(v) // This may begin a new round, so it precedes the other facts.
+	stalled := t.updateWithdrawal(v) // This may begin a new round, so it precedes the other facts.
 	in := v.dataInput(recovery.CheckReadiness)
 	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.backlog
 	t.data = t.data.Step(in)
 	r := &Readiness{
 		Ready: t.data.State.Permits(recovery.Serve), Log: in.Log, Data: t.data.State, Reason: t.data.Reason,
-		at: v.at, Silent: names(t.which(func(p *peer) bool { return !v.reachable(p) })),
+		at: v.at, Silent: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
 	}
 	if why := v.WhyStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
 		r.Reason += "; " + why
@@ -74,11 +74,11 @@ func (t *Tracker) recordHeartbeat() {
 
 // readinessTTL is how long Ready may return a cached result. Any recorded change clears the cache, so only timeouts are
 // noticed late.
-const readyFor = 10 * time.Millisecond
+const readinessTTL = 10 * time.Millisecond
 
 // Ready returns the cached result of Readiness. It is cheap enough to call for each request.
 func (t *Tracker) Ready() (ok bool, reason string) {
-	if r := t.ready.Load(); r != nil && time.Since(r.at) < readyFor {
+	if r := t.ready.Load(); r != nil && time.Since(r.at) < readinessTTL {
 		return r.Ready, r.Reason
 	}
 	r := t.Readiness()

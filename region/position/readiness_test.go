@@ -33,7 +33,7 @@ func wantReady(t *testing.T, tracker *position.Tracker) {
 func beat(tracker *position.Tracker, d time.Duration) {
 	for range d / time.Second {
 		time.Sleep(time.Second)
-		tracker.Beat()
+		tracker.Heartbeat()
 	}
 }
 
@@ -89,8 +89,8 @@ func TestReport_AsksOftenOnlyWhileTheRegionWaits(t *testing.T) {
 		before := out.sent.Load()
 		for range 20 {
 			time.Sleep(time.Second)
-			here.Beat()
-			there.Beat()
+			here.Heartbeat()
+			there.Heartbeat()
 		}
 		if sent := out.sent.Load() - before; sent < 19 || sent > 21 {
 			t.Errorf("%d reports in 20 s", sent)
@@ -104,7 +104,7 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		var ahead atomic.Int64
 		ahead.Store(int64(time.Hour))
 		here, there := position.New("us", "us", func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }), track("eu", 0, "us")
-		here.Believe(region.World{Regions: []string{"eu"}})
+		here.SetMembership(region.World{Regions: []string{"eu"}})
 		here.Advance(has(us, 0, nil))
 		there.Advance(has(eu, 0, nil))
 		ahead.Store(0)
@@ -176,7 +176,7 @@ func TestReadiness_AWriterThatStoodStillStartsOver(t *testing.T) {
 		time.Sleep(time.Second)
 		wantUnready(t, tracker, "the writer has been blocked for 6s")
 		tracker.Observe(piledUp)
-		tracker.Beat()
+		tracker.Heartbeat()
 		wantUnready(t, tracker, "the writer was blocked for 6s: waiting for a report from eu")
 		tracker.Observe(report(eu, 2, nil))
 		wantUnready(t, tracker, "2 entries of eu")

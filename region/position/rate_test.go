@@ -29,7 +29,7 @@ func (c *catchUp) run(d time.Duration) {
 	}
 }
 
-func (c *catchUp) left() time.Duration { return c.tracker.Look().Lag()[eu].TimeToCatchUp }
+func (c *catchUp) left() time.Duration { return c.tracker.View().Lag()[eu].TimeToCatchUp }
 
 // want is that the estimate is right by a tenth, or a second.
 func (c *catchUp) want(t *testing.T, when string, want time.Duration) {
@@ -99,7 +99,7 @@ func TestLeft_IsNotToldWhenTheLagDoesNotShrink(t *testing.T) {
 		c.wantUnknown(t, "while it grows")
 		c.writing = 100
 		c.run(20 * time.Second)
-		before := c.tracker.Look().Lag()[eu].Entries
+		before := c.tracker.View().Lag()[eu].Entries
 		c.want(t, "while it shrinks again", time.Duration(before/400)*time.Second)
 		c.merging = 0
 		c.run(3 * time.Second)
@@ -112,7 +112,7 @@ func TestLeft_OfWhatIsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &catchUp{tracker: track("us", 0, "eu"), writing: 300, merging: 300}
 		c.run(time.Minute)
-		if lag := c.tracker.Look().Lag()[eu]; lag.Entries == 0 {
+		if lag := c.tracker.View().Lag()[eu]; lag.Entries == 0 {
 			t.Fatalf("nothing is under way: %+v", lag)
 		}
 		c.want(t, "in a steady state", time.Second)

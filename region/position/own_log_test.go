@@ -76,13 +76,13 @@ func TestObserve_ANewProcessMayKnowLess(t *testing.T) {
 		tracker.Advance(has(us, 9, nil))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 9}))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 8})) // late
-		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 9})
+		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 9})
 		restored := report(eu, 2, crdt.Vector{us: 4})
 		restored.Instance = "the next"
 		tracker.Observe(restored)
-		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 4})
+		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 4})
 		wantFetched(t, tracker, 4)
-		wantVector(t, "stable is", tracker.Look().Stable(), nil)
+		wantVector(t, "stable is", tracker.View().Stable(), nil)
 	})
 }
 
@@ -119,13 +119,13 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		wantUnready(t, tracker, "its own stream")
 		tracker.Advance(local(8, 5))
 		tracker.Salvaged(us2, true)
-		if tracker.Look().HasOwnWrites() {
+		if tracker.View().HasOwnWrites() {
 			t.Error("what the stream had is not applied")
 		}
 		wantUnready(t, tracker, "3 entries of us to apply")
 		tracker.Advance(local(8, 8))
 		wantReady(t, tracker)
-		if !tracker.Look().HasOwnWrites() {
+		if !tracker.View().HasOwnWrites() {
 			t.Error("the stream is read back, and eu knows no more")
 		}
 		next := func(epoch uint32) *position.Local {
@@ -156,16 +156,16 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		wantUnready(t, tracker, "its own stream")
 		tracker.Salvaged(us2, false)
 		time.Sleep(3 * time.Second)
-		tracker.Beat()
+		tracker.Heartbeat()
 		wantReady(t, tracker)
-		if tracker.WhyUndecided() == "" || tracker.Look().HasOwnWrites() {
+		if tracker.WhyUndecided() == "" || tracker.View().HasOwnWrites() {
 			t.Error("us decides about handles")
 		}
-		wantVector(t, "at eu, stable is", peer.Look().Stable(), nil)
+		wantVector(t, "at eu, stable is", peer.View().Stable(), nil)
 		tracker.Salvaged(us2, true)
 		time.Sleep(3 * time.Second)
-		wantVector(t, "at eu, stable is", peer.Look().Stable(), crdt.Vector{us: 5, eu: 1})
-		if tracker.WhyUndecided() != "" || !tracker.Look().HasOwnWrites() {
+		wantVector(t, "at eu, stable is", peer.View().Stable(), crdt.Vector{us: 5, eu: 1})
+		if tracker.WhyUndecided() != "" || !tracker.View().HasOwnWrites() {
 			t.Error("us decides about no handle")
 		}
 	})

@@ -14,11 +14,11 @@ func (v View) Survey() (s recovery.Survey) {
 	}
 	s.Complete, s.Finished = true, v.heardEnough()
 	for _, p := range v.peers {
-		r := v.claim(p)
+		r := v.peerRecord(p)
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.Complete = s.Complete && r.Acknowledged && v.agrees(p) && !p.report.Salvaging && (r.HasChecksum || r.Stored == 0)
+		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.Salvaging && (r.HasChecksum || r.Stored == 0)
 	}
 	if missing := v.local.Rests; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
@@ -29,15 +29,15 @@ func (v View) Survey() (s recovery.Survey) {
 // epochMayBeReused reports whether this database is new, and p knew of its epoch before this process started. A lost
 // database may then have written entries under that epoch, which a client may have seen, so their numbers must not be
 // used again.
-func (v View) precedes(p *peer) bool {
+func (v View) epochMayBeReused(p *peer) bool {
 	return v.local.Doubt == region.Empty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
 }
 
-func (v View) claim(p *peer) recovery.PeerRecord {
+func (v View) peerRecord(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
 	c := recovery.PeerRecord{
 		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.Rests), p.report.Echoes[v.self].Epoch),
-		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.answers(p), EpochReused: v.precedes(p),
+		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.answers(p), EpochReused: v.epochMayBeReused(p),
 	}
 	c.Checksum, c.HasChecksum = p.report.Checksums[own]
 	return c
@@ -45,7 +45,7 @@ func (v View) claim(p *peer) recovery.PeerRecord {
 
 // ownEndedLogs returns the members of vec for logs of this region to which it can no longer append: earlier epochs, and
 // the current one if vec goes beyond the database.
-func (v View) formerLogs(vec crdt.Vector) crdt.Vector {
+func (v View) ownEndedLogs(vec crdt.Vector) crdt.Vector {
 	out := crdt.Vector{}
 	for log, seq := range vec {
 		if log.Region == v.self && (log != v.local.Origin || seq > v.local.Head.Seq) {
@@ -56,7 +56,7 @@ func (v View) formerLogs(vec crdt.Vector) crdt.Vector {
 }
 
 // databaseEmpty reports whether the database has no entries other than those of its own verified log.
-func (v View) empty() bool {
+func (v View) databaseEmpty() bool {
 	if v.local.Head.Seq > 0 && v.local.Log != recovery.Verified {
 		return false // The database may be a restored copy.
 	}
@@ -81,14 +81,14 @@ func (v View) HasOwnDecisions() bool {
 // If the database is new or was rolled back, every registered peer must have acknowledged this process. After any other
 // restart one peer is enough, because only a restore of the whole machine goes undetected.
 func (v View) HasOwnWrites() bool {
-	if v.local == nil || v.salvaging() || !v.local.Applied.Covers(v.formerLogs(v.local.Stored)) {
+	if v.local == nil || v.salvaging() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
 		return false
 	}
 	some, all := false, true
 	for _, p := range v.peers {
 		switch {
 		case !p.registered && !v.reachable(p):
-		case !v.local.Applied.Covers(v.formerLogs(p.report.Stored)):
+		case !v.local.Applied.Covers(v.ownEndedLogs(p.report.Stored)):
 			return false
 		case v.answers(p):
 			some = true
@@ -96,5 +96,5 @@ func (v View) HasOwnWrites() bool {
 			all = false
 		}
 	}
-	return all || some && v.local.Doubt <= region.Unheard && !v.empty()
+	return all || some && v.local.Doubt <= region.Unheard && !v.databaseEmpty()
 }
