@@ -22,11 +22,11 @@ type Sink interface {
 	// stored already. After an error some of the first may be stored. The error wraps
 	// region.ErrFork if the entries do not continue the stored checksum chain (I14).
 	Deliver(ctx context.Context, entries []*region.Entry) error
-	// Await returns when entries can be stored, or with ctx's error.
-	Await(ctx context.Context) error
-	// Receive marks a delivery as in progress until done is called. Meanwhile the region does not
+	// WaitAccepting returns when entries can be stored, or with ctx's error.
+	WaitAccepting(ctx context.Context) error
+	// BeginDelivery marks a delivery as in progress until done is called. Meanwhile the region does not
 	// confirm to a restarted peer how much of that peer's log it stores (decision 017).
-	Receive() (done func())
+	BeginDelivery() (done func())
 }
 
 // An Applier reads the log of one peer, and delivers the entries to the Sink.
@@ -94,7 +94,7 @@ func (a *Applier) Run(ctx context.Context) error {
 // readOnce waits until the link is up and the sink accepts entries, and runs one session. If the stream turns out to be
 // unusable, it falls back to the peer's /log.
 func (a *Applier) read(ctx context.Context) error {
-	if err := a.sink.Await(ctx); err != nil {
+	if err := a.sink.WaitAccepting(ctx); err != nil {
 		return err
 	}
 	select {

@@ -110,9 +110,9 @@ func (c *counting) Stored(crdt.Origin) (uint64, region.Checksum) {
 	return c.end.Stored, c.end.Checksum
 }
 
-func (*counting) Await(context.Context) error { return nil }
+func (*counting) WaitAccepting(context.Context) error { return nil }
 
-func (*counting) Receive() func() { return func() {} }
+func (*counting) BeginDelivery() func() { return func() {} }
 
 func (c *counting) Deliver(_ context.Context, entries []*region.Entry) error {
 	c.mu.Lock()

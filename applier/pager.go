@@ -67,7 +67,7 @@ func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tai
 		return at, fmt.Errorf("%w of %s at %s: %w", errLogRead, log, holder, err)
 	}
 	defer page.Close()
-	defer p.sink.Receive()()
+	defer p.sink.BeginDelivery()()
 	frames := bufio.NewReader(page)
 	for {
 		b := batch{origin: log, end: at}

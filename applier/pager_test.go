@@ -49,4 +49,4 @@ func TestPager_SlowLink(t *testing.T) {
 // receiver is a Sink that takes no entries.
 type receiver struct{ Sink }
 
-func (receiver) Receive() (done func()) { return func() {} }
+func (receiver) BeginDelivery() (done func()) { return func() {} }

@@ -58,7 +58,7 @@ func (r *Relay) Run(ctx context.Context) error {
 // runWorker relays pages as long as one is due, and then waits for a tick. Each tick wakes one idle worker.
 func (r *Relay) work(ctx context.Context, look <-chan time.Time) {
 	for {
-		for r.sink.Await(ctx) == nil && r.page(ctx) {
+		for r.sink.WaitAccepting(ctx) == nil && r.page(ctx) {
 		}
 		select {
 		case <-ctx.Done():

@@ -116,7 +116,7 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 			return region.EncodedEntry{}, end
 		}
 		if last.Seq == 0 {
-			received = a.sink.Receive()
+			received = a.sink.BeginDelivery()
 			if err := s.Err(); err != nil { // drop the message: this region may already have confirmed its position to the restarted peer
 				return region.EncodedEntry{}, err
 			}

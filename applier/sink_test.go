@@ -35,9 +35,9 @@ func (s *sink) Stored(log crdt.Origin) (uint64, region.Checksum) {
 	return s.logs[log].Stored, s.logs[log].Checksum
 }
 
-func (*sink) Await(context.Context) error { return nil }
+func (*sink) WaitAccepting(context.Context) error { return nil }
 
-func (*sink) Receive() func() { return func() {} }
+func (*sink) BeginDelivery() func() { return func() {} }
 
 func (s *sink) Deliver(_ context.Context, entries []*region.Entry) error {
 	s.mu.Lock()

@@ -76,7 +76,7 @@ func (n *Node) openWriter() {
 
 // openWriterAndGC creates the writer, and the garbage collector that runs while the writer has a database session.
 func (n *Node) openCollector(c writer.Config) {
-	c.Committed = func(rows *state.Rows) { n.gc.Committed(rows) }
+	c.OnCommit = func(rows *state.Rows) { n.gc.Committed(rows) }
 	c.Background = func(ctx context.Context) {
 		if n.waitOpen(ctx) {
 			n.gc.Run(ctx, n.eraser.Jobs()...)

@@ -13,13 +13,13 @@ import (
 
 // request holds the writes of one caller. They are committed in order, in one group or in several.
 type request struct {
-	writes  []region.Write
-	results []region.Result
-	errs    []error
-	trace   *trace.Request
-	done    chan struct{} // closed when every write has a result
-	queued  time.Time
-	after   uint64 // the value of Writer.groupCount when the request was queued
+	writes          []region.Write
+	results         []region.Result
+	errs            []error
+	trace           *trace.Request
+	done            chan struct{} // closed when every write has a result
+	queuedAt        time.Time
+	groupsAtEnqueue uint64 // the value of Writer.groupCount when the request was queued
 
 	mu        sync.Mutex
 	taken     int  // the number of writes that are in a group or were refused
@@ -42,7 +42,7 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 	if len(ws) == 0 {
 		return r.results, r.errs
 	}
-	w.loadTexts(ctx, func(yield func(string) bool) {
+	w.preloadTexts(ctx, func(yield func(string) bool) {
 		for i := range ws {
 			for line := range ws[i].Each() {
 				if line.Class() == region.Text && !yield(line.Key) {
@@ -66,19 +66,19 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 func (w *Writer) accept(r *request) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.open {
+	if !w.acceptsWrites {
 		return region.ErrUnavailable
 	}
-	r.queued, r.after = time.Now(), w.groups.Load()
+	r.queuedAt, r.groupsAtEnqueue = time.Now(), w.groupCount.Load()
 	select {
 	case w.requests <- r:
 		return nil
 	default:
-		return errCrowded
+		return errQueueFull
 	}
 }
 
-var errCrowded = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
+var errQueueFull = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
 
 // A request is shed only after it has waited for both maxWait and maxGroups, because one slow commit is not an
 // overload.
@@ -87,14 +87,14 @@ const maxWait, maxGroups = 3 * time.Second, 4
 // shouldShed reports whether r has waited so long that it is refused in favour of the requests behind it. Otherwise
 // every request in a full queue would begin just before its caller times out, and end with an unknown outcome. A
 // request that has begun is never shed.
-func (w *Writer) late(r *request) bool {
+func (w *Writer) shouldShed(r *request) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.taken == 0 && len(w.requests) > 0 && w.groups.Load()-r.after > maxGroups && time.Since(r.queued) > maxWait
+	return r.taken == 0 && len(w.requests) > 0 && w.groupCount.Load()-r.groupsAtEnqueue > maxGroups && time.Since(r.queuedAt) > maxWait
 }
 
 // takeNext returns the index of the next write, if fits accepts that write. more is false once no write is left.
-func (r *request) take(fits func(*region.Write) bool) (i int, ok, more bool) {
+func (r *request) takeNext(fits func(*region.Write) bool) (i int, ok, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.abandoned || r.taken == len(r.writes) {
@@ -119,7 +119,7 @@ func (r *request) answer(i int, result region.Result, err error) {
 // refuse fails every write of r that is not in a group with err.
 func (r *request) refuse(err error) {
 	all := func(*region.Write) bool { return true }
-	for i, ok, _ := r.take(all); ok; i, ok, _ = r.take(all) {
+	for i, ok, _ := r.takeNext(all); ok; i, ok, _ = r.takeNext(all) {
 		r.answer(i, region.Result{}, err)
 	}
 }

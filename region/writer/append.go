@@ -24,19 +24,19 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 		}
 	}
 	if !w.mayAppend() {
-		w.refuse()
+		w.refuseWrites()
 		return 0, nil
 	}
 	if err := w.stepRecovery(ctx, recovery.Appending); err != nil {
 		return 0, err
 	}
-	g := w.gather()
+	g := w.formGroup()
 	if len(g.members) == 0 {
 		return 0, nil
 	}
 	if merges {
-		g.with = w.admit()
-		g.with.run = w.schedule(maxLight)
+		g.merged = w.takeDeliveries()
+		g.merged.toApply = w.selectApplicable(maxPiggybacked)
 	}
 	return len(g.members), w.appendGroup(ctx, g)
 }
@@ -45,33 +45,33 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
-		g.fail(errNoRoom)
+		g.fail(errDiskFull)
 		return nil
 	}
 	if !w.mayAppend() { // A merge between two attempts of the group has revoked the verification.
 		g.fail(region.ErrUnavailable)
 		return nil
 	}
-	c, err := w.plan(ctx, g)
+	c, err := w.planCommit(ctx, g)
 	if err == nil && c != nil {
 		if c.Entry != nil {
-			c.Entry.Unawaited = g.quiet()
+			c.Entry.Unawaited = g.noneAwaited()
 			w.markTraced(g, c.Entry)
 		}
-		if err = w.commit(ctx, c, g.with.run...); err == nil {
+		if err = w.commit(ctx, c, g.merged.toApply...); err == nil {
 			g.logCommitted(c.Entry)
 		}
 	}
-	if !g.with.empty() && store.Failed(err) {
-		return w.separate(ctx, g, err)
+	if !g.merged.empty() && store.Failed(err) {
+		return w.retrySeparately(ctx, g, err)
 	}
-	w.noteMerge(g.with, err)
-	w.answer(g.with, err)
+	w.noteMergeError(g.merged, err)
+	w.answer(g.merged, err)
 	if err != nil {
-		return w.failed(ctx, g, c, err)
+		return w.handleGroupError(ctx, g, c, err)
 	}
-	if !g.with.empty() {
-		w.merged(g.with, start)
+	if !g.merged.empty() {
+		w.noteMerged(g.merged, start)
 	}
 	g.answer()
 	w.metrics.observe(w.metrics.local, len(g.members), time.Since(start))
@@ -80,15 +80,15 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 
 // handleGroupError handles the error err from planning g or from committing c. If the outcome is unknown, the next
 // session resolves it. If the database refused a statement, the writes are retried one by one.
-func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err error) error {
+func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit, err error) error {
 	switch {
 	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
-		g.entry, g.head, w.unsettled = c.Entry, w.session.Head(), g
+		g.entry, g.head, w.inDoubt = c.Entry, w.session.Head(), g
 		return err
 	case store.NoRoom(err):
-		w.ranOut(err)
-		w.advance() // The region is no longer eligible to lead handles.
-		g.fail(errNoRoom)
+		w.noteDiskFull(err)
+		w.publishState() // The region is no longer eligible to lead handles.
+		g.fail(errDiskFull)
 	case store.Refused(err) && len(g.members) > 1:
 		return w.retryEach(ctx, g)
 	case store.Refused(err):
@@ -104,13 +104,13 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 
 // retrySeparately retries the local writes and the merged entries of g in separate transactions, after an error that
 // either may have caused. The merge is not retried after a lock timeout or on a full disk.
-func (w *Writer) separate(ctx context.Context, g *group, err error) error {
-	with := g.with
-	g.with = arrivals{}
+func (w *Writer) retrySeparately(ctx context.Context, g *group, err error) error {
+	with := g.merged
+	g.merged = mergeBatch{}
 	if !store.Busy(err) && !store.NoRoom(err) {
-		err = w.mergeRun(ctx, with)
+		err = w.commitMerge(ctx, with)
 	}
-	if err := w.endMerge(ctx, with, err); err != nil {
+	if err := w.finishMerge(ctx, with, err); err != nil {
 		g.fail(store.NoEffect(err))
 		return err
 	}
@@ -131,32 +131,32 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 
 // planCommit applies the merged entries of g and then its writes to the affected rows in memory, and builds a log entry
 // from the writes' events. It returns nil if there is nothing to commit.
-func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
+func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error) {
 	view := w.tracker.View()
 	now := view.WorldClock()
-	rows, err := w.fill(ctx, g, now)
+	rows, err := w.readRows(ctx, g, now)
 	if err != nil {
 		return nil, err
 	}
-	cycle, c := w.apply(rows, g.with)
+	cycle, c := w.apply(rows, g.merged)
 	head := w.session.Head()
 	p := state.NewPlan(cycle, region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
 	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.View()
-	p.Tills, p.Collected = view.Tills(), &w.collected
+	p.Tills, p.Collected = view.Tills(), &w.collectedTexts
 	p.Tills.Own = w.session.Till().Name
 	for i := range g.members {
 		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrPartialBatch) {
 			return nil, g.members[i].err
 		}
 	}
-	remembered := g.complete(p)
+	remembered := g.setVectors(p)
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
 		c.Entry = &p.Entry
-	} else if !remembered && g.with.empty() {
+	} else if !remembered && g.merged.empty() {
 		return nil, nil
 	}
 	return c, nil
@@ -164,8 +164,8 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 
 // readRows reads the rows that g touches. A record that has expired needs a second read, because it is deleted before
 // it is written.
-func (w *Writer) fill(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
-	rows, again := w.rowsOf(g.with), false
+func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
+	rows, again := w.readSet(g.merged), false
 	for i := range g.members {
 		rows.Want(g.members[i].write)
 	}
@@ -195,8 +195,8 @@ func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector 
 
 // planWrite adds the write of m to p. It checks again that the write is permitted, because that may have changed since
 // it was accepted.
-func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
-	if m.err = w.permit(view, m.write); m.err != nil {
+func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
+	if m.err = w.checkPermitted(view, m.write); m.err != nil {
 		return
 	}
 	m.result, m.err = p.Do(m.write)

@@ -27,21 +27,21 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		return err
 	}
 	w.noteErasures(c)
-	w.hasRoom()
+	w.noteWriteSucceeded()
 	w.metrics.book(c.Account)
-	w.cfg.Committed(c.Rows)
-	w.collected.Add(c.Rows)
+	w.cfg.OnCommit(c.Rows)
+	w.collectedTexts.Add(c.Rows)
 	w.noteOffer(c.Entry)
 	w.noteLostTills(c.Rows)
 	w.readApplied()
 	if c.Entry != nil {
 		merged = append(merged, c.Entry)
 	}
-	w.learn(merged...)
+	w.recordCauses(merged...)
 	if e := c.Entry; e != nil && !e.Unawaited {
 		w.awaited = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
-	w.advance(c.Inbox...)
+	w.publishState(c.Inbox...)
 	w.cfg.Publish(w.applied, merged)
 	// The entry is shipped after the tracker has it. Otherwise a peer could report the entry first, which would look
 	// like a rollback.
@@ -68,7 +68,7 @@ func (w *Writer) readApplied() {
 // publishState passes the committed state to the tracker. stores lists the entries of peers that the last commit
 // stored; the report to the peers is delayed only if all of them are quiet. If a stored entry depends on more of the
 // own log than the database has, the log loses its verification (I14).
-func (w *Writer) advance(stores ...*region.Entry) {
+func (w *Writer) publishState(stores ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
 	stored, ordinals, sums := make(crdt.Vector, n), make(crdt.Vector, n), make(map[crdt.Origin]region.Checksum, n)
@@ -86,7 +86,7 @@ func (w *Writer) advance(stores ...*region.Entry) {
 		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
 		Log: state, Doubt: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
-		DiskFull: !w.disk.since.IsZero(), Format: head.Format,
+		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),
 		Awaited: w.awaited,
 	})
@@ -94,7 +94,7 @@ func (w *Writer) advance(stores ...*region.Entry) {
 
 // recordCauses records the first applied entry of each region's latest log. That entry depends on the region's earlier
 // logs, which lets position.View.Shorten omit them.
-func (w *Writer) learn(applied ...*region.Entry) {
+func (w *Writer) recordCauses(applied ...*region.Entry) {
 	for _, e := range applied {
 		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].At.Origin.Epoch {
 			continue
@@ -110,7 +110,7 @@ func (w *Writer) learn(applied ...*region.Entry) {
 
 // loadCauses rebuilds w.causes from the last applied entry of each region. It ignores errors, which only make version
 // vectors longer.
-func (w *Writer) relearn(ctx context.Context) {
+func (w *Writer) loadCauses(ctx context.Context) {
 	w.causes = map[string]position.Cause{}
 	last := map[string]crdt.Origin{}
 	for log, seq := range w.applied {
@@ -120,7 +120,7 @@ func (w *Writer) relearn(ctx context.Context) {
 	}
 	for _, log := range last {
 		if e, known, err := w.session.Entry(ctx, log, w.applied[log]); known && err == nil {
-			w.learn(e)
+			w.recordCauses(e)
 		}
 	}
 }
@@ -136,8 +136,8 @@ func (w *Writer) ship(r region.EncodedEntry) {
 
 // resolveInDoubt reports the outcome of a commit that was in doubt when the previous session ended (I1). The result is
 // final, because the new session holds the lock, and everything that it has read is durable.
-func (w *Writer) settle() {
-	g := w.unsettled
+func (w *Writer) resolveInDoubt() {
+	g := w.inDoubt
 	if g == nil {
 		return
 	}
@@ -151,5 +151,5 @@ func (w *Writer) settle() {
 	default:
 		g.fail(fmt.Errorf("%w: the connection broke before the commit", region.ErrUnavailable))
 	}
-	w.unsettled = nil
+	w.inDoubt = nil
 }

@@ -32,9 +32,9 @@ type Config struct {
 	// MaxQueue bounds the requests that wait for a group; more are refused with
 	// region.ErrUnavailable. Defaults to 4096.
 	MaxQueue int
-	// MaxBlocked bounds the memory, in bytes of payload by origin, for entries that wait for
+	// MaxWaitingBytes bounds the memory, in bytes of payload by origin, for entries that wait for
 	// their dependencies. More stay in the inbox. Defaults to 8 MiB.
-	MaxBlocked int
+	MaxWaitingBytes int
 	// LockPatience is how long a new session waits for the region's lock. Defaults to 15s.
 	LockPatience time.Duration
 	// Now is the physical clock, including a skew. Defaults to time.Now.
@@ -52,7 +52,7 @@ type Config struct {
 	Publish func(applied crdt.Vector, entries []*region.Entry)
 	// OnCommit is called with the rows of each commit before the tracker learns of it, and with nil whenever the
 	// positions are reloaded. It must not block, and may be nil.
-	Committed func(rows *state.Rows)
+	OnCommit func(rows *state.Rows)
 	// Background runs during each database session, and must return when ctx is cancelled. It may be nil.
 	Background func(ctx context.Context)
 	// Logger and Registerer may be nil.
@@ -65,7 +65,7 @@ func (c Config) withDefaults() Config {
 	c.MergePace = cmp.Or(c.MergePace, 8*time.Millisecond)
 	c.MaxRun = cmp.Or(c.MaxRun, 2000)
 	c.MaxQueue = cmp.Or(c.MaxQueue, 4096)
-	c.MaxBlocked = cmp.Or(c.MaxBlocked, 8<<20)
+	c.MaxWaitingBytes = cmp.Or(c.MaxWaitingBytes, 8<<20)
 	c.LockPatience = cmp.Or(c.LockPatience, 15*time.Second)
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
@@ -80,8 +80,8 @@ func (c Config) withDefaults() Config {
 	if c.Publish == nil {
 		c.Publish = func(crdt.Vector, []*region.Entry) {}
 	}
-	if c.Committed == nil {
-		c.Committed = func(*state.Rows) {}
+	if c.OnCommit == nil {
+		c.OnCommit = func(*state.Rows) {}
 	}
 	if c.Background == nil {
 		c.Background = func(context.Context) {}

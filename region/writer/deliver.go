@@ -12,11 +12,11 @@ import (
 type delivery struct {
 	entries []*region.Entry
 	done    chan error // buffered, because the caller may have stopped waiting
-	stored  func()     // notifies the tracker that the delivery has ended
+	onEnd   func()     // notifies the tracker that the delivery has ended
 }
 
 func (d *delivery) answer(err error) {
-	d.stored()
+	d.onEnd()
 	d.done <- err
 }
 
@@ -30,11 +30,11 @@ func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 }
 
 // BeginDelivery records that entries were received and may be passed to Deliver, until done is called.
-func (w *Writer) Receive() (done func()) { return w.tracker.BeginDelivery() }
+func (w *Writer) BeginDelivery() (done func()) { return w.tracker.BeginDelivery() }
 
 // WaitAccepting waits until the writer accepts deliveries, or returns ctx's error. It accepts none while the database
 // is unavailable, or may need a snapshot first.
-func (w *Writer) Await(ctx context.Context) error {
+func (w *Writer) WaitAccepting(ctx context.Context) error {
 	w.mu.Lock()
 	merging := w.merging
 	w.mu.Unlock()
@@ -47,12 +47,12 @@ func (w *Writer) Await(ctx context.Context) error {
 }
 
 func (w *Writer) setMerging(merges bool) {
-	if merges == w.merges {
+	if merges == w.acceptsDeliveries {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.merges = merges; merges {
+	if w.acceptsDeliveries = merges; merges {
 		close(w.merging)
 	} else {
 		w.merging = make(chan struct{})
@@ -64,7 +64,7 @@ func (w *Writer) setMerging(merges bool) {
 // Each is applied after its dependencies (I6). After an error, any prefix of entries may be stored. The error wraps
 // ErrGap, or region.ErrFork if a different history is stored (I14).
 func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
-	w.loadTexts(ctx, func(yield func(string) bool) {
+	w.preloadTexts(ctx, func(yield func(string) bool) {
 		for _, e := range entries {
 			for i := range e.Events {
 				if ev := &e.Events[i]; ev.Class() == region.Text && ev.Kind != region.Withheld && !yield(ev.Key) {
@@ -73,11 +73,11 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 			}
 		}
 	})
-	d := &delivery{entries: entries, done: make(chan error, 1), stored: w.tracker.BeginDelivery()}
+	d := &delivery{entries: entries, done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
 	select {
 	case w.deliveries <- d:
 	case <-ctx.Done():
-		d.stored()
+		d.onEnd()
 		return ctx.Err()
 	}
 	select {
@@ -90,10 +90,10 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 
 // refuseDeliveries fails all pending deliveries, whose callers will read the entries again. While they were pending,
 // this region could not acknowledge a restart of their origin (position.Tracker.BeginDelivery).
-func (w *Writer) turnAway() {
-	w.drain()
-	for _, d := range w.arrived {
+func (w *Writer) refuseDeliveries() {
+	w.pollQueues()
+	for _, d := range w.pendingDeliveries {
 		d.answer(fmt.Errorf("deliver: %w", region.ErrUnavailable))
 	}
-	w.arrived = nil
+	w.pendingDeliveries = nil
 }

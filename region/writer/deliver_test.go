@@ -38,7 +38,7 @@ func (r *remote) entry(deps crdt.Vector) *region.Entry {
 func TestDeliver_WaitsForWhatAnEntryDependsOn(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
-			tight := func(c *writer.Config) { c.MaxBlocked, c.MaxRun, c.MergePace = 1, 3, time.Millisecond }
+			tight := func(c *writer.Config) { c.MaxWaitingBytes, c.MaxRun, c.MergePace = 1, 3, time.Millisecond }
 			r := &rig{dsn: newDatabase(t)}
 			r.wire = regiontest.NewDBProxy(t, r.dsn)
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, tight)
@@ -183,11 +183,11 @@ func TestDeliver_IsRefusedWhileNothingMayBeMerged(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if err := r.writer.Await(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	if err := r.writer.WaitAccepting(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("entries are accepted, or %v", err)
 	}
 	r.claim(0, region.Checksum{})
-	if err := r.writer.Await(t.Context()); err != nil {
+	if err := r.writer.WaitAccepting(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	deliver(t, r.writer, first)

@@ -3,7 +3,7 @@
 // of peers, or both:
 //
 //	a client's write              accept.go ─▶ append.go ─▶ commit.go
-//	entries that peers shipped    deliver.go ─▶ arrivals.go ─▶ merge.go ─▶ commit.go
+//	entries that peers shipped    deliver.go ─▶ merge_batch.go ─▶ merge.go ─▶ commit.go
 //	garbage collection            transact.go ─▶ commit.go
 //
 // This package and its callers use the following verbs:

@@ -49,7 +49,7 @@ func (w *Writer) compareRecord(ctx context.Context, r recovery.PeerRecord) (stri
 	if reason := r.Exceeds(region.Position{Origin: head.Origin, Seq: head.Seq}); reason != "" || !r.HasChecksum || r.Stored == 0 {
 		return reason, nil
 	}
-	sum, known, err := w.sumAt(ctx, head.Origin, r.Stored)
+	sum, known, err := w.checksumAt(ctx, head.Origin, r.Stored)
 	if err != nil || !known || sum == r.Checksum {
 		return "", err
 	}
@@ -57,7 +57,7 @@ func (w *Writer) compareRecord(ctx context.Context, r recovery.PeerRecord) (stri
 }
 
 // checksumAt returns the checksum of log up to seq. known is false if that entry was deleted.
-func (w *Writer) sumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, known bool, err error) {
+func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, known bool, err error) {
 	if head := w.session.Head(); head.Origin == log && head.Seq == seq {
 		return head.Checksum, true, nil
 	}
@@ -89,7 +89,7 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	if w.session.Till().Name != account && from.Format >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", account)
 	}
-	return w.load(ctx)
+	return w.reload(ctx)
 }
 
 // nextEpoch returns an epoch above last that is marked as unsynced exactly if unsynced is true. Unless all peers have

@@ -10,11 +10,11 @@ import (
 
 // group holds the accepted writes that are committed together as one entry of the own log.
 type group struct {
-	members []member
-	bytes   int
-	logs    int      // the number of logs in the region's version vector
-	mayHide bool     // whether all regions read the format in which a deletion may hide rows instead of dropping them
-	with    arrivals // entries of peers, merged in the same transaction
+	members  []groupedWrite
+	bytes    int
+	logCount int        // the number of logs in the region's version vector
+	mayHide  bool       // whether all regions read the format in which a deletion may hide rows instead of dropping them
+	merged   mergeBatch // entries of peers, merged in the same transaction
 
 	// entry and the log's head before it are set if the commit is in doubt, so that the next session can find its
 	// outcome.
@@ -23,33 +23,33 @@ type group struct {
 }
 
 // groupedWrite is one write of a group, and the request that receives its result.
-type member struct {
-	write  *region.Write
-	to     *request
-	index  int // the index of the write in its request
-	result region.Result
-	err    error
+type groupedWrite struct {
+	write   *region.Write
+	request *request
+	index   int // the index of the write in its request
+	result  region.Result
+	err     error
 }
 
-// gather takes accepted writes, in order, until the group is full.
-func (w *Writer) gather() *group {
-	g := &group{logs: len(w.applied), mayHide: w.basis().GenerationsEnabled}
-	w.groups.Add(1)
-	for w.current != nil {
-		r := w.current
-		if w.late(r) {
-			r.refuse(errCrowded)
+// formGroup takes accepted writes, in order, until the group is full.
+func (w *Writer) formGroup() *group {
+	g := &group{logCount: len(w.applied), mayHide: w.basis().GenerationsEnabled}
+	w.groupCount.Add(1)
+	for w.currentRequest != nil {
+		r := w.currentRequest
+		if w.shouldShed(r) {
+			r.refuse(errQueueFull)
 		}
-		i, ok, more := r.take(g.fits)
+		i, ok, more := r.takeNext(g.fits)
 		switch {
 		case ok:
-			g.members = append(g.members, member{write: &r.writes[i], to: r, index: i})
-			g.bytes += g.size(&r.writes[i])
+			g.members = append(g.members, groupedWrite{write: &r.writes[i], request: r, index: i})
+			g.bytes += g.estimateSize(&r.writes[i])
 		case more:
 			return g
 		default:
-			w.current = nil
-			w.drain()
+			w.currentRequest = nil
+			w.pollQueues()
 		}
 	}
 	return g
@@ -58,17 +58,17 @@ func (w *Writer) gather() *group {
 // fits reports whether w may join the group. The first write always fits, so an atomic batch with a high size estimate
 // forms its own group, whose exact size is checked during planning.
 func (g *group) fits(w *region.Write) bool {
-	return len(g.members) == 0 || g.bytes+g.size(w) <= state.MaxEventBytes
+	return len(g.members) == 0 || g.bytes+g.estimateSize(w) <= state.MaxEventBytes
 }
 
 // noneAwaited reports whether no client waits for a peer to acknowledge a write of the group.
-func (g *group) quiet() bool {
-	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.HasHandles() })
+func (g *group) noneAwaited() bool {
+	return !slices.ContainsFunc(g.members, func(m groupedWrite) bool { return m.write.Awaited || m.write.HasHandles() })
 }
 
 // estimateSize returns an upper bound of the bytes that w adds to an entry. The estimate is inflated for writes that
 // may be slow to plan.
-func (g *group) size(w *region.Write) int {
+func (g *group) estimateSize(w *region.Write) int {
 	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // Planning this batch may take as long as a full group.
 		return state.MaxEventBytes
 	}
@@ -79,16 +79,16 @@ func (g *group) size(w *region.Write) int {
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
 	switch w.Class() {
 	case region.Counter: // The deletion of a counter lists the share of each log.
-		n += 24 * max(0, g.logs-4)
+		n += 24 * max(0, g.logCount-4)
 	case region.Handle: // The event may include the current claimant.
 		n += 256 + len(w.Handle.ReserveFor)
 	case region.Stock: // The event has a total for each escrow account.
-		n += 128 * (8 + g.logs)
+		n += 128 * (8 + g.logCount)
 	case region.Erasures:
 		n += len(w.Erasure.String())
 	}
 	for i := range w.Lines {
-		n += g.size(&w.Lines[i])
+		n += g.estimateSize(&w.Lines[i])
 	}
 	n += 12 * min(w.Text.Remove, state.MaxRemovedRanges)
 	for i := range w.Fields {
@@ -99,7 +99,7 @@ func (g *group) size(w *region.Write) int {
 
 // setVectors sets the version vector of the whole group in its results, and in the results that are stored under
 // idempotency keys. It reports whether any idempotency key is new.
-func (g *group) complete(p *state.Plan) (remembered bool) {
+func (g *group) setVectors(p *state.Plan) (remembered bool) {
 	vector := p.Vector()
 	for i := range g.members {
 		if g.members[i].result.Vector == nil {
@@ -117,7 +117,7 @@ func (g *group) complete(p *state.Plan) (remembered bool) {
 func (g *group) answer() {
 	for i := range g.members {
 		m := &g.members[i]
-		m.to.answer(m.index, m.result, m.err)
+		m.request.answer(m.index, m.result, m.err)
 	}
 }
 

@@ -42,7 +42,7 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(j.ctx, cancel)()
-	w.refuse()
+	w.refuseWrites()
 	err := w.store.Snapshot(ctx, func(ours Snapshot) error { return w.joinInto(ctx, ours, j.snapshot) })
 	alive := context.WithoutCancel(ctx)
 	if err != nil {
@@ -56,7 +56,7 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 		j.done <- err
 		return broken
 	}
-	err = w.load(alive) // The caller must see the new positions when it resumes.
+	err = w.reload(alive) // The caller must see the new positions when it resumes.
 	j.done <- err
 	return err
 }
@@ -97,7 +97,7 @@ func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeade
 	logs := map[crdt.Origin]region.Progress{}
 	own := w.session.Head().Origin
 	for log, p := range theirs.Logs {
-		if err := w.compare(ctx, log, ours.Logs[log], p); err != nil {
+		if err := w.checkSameHistory(ctx, log, ours.Logs[log], p); err != nil {
 			return nil, err
 		}
 		joined, err := store.Joined(log, ours.Logs[log], p)
@@ -115,11 +115,11 @@ func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeade
 
 // checkSameHistory verifies the donor's checksum of a log of which this region stores more (I14). installWaitingEntries
 // verifies the logs of which the donor stores more.
-func (w *Writer) compare(ctx context.Context, log crdt.Origin, ours, theirs region.Progress) error {
+func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.Progress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
 		return nil
 	}
-	sum, known, err := w.sumAt(ctx, log, theirs.Stored)
+	sum, known, err := w.checksumAt(ctx, log, theirs.Stored)
 	if err != nil || !known || sum == theirs.Checksum {
 		return err
 	}
@@ -142,7 +142,7 @@ func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Read
 		if before != nil && !e.Follows(before.Checksum) ||
 			e.Seq == ours.Stored+1 && !e.Follows(ours.Checksum) ||
 			e.Seq == end.Stored && e.Checksum != end.Checksum {
-			return forked(e, ours)
+			return forkError(e, ours)
 		}
 		last[e.Origin] = e
 		if e.Seq <= ours.Stored {

@@ -17,17 +17,17 @@ import (
 // merge stores the delivered entries, and applies the stored entries whose dependencies are applied, in one
 // transaction. An error ends the session.
 func (w *Writer) merge(ctx context.Context) error {
-	a := w.admit()
-	return w.endMerge(ctx, a, w.mergeRun(ctx, a))
+	a := w.takeDeliveries()
+	return w.finishMerge(ctx, a, w.commitMerge(ctx, a))
 }
 
 // finishMerge reports err, the outcome of a merge, to its callers, and pauses merging if the database refused it. It
 // returns an error if the session must end.
-func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
+func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error {
 	w.answer(a, err)
 	switch {
 	case store.NoRoom(err):
-		w.ranOut(err)
+		w.noteDiskFull(err)
 	case store.Busy(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
 	case store.Failed(err):
@@ -37,49 +37,49 @@ func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
 	default:
 		return err
 	}
-	return w.load(ctx) // The entries queued in memory were not stored, and must be discarded.
+	return w.reload(ctx) // The entries queued in memory were not stored, and must be discarded.
 }
 
 // commitMerge chooses the next entries to apply, and commits them together with the deliveries in a.
-func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
-	defer func() { w.noteMerge(a, err) }()
+func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
+	defer func() { w.noteMergeError(a, err) }()
 	start := time.Now()
-	if err := w.refill(ctx); err != nil {
+	if err := w.refillWaiting(ctx); err != nil {
 		return err
 	}
-	a.run = w.schedule(w.cfg.MaxRun)
+	a.toApply = w.selectApplicable(w.cfg.MaxRun)
 	if a.empty() {
 		return nil
 	}
-	cycle, c, err := w.fillAndApply(ctx, a)
+	cycle, c, err := w.readAndApply(ctx, a)
 	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.mayAppend() {
 		// Conflict IDs belong to the current epoch, so they need a verified log too: another copy of this region may
 		// have used them.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
-			w.more, w.mergeAt = true, time.Now().Add(w.tickEvery()) // Retry after the next tick, which may begin an epoch.
-			a.run = nil
-			_, c, err = w.fillAndApply(ctx, a)
+			w.mayApplyMore, w.mergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may begin an epoch.
+			a.toApply = nil
+			_, c, err = w.readAndApply(ctx, a)
 		}
 	}
 	if err != nil || a.empty() {
 		return err
 	}
-	if err := w.commit(ctx, c, a.run...); err != nil {
+	if err := w.commit(ctx, c, a.toApply...); err != nil {
 		return err
 	}
-	w.merged(a, start)
+	w.noteMerged(a, start)
 	return nil
 }
 
 // noteMergeError notifies the tracker if the merge of a has failed.
-func (w *Writer) noteMerge(a arrivals, err error) {
+func (w *Writer) noteMergeError(a mergeBatch, err error) {
 	if err != nil && !a.empty() {
-		w.tracker.MergeFailed(ends(a.fresh), ends(a.run), err)
+		w.tracker.MergeFailed(lastPositions(a.toStore), lastPositions(a.toApply), err)
 	}
 }
 
 // lastPositions returns the position of the last of entries in each log.
-func ends(entries []*region.Entry) crdt.Vector {
+func lastPositions(entries []*region.Entry) crdt.Vector {
 	last := crdt.Vector{}
 	for _, e := range entries {
 		last[e.Origin] = e.Seq
@@ -96,17 +96,17 @@ func (w *Writer) basis() state.TxContext {
 }
 
 // readSet returns the rows that applying a touches. They have not been read yet.
-func (w *Writer) rowsOf(a arrivals) *state.Rows {
+func (w *Writer) readSet(a mergeBatch) *state.Rows {
 	rows := state.NewRows()
 	rows.Context = w.basis()
-	for _, e := range a.run {
+	for _, e := range a.toApply {
 		rows.WantEntry(e)
 	}
 	return rows
 }
 
-func (w *Writer) fillAndApply(ctx context.Context, a arrivals) (*state.Cycle, *store.Commit, error) {
-	rows := w.rowsOf(a)
+func (w *Writer) readAndApply(ctx context.Context, a mergeBatch) (*state.Cycle, *store.Commit, error) {
+	rows := w.readSet(a)
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, nil, err
 	}
@@ -115,39 +115,39 @@ func (w *Writer) fillAndApply(ctx context.Context, a arrivals) (*state.Cycle, *s
 }
 
 // apply applies the entries of a to rows, which must have been read, and returns the transaction and its commit.
-func (w *Writer) apply(rows *state.Rows, a arrivals) (*state.Cycle, *store.Commit) {
-	moved := maps.Clone(a.moved)
+func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Cycle, *store.Commit) {
+	moved := maps.Clone(a.progress)
 	cycle := state.NewCycle(w.cfg.Region, rows)
 	cycle.Pins = w.session.Pins()
-	for _, e := range a.run {
+	for _, e := range a.toApply {
 		cycle.ApplyEntry(e)
 		p := w.progress(e.Origin, moved)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
-	return cycle, &store.Commit{Inbox: a.fresh, Positions: moved, Rows: rows, Account: &cycle.Account}
+	return cycle, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &cycle.Account}
 }
 
 // noteMerged logs and measures the committed merge a, and schedules the next one.
-func (w *Writer) merged(a arrivals, start time.Time) {
+func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
-	for _, e := range a.run {
+	for _, e := range a.toApply {
 		trace.Follow(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
-		w.metrics.applied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
+		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
-	w.metrics.observe(w.metrics.merge, len(a.run), time.Since(start))
-	w.paceMerges(max(events(a.run), events(a.fresh)), start)
-	if w.paused != "" && !w.tracker.View().MergeFails() {
+	w.metrics.observe(w.metrics.merge, len(a.toApply), time.Since(start))
+	w.paceMerges(max(countEvents(a.toApply), countEvents(a.toStore)), start)
+	if w.pauseReason != "" && !w.tracker.View().MergeFails() {
 		w.cfg.Logger.Info("merging has resumed")
-		w.paused = ""
+		w.pauseReason = ""
 	}
 }
 
 // pauseMerging stops merging for a second, and logs the reason if it has changed.
 func (w *Writer) pauseMerging(why string, err error) {
 	w.mergeAt = time.Now().Add(time.Second)
-	if w.paused != why {
+	if w.pauseReason != why {
 		w.cfg.Logger.Error(why, "err", err)
 	}
-	w.paused = why
+	w.pauseReason = why
 }

@@ -14,7 +14,7 @@ import (
 type metrics struct {
 	local, merge cycleMetrics
 	duplicates   prometheus.Counter
-	ahead        prometheus.Counter
+	stampsAhead  prometheus.Counter
 	stopped      *prometheus.GaugeVec
 	diskFull     prometheus.Gauge
 	entries      *prometheus.CounterVec
@@ -42,7 +42,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		duplicates: f.NewCounter(prometheus.CounterOpts{
 			Name: "pangea_writer_duplicates_total", Help: "Entries delivered again and dropped.",
 		}),
-		ahead: f.NewCounter(prometheus.CounterOpts{
+		stampsAhead: f.NewCounter(prometheus.CounterOpts{
 			Name: "pangea_writer_stamps_ahead_total", Help: "Writes of other regions with a stamp more than a second ahead of this region's clock.",
 		}),
 		stopped: f.NewGaugeVec(prometheus.GaugeOpts{
@@ -82,15 +82,15 @@ func (m *metrics) observe(c cycleMetrics, size int, took time.Duration) {
 	c.size.Observe(float64(size))
 }
 
-// applied counts an entry of another region, whose clock is ahead by offset.
-func (m *metrics) applied(e *region.Entry, now time.Time, offset time.Duration) {
+// countApplied counts an entry of another region, whose clock is ahead by offset.
+func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Duration) {
 	m.entries.WithLabelValues(e.Origin.Region).Inc()
 	m.events.WithLabelValues(e.Origin.Region).Add(float64(len(e.Events)))
 	m.visibility.WithLabelValues(e.Origin.Region).Observe(max(0, (now.Sub(e.CommittedAt) + offset).Seconds()))
 	soon := crdt.StampAt(now.Add(time.Second))
 	for i := range e.Events {
 		if e.Events[i].Stamp > soon {
-			m.ahead.Inc()
+			m.stampsAhead.Inc()
 		}
 	}
 }

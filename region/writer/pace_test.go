@@ -24,7 +24,7 @@ func TestNextRun_SharesTheWriterInACatchUp(t *testing.T) {
 		{"full and quick, with local writes", 4 * time.Millisecond, 2000, true, true, 6 * time.Millisecond},
 	} {
 		start := time.Unix(0, 0)
-		if got := nextRun(start, start.Add(test.took), pace, test.events, test.full, test.wanted).Sub(start); got != test.want {
+		if got := nextMergeAt(start, start.Add(test.took), pace, test.events, test.full, test.wanted).Sub(start); got != test.want {
 			t.Errorf("%s: the next run after %s, want %s", test.name, got, test.want)
 		}
 	}
@@ -40,11 +40,11 @@ func TestNext_PausesForWhatTheProcessorDid(t *testing.T) {
 	}{
 		{time.Millisecond, 1, pace},
 		{16 * time.Millisecond, 200, 32 * time.Millisecond},
-		{100 * time.Millisecond, 1, 100*time.Millisecond + perEvent},
+		{100 * time.Millisecond, 1, 100*time.Millisecond + maxCPUPerEvent},
 		{100 * time.Millisecond, 10, 101 * time.Millisecond},
 	} {
 		start := time.Unix(0, 0)
-		if got := next(start, start.Add(test.took), pace, test.writes).Sub(start); got != test.want {
+		if got := nextGroupAt(start, start.Add(test.took), pace, test.writes).Sub(start); got != test.want {
 			t.Errorf("after %d writes that took %s the next group begins %s after the start of the last one, want %s", test.writes, test.took, got, test.want)
 		}
 	}

@@ -10,22 +10,22 @@ import (
 )
 
 // checkPermitted returns an error if the region must not perform write now, or any line of it if it is a batch.
-func (w *Writer) permit(view position.View, write *region.Write) error {
+func (w *Writer) checkPermitted(view position.View, write *region.Write) error {
 	if write.Op == region.Atomic {
 		for i := range write.Lines {
-			if err := w.permit(view, &write.Lines[i]); err != nil {
+			if err := w.checkPermitted(view, &write.Lines[i]); err != nil {
 				return &region.BatchLineError{Line: i, Err: err}
 			}
 		}
 		return nil
 	}
-	if why := w.refuses(view, write); why != "" {
+	if why := w.whyUnavailable(view, write); why != "" {
 		return fmt.Errorf("%w: %s", region.ErrUnavailable, why)
 	}
 	if err := w.stays(view.Pins(), write); err != nil {
 		return err
 	}
-	if why := w.notYet(view, write); why != "" {
+	if why := w.whyPremature(view, write); why != "" {
 		return &region.RetryLaterError{Reason: why}
 	}
 	return nil
@@ -33,7 +33,7 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 
 // whyPremature returns why the region cannot perform this kind of write yet, for example during an upgrade, or "" if it
 // can.
-func (w *Writer) notYet(view position.View, write *region.Write) string {
+func (w *Writer) whyPremature(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
@@ -52,7 +52,7 @@ func (w *Writer) notYet(view position.View, write *region.Write) string {
 }
 
 // whyUnavailable returns why the region must refuse write because it is leaving or must not lead handles (I10), or "".
-func (w *Writer) refuses(view position.View, write *region.Write) string {
+func (w *Writer) whyUnavailable(view position.View, write *region.Write) string {
 	why := view.WhyLeaving()
 	switch {
 	case why != "" || write.Class() != region.Handle:

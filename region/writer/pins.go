@@ -25,36 +25,36 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}
 	case home != "" && !kept:
-		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
+		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.pinDelayReason, w.pinFailures[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
 	case kept && write.Awaited:
 		return region.ErrKept
 	}
 	return nil
 }
 
-// pinPrefixes bounds the prefixes that one transaction pins.
-const pinPrefixes = 100
+// maxPinsPerTx bounds the prefixes that one transaction pins.
+const maxPinsPerTx = 100
 
 // pinNextPrefixes puts some of the pins that topology.yaml assigns to this region into effect, once no other region can
 // have keys under them. It takes at most a third of the writer's time. An error ends the session.
-func (w *Writer) pinSome(ctx context.Context) error {
+func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	begun := time.Now()
-	if len(w.wanted) == 0 {
-		if err := w.take(ctx, &task{do: w.savePins, done: make(chan error, 1)}); err != nil {
+	if len(w.pendingPins) == 0 {
+		if err := w.runTask(ctx, &task{do: w.savePins, done: make(chan error, 1)}); err != nil {
 			return err
 		}
-		w.wanted = w.toPin()
+		w.pendingPins = w.prefixesToPin()
 	}
-	some := w.wanted[:min(len(w.wanted), pinPrefixes)]
-	w.wanted, w.pinAt = w.wanted[len(some):], begun.Add(w.tickEvery()/2) // With half the interval, pinning is due at every tick.
+	some := w.pendingPins[:min(len(w.pendingPins), maxPinsPerTx)]
+	w.pendingPins, w.pinAt = w.pendingPins[len(some):], begun.Add(w.tickInterval()/2) // With half the interval, pinning is due at every tick.
 	if len(some) == 0 {
 		return nil
 	}
 	t := &task{do: func(ctx context.Context) error { return w.pin(ctx, some) }, done: make(chan error, 1)}
-	err := w.take(ctx, t)
+	err := w.runTask(ctx, t)
 	if failure := <-t.done; failure != nil {
-		w.wanted, w.unpinnable = nil, failure.Error()
-	} else if len(w.wanted) > 0 {
+		w.pendingPins, w.pinDelayReason = nil, failure.Error()
+	} else if len(w.pendingPins) > 0 {
 		w.pinAt = time.Now().Add(min(2*time.Since(begun), time.Second))
 	}
 	return err
@@ -76,7 +76,7 @@ func (w *Writer) savePins(ctx context.Context) error {
 	}
 	var ending []string
 	for prefix, home := range w.session.Pins() {
-		if view.Unpins(prefix, home) && len(ending) < pinPrefixes {
+		if view.Unpins(prefix, home) && len(ending) < maxPinsPerTx {
 			ending = append(ending, prefix)
 		}
 	}
@@ -89,17 +89,17 @@ func (w *Writer) savePins(ctx context.Context) error {
 }
 
 // assignedHere reports whether topology.yaml pins prefix to this region, and no earlier pin gives it another home.
-func (w *Writer) wants(view position.View, prefix string) bool {
+func (w *Writer) assignedHere(view position.View, prefix string) bool {
 	_, home := view.Pins().Find(prefix)
 	return home == w.cfg.Region && view.World().Pins[prefix] == home
 }
 
 // prefixesToPin returns the prefixes that topology.yaml pins to this region, and that are not in effect yet. It returns
 // none while another region may still have keys under them.
-func (w *Writer) toPin() (wanted []string) {
+func (w *Writer) prefixesToPin() (wanted []string) {
 	view := w.tracker.View()
 	for prefix := range view.World().Pins {
-		if _, kept := w.session.Pins().Find(prefix); kept == "" && w.wants(view, prefix) {
+		if _, kept := w.session.Pins().Find(prefix); kept == "" && w.assignedHere(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
@@ -107,10 +107,10 @@ func (w *Writer) toPin() (wanted []string) {
 		return nil
 	}
 	why := view.WhyUnpinnable()
-	if why != "" && w.unpinnable != why {
+	if why != "" && w.pinDelayReason != why {
 		w.cfg.Logger.Warn("keys cannot be pinned to this region yet", "prefixes", len(wanted), "why", why)
 	}
-	if w.unpinnable = why; why != "" {
+	if w.pinDelayReason = why; why != "" {
 		return nil
 	}
 	return wanted
@@ -119,7 +119,7 @@ func (w *Writer) toPin() (wanted []string) {
 // pin pins those of prefixes under which no key exists. It checks them again, because topology.yaml may have changed.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	view := w.tracker.View()
-	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.wants(view, prefix) })
+	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.assignedHere(view, prefix) })
 	if len(prefixes) == 0 || view.WhyUnpinnable() != "" {
 		return nil
 	}
@@ -136,10 +136,10 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 		switch {
 		case why == "":
 			w.cfg.Logger.Info("keys with a prefix stay in this region from now on", "prefix", prefix)
-		case w.unpinned[prefix] != why:
+		case w.pinFailures[prefix] != why:
 			w.cfg.Logger.Warn("keys cannot be pinned to this region", "prefix", prefix, "why", why)
 		}
-		w.unpinned[prefix] = why
+		w.pinFailures[prefix] = why
 	}
 	return nil
 }

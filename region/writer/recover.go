@@ -20,7 +20,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
 		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Cycle}, UnsyncedEpoch: head.Origin.Unmet(),
 		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
-		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.since.IsZero(), Rollback: recovery.Rollback{Reason: s.Moved()},
+		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.Moved()},
 	}
 }
 
@@ -68,7 +68,7 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 		if err := w.session.SetDoubt(ctx, a.Flags.Suspicion); err != nil {
 			return err
 		}
-		w.advance()
+		w.publishState()
 	}
 	stored := storedFlags(w.session)
 	if err := storeFlag(ctx, w.session.SetSure, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
@@ -80,7 +80,7 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 	changed := next.State != w.ownLog.State || stored.Synced != w.session.Synced()
 	w.ownLog = next
 	if changed {
-		w.advance()
+		w.publishState()
 	}
 	return nil
 }
@@ -101,13 +101,13 @@ func storeFlag(ctx context.Context, set func(context.Context, bool) error, store
 func (w *Writer) mayAppend() bool { return w.ownLog.State.Permits(recovery.Append) }
 
 // detectPause revokes the verification if the writer was paused for long, because another process may have taken over.
-func (w *Writer) wake() {
+func (w *Writer) detectPause() {
 	now := time.Now()
-	if now.Sub(w.awakeAt) > position.Silence && !w.awakeAt.IsZero() && w.mayAppend() {
+	if now.Sub(w.lastStepAt) > position.Silence && !w.lastStepAt.IsZero() && w.mayAppend() {
 		w.noteEvent(recovery.WriterPaused, w.session)
-		w.advance()
+		w.publishState()
 	}
-	w.awakeAt = now
+	w.lastStepAt = now
 }
 
 // checkPositions returns recovery.ErrInvariant if a log is applied further than it is stored.

@@ -12,7 +12,7 @@ const loadTimeout = 10 * time.Second
 
 // preloadTexts reads texts into the cache on the caller's goroutine, so that a long text does not block the writer. If
 // that fails or times out, the writer reads the texts itself.
-func (w *Writer) loadTexts(ctx context.Context, keys iter.Seq[string]) {
+func (w *Writer) preloadTexts(ctx context.Context, keys iter.Seq[string]) {
 	if some := slices.Compact(slices.Sorted(keys)); len(some) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 		defer cancel()

@@ -13,12 +13,12 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// probeEvery is the time between two attempts to write to a full disk without a client's write.
-const probeEvery = 10 * time.Second
+// diskProbeInterval is the time between two attempts to write to a full disk without a client's write.
+const diskProbeInterval = 10 * time.Second
 
 // tickInterval returns the time between two ticks, which is shorter while the region recovers.
-func (w *Writer) tickEvery() time.Duration {
-	if !w.merges || !w.mayAppend() {
+func (w *Writer) tickInterval() time.Duration {
+	if !w.acceptsDeliveries || !w.mayAppend() {
 		return 100 * time.Millisecond
 	}
 	return time.Second
@@ -42,9 +42,9 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeStableUnmet(ctx); err != nil {
 		return err
 	}
-	w.more = w.more || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
-	if !w.disk.since.IsZero() && !now.Before(w.probeAt) {
-		w.probeAt = now.Add(probeEvery)
+	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
+	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
+		w.probeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
 		if err != nil && !store.NoRoom(err) {
 			return err
@@ -72,7 +72,7 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 	if err := w.session.SetWorld(ctx, world); err != nil {
 		return err
 	}
-	w.advance()
+	w.publishState()
 	return nil
 }
 
@@ -83,7 +83,7 @@ func (w *Writer) storeStableUnmet(ctx context.Context) error {
 	stored := w.session.StableUnmet()
 	stable := w.tracker.View().Stable().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unmet() })
-	if stored.Covers(stable) || !w.disk.since.IsZero() {
+	if stored.Covers(stable) || !w.disk.fullSince.IsZero() {
 		return nil
 	}
 	stable.Join(stored)

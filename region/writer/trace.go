@@ -11,20 +11,22 @@ import (
 func (g *group) traces(e *region.Entry) (all []*trace.Request) {
 	for i := range g.members {
 		m := &g.members[i]
-		if t := m.to.trace; t.Logged() && m.err == nil && m.result.Position == placeOf(e) && !slices.Contains(all, t) {
+		if t := m.request.trace; t.Logged() && m.err == nil && m.result.Position == positionOf(e) && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}
 	return all
 }
 
-func placeOf(e *region.Entry) region.Position { return region.Position{Origin: e.Origin, Seq: e.Seq} }
+func positionOf(e *region.Entry) region.Position {
+	return region.Position{Origin: e.Origin, Seq: e.Seq}
+}
 
 // markTraced marks the entry e of g if it has a traced write. This precedes the commit, after which the shipper may
 // read e from the outbox.
 func (w *Writer) markTraced(g *group, e *region.Entry) {
 	if e.Traced = g.traces(e) != nil; e.Traced {
-		w.traced.Add(placeOf(e))
+		w.traced.Add(positionOf(e))
 	}
 }
 

@@ -42,17 +42,17 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 
 // runTask runs t, and returns an error if the session must end. A failed statement fails only the task, so that clients
 // can write while garbage collection is stalled.
-func (w *Writer) take(ctx context.Context, t *task) error {
-	if !w.disk.since.IsZero() {
-		t.done <- errNoRoom
+func (w *Writer) runTask(ctx context.Context, t *task) error {
+	if !w.disk.fullSince.IsZero() {
+		t.done <- errDiskFull
 		return nil
 	}
 	err := cycle(ctx, t.do)
 	t.done <- err
 	switch {
 	case store.NoRoom(err):
-		w.ranOut(err)
-		w.advance() // The region is no longer eligible to lead handles.
+		w.noteDiskFull(err)
+		w.publishState() // The region is no longer eligible to lead handles.
 	case !store.Failed(err):
 		return err
 	}

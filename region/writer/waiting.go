@@ -14,45 +14,45 @@ import (
 //
 // Invariant: entries is consecutive, and begins with the next entry to apply. The inbox may have more.
 type waitingLog struct {
-	entries []*region.Entry
-	bytes   int
-	added   time.Time // when the last entry was added
-	since   time.Time // when entries[0] was first found blocked
-	stopped bool      // whether the inbox has an entry that cannot be read
+	entries      []*region.Entry
+	bytes        int
+	lastAddedAt  time.Time // when the last entry was added
+	blockedSince time.Time // when entries[0] was first found blocked
+	stopped      bool      // whether the inbox has an entry that cannot be read
 }
 
-func (w *Writer) log(o crdt.Origin) *waitingLog {
-	if w.logs[o] == nil {
-		w.logs[o] = &waitingLog{}
+func (w *Writer) waitingLogOf(o crdt.Origin) *waitingLog {
+	if w.waiting[o] == nil {
+		w.waiting[o] = &waitingLog{}
 	}
-	return w.logs[o]
+	return w.waiting[o]
 }
 
 func (l *waitingLog) add(e *region.Entry) {
-	l.entries, l.added = append(l.entries, e), time.Now()
+	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
 	l.bytes += len(e.Payload)
 }
 
-// queue keeps e in memory if it is the next of its log and there is room. Otherwise only the inbox has it.
-func (w *Writer) queue(e *region.Entry, p region.Progress) {
-	log := w.log(e.Origin)
-	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.bytes < w.cfg.MaxBlocked || len(log.entries) == 0) {
+// queueWaiting keeps e in memory if it is the next of its log and there is room. Otherwise only the inbox has it.
+func (w *Writer) queueWaiting(e *region.Entry, p region.Progress) {
+	log := w.waitingLogOf(e.Origin)
+	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.bytes < w.cfg.MaxWaitingBytes || len(log.entries) == 0) {
 		log.add(e)
 	}
 }
 
-// refill reads waiting entries from the inbox, for logs that have none in memory.
-func (w *Writer) refill(ctx context.Context) error {
+// refillWaiting reads waiting entries from the inbox, for logs that have none in memory.
+func (w *Writer) refillWaiting(ctx context.Context) error {
 	for origin, p := range w.session.Positions() {
-		log := w.log(origin)
+		log := w.waitingLogOf(origin)
 		if len(log.entries) > 0 || p.Applied == p.Stored || log.stopped {
 			continue
 		}
-		records, err := w.session.Inbox(ctx, origin, p.Applied+1, w.cfg.MaxBlocked/2)
+		records, err := w.session.Inbox(ctx, origin, p.Applied+1, w.cfg.MaxWaitingBytes/2)
 		if err != nil {
 			return err
 		}
-		if err := log.fill(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
+		if err := log.addRecords(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
 			log.stopped = true
 			w.metrics.stopped.WithLabelValues(origin.Region).Set(1)
 			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
@@ -62,7 +62,7 @@ func (w *Writer) refill(ctx context.Context) error {
 }
 
 // addRecords decodes records from the inbox and appends them. They must begin with sequence number first.
-func (l *waitingLog) fill(records []region.EncodedEntry, first uint64) error {
+func (l *waitingLog) addRecords(records []region.EncodedEntry, first uint64) error {
 	if len(records) == 0 || records[0].Seq != first {
 		return errors.New("it is missing")
 	}
@@ -79,14 +79,14 @@ func (l *waitingLog) fill(records []region.EncodedEntry, first uint64) error {
 // selectApplicable returns the entries to apply next, with about limit events in total. Each entry follows its
 // predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
 // depend on each other.
-func (w *Writer) schedule(most int) []*region.Entry {
+func (w *Writer) selectApplicable(limit int) []*region.Entry {
 	var run []*region.Entry
 	events, applied := 0, w.applied.Clone()
-	for progress := true; progress && events < most; {
+	for progress := true; progress && events < limit; {
 		before := len(run)
-		for origin, log := range w.logs {
+		for origin, log := range w.waiting {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
-				if events >= most || e.Seq != applied[origin]+1 || !w.met(w.needs(e), applied, log.added) {
+				if events >= limit || e.Seq != applied[origin]+1 || !w.met(w.dependencies(e), applied, log.lastAddedAt) {
 					break
 				}
 				run = append(run, e)
@@ -97,17 +97,17 @@ func (w *Writer) schedule(most int) []*region.Entry {
 		progress = len(run) > before
 	}
 	left := -len(run)
-	for _, log := range w.logs {
+	for _, log := range w.waiting {
 		left += len(log.entries)
 	}
-	w.full = events >= most
-	w.more = w.full && left > 0
+	w.lastMergeFull = events >= limit
+	w.mayApplyMore = w.lastMergeFull && left > 0
 	return run
 }
 
 // dependencies returns the positions that must be applied before e: all that its origin had applied (I6). With
 // IgnoreDeps it returns only those that convergence requires (I7).
-func (w *Writer) needs(e *region.Entry) crdt.Vector {
+func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 	if w.cfg.IgnoreDeps {
 		return e.RequiredDeps()
 	}
@@ -128,9 +128,9 @@ func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 		}
 		lost = region.Position{Origin: log, Seq: seq}
 	}
-	if lost.Seq > 0 && w.lost != lost {
+	if lost.Seq > 0 && w.lastLostDep != lost {
 		w.cfg.Logger.Warn("dependency permanently lost: entries are applied without it", region.EntryAttr(lost.Origin, lost.Seq))
-		w.lost = lost
+		w.lastLostDep = lost
 	}
 	return true
 }
@@ -138,31 +138,31 @@ func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 // pruneWaiting drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
 func (w *Writer) forget() map[crdt.Origin]position.Waiting {
 	waiting := map[crdt.Origin]position.Waiting{}
-	for origin, log := range w.logs {
+	for origin, log := range w.waiting {
 		for len(log.entries) > 0 && log.entries[0].Seq <= w.applied[origin] {
 			log.bytes -= len(log.entries[0].Payload)
 			log.entries[0] = nil
 			log.entries = log.entries[1:]
-			log.since = time.Time{}
+			log.blockedSince = time.Time{}
 		}
 		if len(log.entries) == 0 {
 			log.entries = nil
 			p := w.session.Positions()[origin]
-			w.more = w.more || p.Stored > p.Applied && !log.stopped // The inbox has further entries.
+			w.mayApplyMore = w.mayApplyMore || p.Stored > p.Applied && !log.stopped // The inbox has further entries.
 			continue
 		}
-		if on, blocked := missing(w.needs(log.entries[0]), w.applied); blocked {
-			if log.since.IsZero() {
-				log.since = time.Now()
+		if on, blocked := firstMissing(w.dependencies(log.entries[0]), w.applied); blocked {
+			if log.blockedSince.IsZero() {
+				log.blockedSince = time.Now()
 			}
-			waiting[origin] = position.Waiting{On: on, Since: log.since}
+			waiting[origin] = position.Waiting{On: on, Since: log.blockedSince}
 		}
 	}
 	return waiting
 }
 
 // firstMissing returns the first position of needs that applied does not cover, if there is one.
-func missing(needs, applied crdt.Vector) (region.Position, bool) {
+func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 	for _, origin := range needs.Origins() {
 		if applied[origin] < needs[origin] {
 			return region.Position{Origin: origin, Seq: needs[origin]}, true
@@ -176,7 +176,7 @@ func missing(needs, applied crdt.Vector) (region.Position, bool) {
 func (w *Writer) rests(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
 	rests := crdt.Vector{}
 	for origin := range waiting {
-		entries := w.logs[origin].entries
+		entries := w.waiting[origin].entries
 		for o, seq := range entries[len(entries)-1].Deps { // The last entry suffices, because dependencies only grow along a log.
 			if seq > stored[o] {
 				rests[o] = max(rests[o], seq)

@@ -31,51 +31,51 @@ type Writer struct {
 	joins      chan *joining
 	tasks      chan *task
 	commits    chan region.EncodedEntry
-	groups     atomic.Uint64 // the number of groups formed so far
+	groupCount atomic.Uint64 // the number of groups formed so far
 	traced     trace.Recent  // the recent entries of the own log that have a traced write
 
-	mu      sync.Mutex
-	open    bool          // whether writes are accepted
-	merging chan struct{} // closed while deliveries are accepted
-	found   reportedRollback
+	mu            sync.Mutex
+	acceptsWrites bool          // whether writes are accepted
+	merging       chan struct{} // closed while deliveries are accepted
+	found         reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
-	session    Session
-	ownLog     recovery.Log
-	offered    crdt.Origin               // the last escrow account with which the region has served
-	opened     bool                      // whether this process has opened a session before
-	applied    crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
-	causes     map[string]position.Cause // published as position.Local.Causes
-	awaited    region.Position           // the last entry of the own log that peers must acknowledge without delay
-	current    *request                  // the request whose writes go into the next group, or nil
-	arrived    []*delivery               // the deliveries that are not stored yet
-	logs       map[crdt.Origin]*waitingLog
-	merges     bool              // whether deliveries are accepted; false while the database may need a snapshot
-	more       bool              // whether a waiting entry may have become applicable
-	full       bool              // whether the last merge reached its limit of events
-	paused     string            // why merging is paused, as logged
-	lost       region.Position   // the last permanently lost dependency, as logged
-	unpinnable string            // why no keys can be pinned yet, as logged
-	unpinned   map[string]string // by prefix, why its keys cannot be pinned, as logged
-	wanted     []string          // prefixes that are yet to be pinned
-	savedPins  region.Pins       // the known pins, as the database has them; nil after a failure to save them
-	unsettled  *group            // the group whose commit has an unknown outcome, or nil
-	disk       disk
-	collected  state.CollectedTexts
-	erasing    region.ErasureIndex // the subjects of the erasures that are in the deleting stage
-	localAt    time.Time           // earliest start of the next group
-	mergeAt    time.Time           // earliest start of the next merge
-	tickAt     time.Time
-	pinAt      time.Time
-	probeAt    time.Time // when a full disk is tried again
-	awakeAt    time.Time // start of the last step
+	session           Session
+	ownLog            recovery.Log
+	offered           crdt.Origin               // the last escrow account with which the region has served
+	hadSession        bool                      // whether this process has opened a session before
+	applied           crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
+	causes            map[string]position.Cause // published as position.Local.Causes
+	awaited           region.Position           // the last entry of the own log that peers must acknowledge without delay
+	currentRequest    *request                  // the request whose writes go into the next group, or nil
+	pendingDeliveries []*delivery               // the deliveries that are not stored yet
+	waiting           map[crdt.Origin]*waitingLog
+	acceptsDeliveries bool              // whether deliveries are accepted; false while the database may need a snapshot
+	mayApplyMore      bool              // whether a waiting entry may have become applicable
+	lastMergeFull     bool              // whether the last merge reached its limit of events
+	pauseReason       string            // why merging is paused, as logged
+	lastLostDep       region.Position   // the last permanently lost dependency, as logged
+	pinDelayReason    string            // why no keys can be pinned yet, as logged
+	pinFailures       map[string]string // by prefix, why its keys cannot be pinned, as logged
+	pendingPins       []string          // prefixes that are yet to be pinned
+	savedPins         region.Pins       // the known pins, as the database has them; nil after a failure to save them
+	inDoubt           *group            // the group whose commit has an unknown outcome, or nil
+	disk              diskState
+	collectedTexts    state.CollectedTexts
+	erasing           region.ErasureIndex // the subjects of the erasures that are in the deleting stage
+	localAt           time.Time           // earliest start of the next group
+	mergeAt           time.Time           // earliest start of the next merge
+	tickAt            time.Time
+	pinAt             time.Time
+	probeAt           time.Time // when a full disk is tried again
+	lastStepAt        time.Time // start of the last step
 }
 
 // New returns a writer that is not running.
 func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	cfg = cfg.withDefaults()
 	return &Writer{
-		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), unpinned: map[string]string{},
+		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
 		requests:   make(chan *request, cfg.MaxQueue),
 		deliveries: make(chan *delivery, 16),
 		joins:      make(chan *joining),
@@ -97,10 +97,10 @@ func (w *Writer) Run(ctx context.Context) error {
 	pause := minPause
 	for down := false; ; down = true {
 		w.session = nil
-		err := w.serve(ctx, down)
+		err := w.runSession(ctx, down)
 		if ctx.Err() != nil {
-			if w.unsettled != nil {
-				w.unsettled.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknownOutcome))
+			if w.inDoubt != nil {
+				w.inDoubt.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknownOutcome))
 			}
 			return nil
 		}
@@ -117,7 +117,7 @@ func (w *Writer) Run(ctx context.Context) error {
 			w.cfg.Logger.Warn(what, "err", err)
 			pause = minPause
 		}
-		w.turnAway()
+		w.refuseDeliveries()
 		select {
 		case <-ctx.Done():
 		case <-time.After(pause):
@@ -127,7 +127,7 @@ func (w *Writer) Run(ctx context.Context) error {
 }
 
 // runSession opens a database session, and processes writes until the session fails or ctx is cancelled.
-func (w *Writer) serve(ctx context.Context, again bool) error {
+func (w *Writer) runSession(ctx context.Context, again bool) error {
 	session, err := w.store.Acquire(ctx, w.cfg.LockPatience)
 	if err != nil {
 		return err
@@ -140,27 +140,27 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if till := session.Till(); till.Sure && !w.opened { // An earlier process may have served with this account.
+	if till := session.Till(); till.Sure && !w.hadSession { // An earlier process may have served with this account.
 		w.offered = till.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {
 		return err
 	}
 	w.tracker.RestorePins(session.Pins(), w.savedPins)
-	w.session, w.causes, w.opened = session, nil, true
-	if err := w.load(ctx); err != nil {
+	w.session, w.causes, w.hadSession = session, nil, true
+	if err := w.reload(ctx); err != nil {
 		return err
 	}
-	session.Share() // Readers are admitted only after the tracker has this database's positions.
-	w.settle()      // A write is acknowledged only after readers can see it.
+	session.Share()    // Readers are admitted only after the tracker has this database's positions.
+	w.resolveInDoubt() // A write is acknowledged only after readers can see it.
 	if err := w.enterState(ctx, w.ownLog, actions); err != nil {
 		return err
 	}
 	if again {
 		w.cfg.Logger.Info("the database is open again", region.EntryAttr(session.Head().Origin, session.Head().Seq))
 	}
-	w.setOpen(true)
-	defer w.close()
+	w.setAcceptsWrites(true)
+	defer w.stopAccepting()
 	ctx, stop := context.WithCancel(ctx)
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -175,52 +175,52 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 }
 
 // reload reads the positions from the session and the waiting entries from the inbox, and publishes both together.
-func (w *Writer) load(ctx context.Context) error {
+func (w *Writer) reload(ctx context.Context) error {
 	if err := checkPositions(w.session.Positions()); err != nil {
 		return err
 	}
-	w.logs = map[crdt.Origin]*waitingLog{}
+	w.waiting = map[crdt.Origin]*waitingLog{}
 	w.metrics.stopped.Reset()
-	w.cfg.Committed(nil)
+	w.cfg.OnCommit(nil)
 	w.readApplied()
 	if w.session.Head().Format >= format.Deletion {
-		w.collected = state.CollectedTexts{Baseline: w.applied}
+		w.collectedTexts = state.CollectedTexts{Baseline: w.applied}
 	}
 	if w.causes == nil {
-		w.relearn(ctx)
+		w.loadCauses(ctx)
 	}
 	if err := w.loadErasures(ctx); err != nil {
 		return err
 	}
-	w.more = true
+	w.mayApplyMore = true
 	w.setMerging(false)
-	if err := w.refill(ctx); err != nil && !store.Busy(err) { // After a lock timeout, the next merge tries again.
+	if err := w.refillWaiting(ctx); err != nil && !store.Busy(err) { // After a lock timeout, the next merge tries again.
 		return err
 	}
-	w.advance()
+	w.publishState()
 	w.cfg.Publish(w.applied, nil)
 	w.ship(region.EncodedEntry{})
 	return nil
 }
 
-func (w *Writer) setOpen(open bool) {
+func (w *Writer) setAcceptsWrites(open bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.open = open
+	w.acceptsWrites = open
 }
 
 // refuseWrites fails all accepted writes that are not in a group yet.
-func (w *Writer) refuse() {
-	for w.drain(); w.current != nil; w.drain() {
-		w.current.refuse(region.ErrUnavailable)
-		w.current = nil
+func (w *Writer) refuseWrites() {
+	for w.pollQueues(); w.currentRequest != nil; w.pollQueues() {
+		w.currentRequest.refuse(region.ErrUnavailable)
+		w.currentRequest = nil
 	}
 }
 
 // stopAccepting refuses all pending and future writes and deliveries. It is called when a session ends.
-func (w *Writer) close() {
-	w.setOpen(false)
+func (w *Writer) stopAccepting() {
+	w.setAcceptsWrites(false)
 	w.setMerging(false)
-	w.refuse()
-	w.turnAway()
+	w.refuseWrites()
+	w.refuseDeliveries()
 }

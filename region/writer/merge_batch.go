@@ -13,16 +13,16 @@ import (
 var ErrGap = errors.New("entries do not continue the stored log")
 
 // mergeBatch holds the entries of other regions' logs that one transaction stores and applies.
-type arrivals struct {
+type mergeBatch struct {
 	deliveries []*delivery
-	fresh      []*region.Entry                 // the delivered entries that are not stored yet
-	moved      map[crdt.Origin]region.Progress // the progress of each log once toStore is stored
-	run        []*region.Entry                 // the entries to apply, in causal order
+	toStore    []*region.Entry                 // the delivered entries that are not stored yet
+	progress   map[crdt.Origin]region.Progress // the progress of each log once toStore is stored
+	toApply    []*region.Entry                 // the entries to apply, in causal order
 }
 
-func (a arrivals) empty() bool { return len(a.fresh) == 0 && len(a.run) == 0 }
+func (a mergeBatch) empty() bool { return len(a.toStore) == 0 && len(a.toApply) == 0 }
 
-func events(entries []*region.Entry) (n int) {
+func countEvents(entries []*region.Entry) (n int) {
 	for _, e := range entries {
 		n += len(e.Events)
 	}
@@ -30,22 +30,22 @@ func events(entries []*region.Entry) (n int) {
 }
 
 // takeDeliveries moves the pending deliveries into a batch. It refuses a delivery that does not continue its log.
-func (w *Writer) admit() arrivals {
-	a := arrivals{moved: map[crdt.Origin]region.Progress{}}
-	for _, d := range w.arrived {
-		entries, err := w.check(d.entries, a.moved)
+func (w *Writer) takeDeliveries() mergeBatch {
+	a := mergeBatch{progress: map[crdt.Origin]region.Progress{}}
+	for _, d := range w.pendingDeliveries {
+		entries, err := w.checkDelivery(d.entries, a.progress)
 		if err != nil || len(entries) == 0 { // Without an error, all entries were duplicates.
 			d.answer(err)
 			continue
 		}
-		a.fresh, a.deliveries = append(a.fresh, entries...), append(a.deliveries, d)
+		a.toStore, a.deliveries = append(a.toStore, entries...), append(a.deliveries, d)
 	}
-	w.arrived = nil
+	w.pendingDeliveries = nil
 	return a
 }
 
 // finishDeliveries reports err, the outcome of the commit, to the callers of Deliver.
-func (w *Writer) answer(a arrivals, err error) {
+func (w *Writer) answer(a mergeBatch, err error) {
 	if errors.Is(err, store.ErrUnknownOutcome) {
 		w.tracker.CommitInDoubt()
 	}
@@ -56,13 +56,13 @@ func (w *Writer) answer(a arrivals, err error) {
 
 // checkDelivery returns those of entries that are not stored yet, and records the log's new end in moved. It fails
 // unless they continue the stored log without a gap (I5).
-func (w *Writer) check(entries []*region.Entry, moved map[crdt.Origin]region.Progress) ([]*region.Entry, error) {
+func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.Progress) ([]*region.Entry, error) {
 	log := entries[0].Origin
 	if log == w.session.Head().Origin {
 		return nil, fmt.Errorf("deliver %s %d: that is this region's own log", log, entries[0].Seq)
 	}
 	p := w.progress(log, moved)
-	fresh, err := w.unseen(entries, p)
+	fresh, err := w.dropDuplicates(entries, p)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (w *Writer) check(entries []*region.Entry, moved map[crdt.Origin]region.Pro
 	}
 	for _, e := range fresh {
 		p.Stored, p.Checksum = e.Seq, e.Checksum
-		w.queue(e, p)
+		w.queueWaiting(e, p)
 		moved[log] = p
 	}
 	return fresh, nil
@@ -81,21 +81,21 @@ func (w *Writer) check(entries []*region.Entry, moved map[crdt.Origin]region.Pro
 
 // dropDuplicates removes the entries that are stored already, since two callers may deliver the same log. It verifies
 // the checksum chain where entries join the stored log (I14). The caller of Deliver has verified the rest of the chain.
-func (w *Writer) unseen(entries []*region.Entry, p region.Progress) ([]*region.Entry, error) {
+func (w *Writer) dropDuplicates(entries []*region.Entry, p region.Progress) ([]*region.Entry, error) {
 	for len(entries) > 0 && entries[0].Seq <= p.Stored {
 		if e := entries[0]; e.Seq == p.Stored && e.Checksum != p.Checksum {
-			return nil, forked(e, p)
+			return nil, forkError(e, p)
 		}
 		w.metrics.duplicates.Inc()
 		entries = entries[1:]
 	}
 	if len(entries) > 0 && entries[0].Seq == p.Stored+1 && !entries[0].Follows(p.Checksum) {
-		return nil, forked(entries[0], p)
+		return nil, forkError(entries[0], p)
 	}
 	return entries, nil
 }
 
-func forked(e *region.Entry, p region.Progress) error {
+func forkError(e *region.Entry, p region.Progress) error {
 	return fmt.Errorf("%w: entry %d of %s does not continue what is stored up to %d with checksum %s",
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
