@@ -166,7 +166,7 @@ func (n *Node) openAPI() (err error) {
 // snapshot are retained (I4). Once leaders are elected it refuses a peer whose build does not vote, because that peer
 // would act as an owner of handles by its topology.yaml (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.election.Leads() && slices.Contains(n.tracker.View().PeersWithout(region.SupportsElections), peer) {
+	if n.election.UsesLeaders() && slices.Contains(n.tracker.View().PeersWithout(region.SupportsElections), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)

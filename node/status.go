@@ -87,10 +87,10 @@ func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerSt
 
 func (n *Node) handleStatus() region.HandleStatus {
 	s := region.HandleStatus{
-		Shards: n.topology.Load().Handles.Shards, Owned: n.election.Owned(), Durability: "peer", Reason: n.undecided(),
+		Shards: n.topology.Load().Handles.Shards, Owned: n.election.OwnedShards(), Durability: "peer", Reason: n.undecided(),
 	}
 	s.Decides = s.Reason == ""
-	if n.tracker.View().NumRegistered() == 0 && !n.election.Leads() {
+	if n.tracker.View().NumRegistered() == 0 && !n.election.UsesLeaders() {
 		s.Durability = "local"
 	}
 	return s
@@ -98,7 +98,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 
 // whyHandlesUnavailable returns why the region accepts no claims of handles, or "" if it accepts them.
 func (n *Node) undecided() string {
-	if n.election.Leads() {
+	if n.election.UsesLeaders() {
 		return n.election.Undecided()
 	}
 	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.View().Isolated() {

@@ -36,39 +36,39 @@ type Election struct {
 	started time.Time
 
 	// The fields from here to ineligible are accessed only by Run's goroutine.
-	cycle    int64                // revision of the stored vote; 0 if the vote must be read from the store again
-	saveAt   time.Time            // earliest time for another attempt after a failed save
-	blank    bool                 // the database has no vote, or an outdated one
-	replaced uint64               // number of database replacements that loadVote has handled
-	ballot   region.Ballot        // ballot that this process is running as a proposer; zero if there is none
-	proposal *region.Proposal     // value proposed in that ballot; nil until a quorum has promised
-	retryAt  time.Time            // earliest time at which this process may start another ballot
-	learned  crdt.Vector          // entries to store before voting again after a lost vote; nil until enough peers have reported
-	from     set                  // peers whose reports recoveryTarget was computed from
-	before   *before              // entries that must be replicated before the current membership change is complete
-	able     map[string]time.Time // for each eligible region, the time at which it became eligible
-	listed   map[string]time.Time // for each peer, an upper bound on the last time at which topology.yaml listed it
-	dropped  set                  // peers that topology.yaml no longer lists
-	wanted   time.Time            // when this region first saw the need for a new ballot; zero if it sees none
-	wasAble  time.Time            // last time at which this region satisfied the conditions for leading
-	unable   bool                 // those conditions have not held for eligibilityGrace
+	cycle             int64                // revision of the stored vote; 0 if the vote must be read from the store again
+	nextSaveAt        time.Time            // earliest time for another attempt after a failed save
+	voteLost          bool                 // the database has no vote, or an outdated one
+	dbReplacements    uint64               // number of database replacements that loadVote has handled
+	ballot            region.Ballot        // ballot that this process is running as a proposer; zero if there is none
+	proposal          *region.Proposal     // value proposed in that ballot; nil until a quorum has promised
+	nextBallotAt      time.Time            // earliest time at which this process may start another ballot
+	recoveryTarget    crdt.Vector          // entries to store before voting again after a lost vote; nil until enough peers have reported
+	recoveryPeers     regionSet            // peers whose reports recoveryTarget was computed from
+	barrier           *changeBarrier       // entries that must be replicated before the current membership change is complete
+	able              map[string]time.Time // for each eligible region, the time at which it became eligible
+	lastListed        map[string]time.Time // for each peer, an upper bound on the last time at which topology.yaml listed it
+	removedPeers      regionSet            // peers that topology.yaml no longer lists
+	ballotNeededSince time.Time            // when this region first saw the need for a new ballot; zero if it sees none
+	wasAble           time.Time            // last time at which this region satisfied the conditions for leading
+	unable            bool                 // those conditions have not held for eligibilityGrace
 
-	durable atomic.Pointer[rule]
+	durability atomic.Pointer[durabilityRule]
 
-	mu      sync.Mutex
-	vote    region.Vote
-	votes   bool   // the vote is loaded or recovered, so the region may act as an acceptor
-	valid   bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
-	reason  string // why this region cannot serve claims now; "" if it can
-	elects  bool   // enough voters are reachable to elect a leader; true before the first step
-	relief  bool   // another member is eligible to lead in place of this region
-	leaving bool
-	terms   map[string]*term  // this process's latest term for each home
-	ended   map[string]uint64 // for each home, the latest term that this process has ended
-	met     map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
-	asked   []question
-	changed chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
-	wake    chan struct{} // signals Run to take a step now
+	mu                sync.Mutex
+	vote              region.Vote
+	voting            bool   // the vote is loaded or recovered, so the region may act as an acceptor
+	chosen            bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
+	unavailableReason string // why this region cannot serve claims now; "" if it can
+	canElect          bool   // enough voters are reachable to elect a leader; true before the first step
+	hasSuccessor      bool   // another member is eligible to lead in place of this region
+	leaving           bool
+	terms             map[string]*term  // this process's latest term for each home
+	endedTerms        map[string]uint64 // for each home, the latest term that this process has ended
+	met               map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
+	probes            []probe
+	changed           chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
+	wake              chan struct{} // signals Run to take a step now
 }
 
 // New returns an election that is not running.
@@ -76,36 +76,36 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	c := &Election{
 		cfg: cfg, store: s, tracker: t, started: time.Now(),
-		able: map[string]time.Time{}, listed: map[string]time.Time{}, dropped: set{}, terms: map[string]*term{}, ended: map[string]uint64{},
-		met: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), elects: true,
+		able: map[string]time.Time{}, lastListed: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
+		met: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElect: true,
 	}
-	c.durable.Store(&rule{})
+	c.durability.Store(&durabilityRule{})
 	return c
 }
 
 const (
-	stepPause = 10 * time.Millisecond // minimum time between two steps
+	minStepInterval = 10 * time.Millisecond // minimum time between two steps
 	// busyInterval and idleInterval are the maximum time between two steps while the election is busy and idle. Run
 	// needs a timer because no event signals that a peer has stopped reporting.
-	busyEvery, idleEvery = 100 * time.Millisecond, time.Second
+	busyInterval, idleInterval = 100 * time.Millisecond, time.Second
 	// saveTimeout bounds a commit of the vote. A region whose database does not respond cannot vote.
 	saveTimeout = 5 * time.Second
 	// saveRetryDelay is the pause after a failed save. On a nearly full disk, each attempt uses up some of the
 	// remaining space.
-	savePause = time.Second
+	saveRetryDelay = time.Second
 )
 
 // Run takes part in the election, driven by the peers' reports, until ctx is cancelled.
 func (c *Election) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		v := &view{}
-		seen, begun := c.look(v), time.Now()
+		seen, begun := c.refreshView(v), time.Now()
 		if v.Local != nil {
 			c.step(ctx, v)
 		}
-		changed, wait := seen.Changed(), busyEvery
+		changed, wait := seen.Changed(), busyInterval
 		if !c.busy() {
-			changed, wait = seen.StatusChanged(), c.due(v)
+			changed, wait = seen.StatusChanged(), c.idleTimeout(v)
 		}
 		select {
 		case <-ctx.Done():
@@ -113,7 +113,7 @@ func (c *Election) Run(ctx context.Context) error {
 		case <-c.wake:
 		case <-time.After(wait):
 		}
-		if early := stepPause - time.Since(begun); early > 0 {
+		if early := minStepInterval - time.Since(begun); early > 0 {
 			select {
 			case <-ctx.Done():
 			case <-time.After(early):
@@ -127,64 +127,64 @@ func (c *Election) Run(ctx context.Context) error {
 // entries to be replicated, so Run must then wake on every change of log positions.
 func (c *Election) busy() bool {
 	a := c.vote.Assignment
-	return !c.votes || !c.valid || c.reason != "" || !c.wanted.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Reconfiguring()
+	return !c.voting || !c.chosen || c.unavailableReason != "" || !c.ballotNeededSince.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Reconfiguring()
 }
 
 // idleTimeout returns how long an idle election may sleep: until the next peer would count as absent, and at most
 // idleInterval.
-func (c *Election) due(v *view) time.Duration {
-	wait := idleEvery
+func (c *Election) idleTimeout(v *view) time.Duration {
+	wait := idleInterval
 	for _, p := range v.Peers {
 		if p.Silent < position.Absent {
 			wait = min(wait, position.Absent-p.Silent)
 		}
 	}
-	return max(wait, stepPause)
+	return max(wait, minStepInterval)
 }
 
 // step runs the acceptor, the proposer and the leader once against v, and publishes the resulting state.
 func (c *Election) step(ctx context.Context, v *view) {
-	c.observe(v)
-	if c.recall(ctx, v) {
+	c.updateEligibility(v)
+	if c.loadVote(ctx, v) {
 		v.vote = c.vote
-		next := c.follow(v)
+		next := c.stepAcceptor(v)
 		if next.Assignment != c.vote.Assignment {
 			// Saving takes time, and the old leader must not renew its lease on the old vote meanwhile. So withhold the
 			// vote from reports first. Then check again, because the leader may have reported since v was taken.
-			c.report(v, false)
-			c.look(v)
-			next = c.follow(v)
+			c.publishState(v, false)
+			c.refreshView(v)
+			next = c.stepAcceptor(v)
 		}
-		if next = c.propose(v, next); next != c.vote {
-			c.save(ctx, next)
+		if next = c.stepProposer(v, next); next != c.vote {
+			c.saveVote(ctx, next)
 		}
 	}
 	v.vote = c.vote
-	c.lead(v)
-	why, elects := c.trouble(v)
-	relief := c.relieved(v)
-	if why != c.reason || elects != c.elects || relief != c.relief {
-		c.update(func() { c.reason, c.elects, c.relief = why, elects, relief })
+	c.stepLeader(v)
+	why, canElect := c.diagnose(v)
+	hasSuccessor := c.successorAvailable(v)
+	if why != c.unavailableReason || canElect != c.canElect || hasSuccessor != c.hasSuccessor {
+		c.update(func() { c.unavailableReason, c.canElect, c.hasSuccessor = why, canElect, hasSuccessor })
 	}
-	c.report(v, c.votes && c.cycle > 0)
+	c.publishState(v, c.voting && c.cycle > 0)
 }
 
 // saveVote stores next and, on success, makes it the current vote. A vote must be durable before it is reported, or an
 // acceptor could break its promise after a crash.
-func (c *Election) save(ctx context.Context, next region.Vote) {
+func (c *Election) saveVote(ctx context.Context, next region.Vote) {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	if err := c.store.SaveVote(ctx, next, c.cycle); err != nil {
 		c.cfg.Logger.Debug("the vote cannot be saved", "err", err)
-		c.cycle, c.saveAt = 0, time.Now().Add(savePause) // the outcome is unknown, so read the vote again
+		c.cycle, c.nextSaveAt = 0, time.Now().Add(saveRetryDelay) // the outcome is unknown, so read the vote again
 		return
 	}
 	c.cycle++
 	if a := next.Assignment; a != c.vote.Assignment && a != nil {
-		c.wanted = time.Time{}
+		c.ballotNeededSince = time.Time{}
 		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", a.Version, "leaders", a.String())
 	}
-	c.accept(next.Assignment, false)
+	c.setDurability(next.Assignment, false)
 	c.update(func() { c.vote = next })
 }
 
@@ -198,8 +198,10 @@ func (c *Election) update(change func()) {
 }
 
 // abandonBallot discards this process's ballot and proposal.
-func (c *Election) backOff() { c.ballot, c.proposal = region.Ballot{}, nil }
+func (c *Election) abandonBallot() { c.ballot, c.proposal = region.Ballot{}, nil }
 
 // delayNextBallot delays this region's next ballot by a random time, so that another region's ballot can finish. Proposers that
 // keep outbidding each other would never succeed.
-func (c *Election) yield() { c.retryAt = time.Now().Add(turnAfter + rand.N(turnAfter/2)) }
+func (c *Election) delayNextBallot() {
+	c.nextBallotAt = time.Now().Add(proposerStagger + rand.N(proposerStagger/2))
+}

@@ -226,14 +226,14 @@ func TestElection_WithoutAMajority(t *testing.T) {
 		us := w.members["us"].election
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if seat, err := us.Enter(ctx, w.handle("us")); err == nil {
+		if seat, err := us.Acquire(ctx, w.handle("us")); err == nil {
 			if seat.Confirm(ctx, region.Position{}) == nil {
 				t.Error("a region that is cut off responds")
 			}
-			seat.Leave()
+			seat.Release()
 		}
-		if us.Undecided() == "" || us.Elects() {
-			t.Errorf("it says %q, and that this will end by itself: %t", us.Undecided(), us.Elects())
+		if us.Undecided() == "" || us.CanElect() {
+			t.Errorf("it says %q, and that this will end by itself: %t", us.Undecided(), us.CanElect())
 		}
 	})
 }
@@ -291,7 +291,7 @@ func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 		w.idle.Store(true)
 		time.Sleep(3 * time.Second)
 		ap := w.members["ap"]
-		seat, err := ap.election.Enter(t.Context(), w.handle("ap"))
+		seat, err := ap.election.Acquire(t.Context(), w.handle("ap"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -304,7 +304,7 @@ func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 		if err := seat.Confirm(t.Context(), region.Position{}); err != nil {
 			t.Errorf("a read is not confirmed: %v", err)
 		}
-		seat.Leave()
+		seat.Release()
 		<-resigned
 		if by := ap.election.Leader(w.handle("ap")); by == "ap" {
 			t.Error("it still leads")

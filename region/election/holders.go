@@ -15,24 +15,24 @@ import (
 // durabilityRule defines which regions must store a decision before the leader acknowledges it. The decision must be
 // durable under both the assignment that this region has accepted and the last one known to be chosen, because an
 // accepted assignment can still lose to another proposal.
-type rule struct{ accepted, valid *region.Assignment }
+type durabilityRule struct{ accepted, chosen *region.Assignment }
 
-func (r *rule) met(stores func(region string) bool) bool {
-	return r.accepted.Durable(stores) && (r.valid == nil || r.valid.Durable(stores))
+func (r *durabilityRule) met(stores func(region string) bool) bool {
+	return r.accepted.Durable(stores) && (r.chosen == nil || r.chosen.Durable(stores))
 }
 
 // setDurability updates the durability rule for the accepted assignment a. chosen says whether a quorum has accepted a.
-func (c *Election) accept(a *region.Assignment, valid bool) {
-	next := rule{accepted: a, valid: c.durable.Load().valid}
-	if valid {
-		next.valid = a
+func (c *Election) setDurability(a *region.Assignment, chosen bool) {
+	next := durabilityRule{accepted: a, chosen: c.durability.Load().chosen}
+	if chosen {
+		next.chosen = a
 	}
-	c.durable.Store(&next)
+	c.durability.Store(&next)
 }
 
 // updateHolders removes ineligible regions from next.Holders, or else adds one eligible region as a joining holder. It
 // always keeps a holder that has all decisions.
-func (c *Election) hold(v *view, next *region.Assignment) {
+func (c *Election) updateHolders(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isAble(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
@@ -54,13 +54,13 @@ func (c *Election) hold(v *view, next *region.Assignment) {
 
 // allHaveDecisions reports whether every region that is both a member of a and listed in topology.yaml has all
 // decisions.
-func (v *view) informed(a *region.Assignment) bool {
+func (v *view) allHaveDecisions(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
 // holderUnavailable reports whether another holder is unreachable or ineligible, so that decisions may not become
 // durable. The leaders then resign, which lets one region be elected as the only holder.
-func (c *Election) stuck(v *view) bool {
+func (c *Election) holderUnavailable(v *view) bool {
 	a := v.vote.Assignment
 	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isAble(name) })
 }
@@ -70,7 +70,7 @@ func (c *Election) stuck(v *view) bool {
 func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitStoredByQuorum(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
-		rule := c.durable.Load()
+		rule := c.durability.Load()
 		return rule.accepted != nil && rule.met(stores)
 	})
 }

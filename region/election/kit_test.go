@@ -237,11 +237,11 @@ func (m *member) request(home string, decides bool) {
 	m.world.mu.Lock()
 	known, answered := m.world.terms[home], m.world.answered[home].Clone()
 	m.world.mu.Unlock()
-	seat, err := m.election.Enter(ctx, m.world.handle(home))
+	seat, err := m.election.Acquire(ctx, m.world.handle(home))
 	if err != nil {
 		return
 	}
-	defer seat.Leave()
+	defer seat.Release()
 	p, had := region.Position{}, m.stored()
 	if decides {
 		p = m.decide()

@@ -15,7 +15,7 @@ func (c *Election) Resign(ctx context.Context) {
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return !c.needed() || !c.relief
+		return !c.isNeeded() || !c.hasSuccessor
 	})
 }
 
@@ -27,20 +27,20 @@ const leavePatience = 30 * time.Second
 // world has a new generation, which needs no quorum of the old members.
 func (c *Election) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
-	hopeful := begun // last time at which a quorum still seemed possible
+	lastPossible := begun // last time at which a quorum still seemed possible
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
-		votes, vote, needed := c.votes, c.vote, c.needed()
+		voting, vote, needed := c.voting, c.vote, c.isNeeded()
 		c.mu.Unlock()
 		v := &view{vote: vote}
-		c.look(v)
+		c.refreshView(v)
 		waited := time.Since(begun)
-		if !v.awaitsRemoved(world, votes) {
-			hopeful = time.Now()
-		} else if time.Since(hopeful) >= leavePatience {
+		if !v.needsRemovedPeer(world, voting) {
+			lastPossible = time.Now()
+		} else if time.Since(lastPossible) >= leavePatience {
 			return true
 		}
-		if !votes { // without a loaded vote, leaving is safe only if the store has none
+		if !voting { // without a loaded vote, leaving is safe only if the store has none
 			_, cycle, err := c.store.Vote(ctx)
 			return err == nil && cycle == 0
 		}
@@ -50,22 +50,22 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		}
 		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
 		// Their reports can show a new file up to 2 s late.
-		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.sameWorld() && v.informed(a))
-		return !needed && !pending && !a.Reconfiguring() && v.spares(a, world)
+		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.allHaveSameTopology() && v.allHaveDecisions(a))
+		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }
 
 // needsRemovedPeer reports whether a ballot depends on another removed peer that is unreachable or not voting. voting
 // says whether this region has its vote. A region that has lost its vote may need a report from every peer to recover
 // it.
-func (v *view) awaitsRemoved(world region.World, votes bool) bool {
+func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 	gone := func(name string) bool {
-		return name != v.self && !staysIn(world, name) && (!v.present(name) || v.Peers[name].Vote == nil)
+		return name != v.self && !staysIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
 	}
-	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !votes {
+	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !voting {
 		return someGone
 	}
-	forgot := func(name string) bool { return name != v.self && v.present(name) && v.Peers[name].Vote == nil }
+	forgot := func(name string) bool { return name != v.self && v.reachable(name) && v.Peers[name].Vote == nil }
 	a := v.vote.Assignment
 	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !forgot(name) })
 }
@@ -90,14 +90,14 @@ func (v *view) lacksMajority() bool {
 
 // canLeaveQuorum reports whether assignment a can spare this region: either the members that remain in world include a reachable
 // majority, or they are too few to ever form one.
-func (v *view) spares(a *region.Assignment, world region.World) bool {
+func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
 	stays := func(name string) bool { return staysIn(world, name) }
-	return !a.HasQuorum(stays) || a.HasQuorum(func(name string) bool { return stays(name) && v.present(name) })
+	return !a.HasQuorum(stays) || a.HasQuorum(func(name string) bool { return stays(name) && v.reachable(name) })
 }
 
 func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 	c.update(func() { c.leaving = true })
-	c.rouse()
+	c.triggerStep()
 	for ctx.Err() == nil {
 		c.mu.Lock()
 		changed := c.changed
@@ -107,7 +107,7 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 		}
 		select {
 		case <-changed:
-		case <-time.After(idleEvery):
+		case <-time.After(idleInterval):
 		case <-ctx.Done():
 		}
 	}
@@ -115,13 +115,13 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 
 // isNeeded reports whether this region is a leader or a holder, or cannot rule that out because its assignment is not
 // chosen yet. The caller must hold mu.
-func (c *Election) needed() bool {
+func (c *Election) isNeeded() bool {
 	a := c.vote.Assignment
-	if !c.valid || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
+	if !c.chosen || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
 		return true
 	}
-	for _, is := range leaders(a) {
-		if is.Region == c.cfg.Region && is.Process == c.cfg.Process {
+	for _, leader := range leadersOf(a) {
+		if leader.Region == c.cfg.Region && leader.Process == c.cfg.Process {
 			return true
 		}
 	}

@@ -12,18 +12,18 @@ import (
 
 // Errors returned by Election.Acquire and LeaseGuard.Confirm.
 var (
-	ErrNotLeader = errors.New("another region is the leader for the handle")
-	ErrNoLeader  = errors.New("the regions have not yet elected a leader for the handle")
-	errReplaced  = errors.New("the database may have been rolled back")
-	errOver      = errors.New("this region's term as leader for the handle has ended")
+	ErrNotLeader        = errors.New("another region is the leader for the handle")
+	ErrNoLeader         = errors.New("the regions have not yet elected a leader for the handle")
+	errDatabaseReplaced = errors.New("the database may have been rolled back")
+	errTermEnded        = errors.New("this region's term as leader for the handle has ended")
 )
 
 // UsesLeaders reports whether handles are owned by elected leaders instead of their homes in topology.yaml. A region
 // that has not recovered its vote must assume that they are, if the world is large enough for elections.
-func (c *Election) Leads() bool {
+func (c *Election) UsesLeaders() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.vote.Assignment.HasLeaders() || !c.votes && len(c.tracker.View().World().Voters()) >= fewest
+	return c.vote.Assignment.HasLeaders() || !c.voting && len(c.tracker.View().World().Voters()) >= minVoters
 }
 
 // Assignment returns the last assignment that this region has accepted, or nil. The caller must not modify it.
@@ -40,7 +40,7 @@ func (c *Election) Leader(name string) string {
 }
 
 // WaitLeaderChange waits until the region from is no longer the leader for the named handle, or until ctx ends.
-func (c *Election) WaitMoved(ctx context.Context, name, from string) {
+func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
@@ -72,29 +72,29 @@ type Seat struct {
 	// this term before a client sees it.
 	Doubtful bool
 
-	election *Election
-	home     string
-	term     *term
-	since    time.Time
-	replaced uint64
+	election       *Election
+	home           string
+	term           *term
+	acquiredAt     time.Time
+	dbReplacements uint64
 }
 
 // Acquire returns a guard for the open term in which this region leads the named handle. It returns ErrNotLeader if
 // another region leads. Otherwise it waits for a term to open, and returns ErrNoLeader if ctx ends first. The caller
 // must call Release on the guard.
-func (c *Election) Enter(ctx context.Context, name string) (*Seat, error) {
+func (c *Election) Acquire(ctx context.Context, name string) (*Seat, error) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
 		home := homeOf(a, name)
-		is, t := a.Leader(home), c.terms[home]
-		if t != nil && t.leader == is && t.open && t.closing.IsZero() && !t.over.Load() {
-			t.inside++
+		leader, t := a.Leader(home), c.terms[home]
+		if t != nil && t.leader == leader && t.open && t.resigningSince.IsZero() && !t.ended.Load() {
+			t.activeRequests++
 			c.mu.Unlock()
-			return &Seat{is.Term, t.doubtful, c, home, t, time.Now(), c.tracker.Replacements()}, nil
+			return &Seat{leader.Term, t.doubtful, c, home, t, time.Now(), c.tracker.Replacements()}, nil
 		}
 		c.mu.Unlock()
-		if is.Region != "" && is.Region != c.cfg.Region {
+		if leader.Region != "" && leader.Region != c.cfg.Region {
 			return nil, ErrNotLeader
 		}
 		select {
@@ -106,15 +106,15 @@ func (c *Election) Enter(ctx context.Context, name string) (*Seat, error) {
 }
 
 // Release marks the request as finished. A resigning leader ends its term when the last guard is released.
-func (s *Seat) Leave() {
+func (s *Seat) Release() {
 	s.election.mu.Lock()
 	defer s.election.mu.Unlock()
-	if s.term.inside--; s.term.inside == 0 && !s.term.closing.IsZero() {
-		s.election.rouse()
+	if s.term.activeRequests--; s.term.activeRequests == 0 && !s.term.resigningSince.IsZero() {
+		s.election.triggerStep()
 	}
 }
 
-func (c *Election) rouse() {
+func (c *Election) triggerStep() {
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -131,16 +131,16 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 		follows := func(r *region.Report) bool {
 			return r.Vote != nil && r.Vote.Assignment.Leader(s.home) == s.term.leader
 		}
-		enough := func(stores func(string) bool) bool { return s.term.over.Load() || c.durable.Load().met(stores) }
+		enough := func(stores func(string) bool) bool { return s.term.ended.Load() || c.durability.Load().met(stores) }
 		if err := c.tracker.WaitStoredByQuorum(ctx, crdt.Vector{p.Origin: p.Seq}, follows, enough); err != nil {
 			return err
 		}
 	}
-	if err := s.follow(ctx); err != nil {
+	if err := s.waitForLease(ctx); err != nil {
 		return err
 	}
-	if now := c.tracker.View(); now.Replacements() != s.replaced || !now.HasOwnDecisions() {
-		return errReplaced
+	if now := c.tracker.View(); now.Replacements() != s.dbReplacements || !now.HasOwnDecisions() {
+		return errDatabaseReplaced
 	}
 	return nil
 }
@@ -148,26 +148,26 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 // waitForLease waits until the lease is valid, or until a quorum has echoed a probe that was sent after the guard was
 // acquired. Either shows that this process was the leader at some point during the request. It sends a probe when less
 // than half of the lease remains.
-func (s *Seat) follow(ctx context.Context) error {
+func (s *Seat) waitForLease(ctx context.Context) error {
 	c := s.election
 	for {
 		c.mu.Lock()
 		t, changed := s.term, c.changed
-		left := lease - max(time.Since(t.proved), sinceBoot()-t.provedAt)
-		proved := left > 0 || t.proved.After(s.since)
-		if left < lease/2 {
-			c.ask()
+		left := leaseDuration - max(time.Since(t.proved), sinceBoot()-t.provedAt)
+		proved := left > 0 || t.proved.After(s.acquiredAt)
+		if left < leaseDuration/2 {
+			c.sendProbe()
 		}
 		c.mu.Unlock()
 		switch {
-		case t.over.Load():
-			return errOver
+		case t.ended.Load():
+			return errTermEnded
 		case proved:
 			return nil
 		}
 		select {
 		case <-changed:
-		case <-time.After(askEvery):
+		case <-time.After(probeInterval):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -175,19 +175,19 @@ func (s *Seat) follow(ctx context.Context) error {
 }
 
 const (
-	askEvery = 100 * time.Millisecond
+	probeInterval = 100 * time.Millisecond
 	// maxProbes is the number of recent probes whose send times are remembered.
-	maxAsked = 128
+	maxProbes = 128
 )
 
 // sendProbe asks the members to confirm this leader, at most once per probeInterval. The caller must hold mu.
-func (c *Election) ask() {
-	if n := len(c.asked); n > 0 && time.Since(c.asked[n-1].Sent) < askEvery {
+func (c *Election) sendProbe() {
+	if n := len(c.probes); n > 0 && time.Since(c.probes[n-1].Sent) < probeInterval {
 		return
 	}
-	if len(c.asked) == maxAsked {
-		c.asked = c.asked[1:]
+	if len(c.probes) == maxProbes {
+		c.probes = c.probes[1:]
 	}
 	at := sinceBoot()
-	c.asked = append(c.asked, question{c.tracker.Ask(), at})
+	c.probes = append(c.probes, probe{c.tracker.Ask(), at})
 }

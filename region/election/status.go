@@ -13,22 +13,22 @@ import (
 
 // diagnose returns why this region cannot serve claims now, or "" if it can. canElect says whether enough voters are
 // reachable for an election to resolve the problem.
-func (c *Election) trouble(v *view) (why string, elects bool) {
+func (c *Election) diagnose(v *view) (why string, canElect bool) {
 	a := v.vote.Assignment
-	if !c.votes {
-		if slices.ContainsFunc(v.World.Voters(), func(name string) bool { return !v.present(name) }) {
-			return "the database may lack decisions, and too few regions are reachable to check that", v.early()
+	if !c.voting {
+		if slices.ContainsFunc(v.World.Voters(), func(name string) bool { return !v.reachable(name) }) {
+			return "the database may lack decisions, and too few regions are reachable to check that", v.noPeerTimedOut()
 		}
 		return "the region is still learning what the others have agreed on", true
 	}
 	if !a.HasLeaders() {
 		return "", true
 	}
-	if !a.HasQuorum(v.present) {
+	if !a.HasQuorum(v.reachable) {
 		return fmt.Sprintf("too few of the regions %s are reachable", strings.Join(a.Members, ", ")), false
 	}
-	for home, is := range a.Leaders {
-		if is.Region == v.self && !c.leads(home, is) {
+	for home, leader := range a.Leaders {
+		if leader.Region == v.self && !c.termIsOpen(home, leader) {
 			return "decisions of the last owner may be missing here", true
 		}
 	}
@@ -36,7 +36,7 @@ func (c *Election) trouble(v *view) (why string, elects bool) {
 }
 
 // noPeerTimedOut reports whether every peer has reported within position.Absent, or this process is younger than that.
-func (v *view) early() bool {
+func (v *view) noPeerTimedOut() bool {
 	for _, p := range v.Peers {
 		if p.Silent >= position.Absent {
 			return false
@@ -46,29 +46,29 @@ func (v *view) early() bool {
 }
 
 // termIsOpen reports whether this process has opened leader's term for home, and has not ended it.
-func (c *Election) leads(home string, is region.Leader) bool {
+func (c *Election) termIsOpen(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.terms[home]
-	return t != nil && t.leader == is && t.open && !t.over.Load()
+	return t != nil && t.leader == leader && t.open && !t.ended.Load()
 }
 
 // WhyUnavailable returns why this region cannot serve claims of handles now, or "" if it can.
 func (c *Election) Undecided() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.reason
+	return c.unavailableReason
 }
 
 // CanElect reports whether enough voters are reachable to replace a lost leader.
-func (c *Election) Elects() bool {
+func (c *Election) CanElect() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.elects
+	return c.canElect
 }
 
 // OwnedShards returns the handle shards that this region currently owns, as comma-separated ranges.
-func (c *Election) Owned() string {
+func (c *Election) OwnedShards() string {
 	var owned []string
 	for _, home := range c.Homes() {
 		if home.Owner == c.cfg.Region {
@@ -87,8 +87,8 @@ func (c *Election) Homes() []region.HomeStatus {
 	}
 	var homes []region.HomeStatus
 	for _, home := range slices.Sorted(maps.Keys(owners)) {
-		is := a.Leader(home)
-		homes = append(homes, region.HomeStatus{Home: home, Shards: owners[home], Owner: cmp.Or(is.Region, home), Term: is.Term})
+		leader := a.Leader(home)
+		homes = append(homes, region.HomeStatus{Home: home, Shards: owners[home], Owner: cmp.Or(leader.Region, home), Term: leader.Term})
 	}
 	return homes
 }

@@ -14,104 +14,104 @@ import (
 // A term is a period in which this process leads the handles of one home. It is opened at most once, and never reopens
 // after it has ended, because peers that see the resignation accept a successor without waiting for the lease.
 type term struct {
-	leader   region.Leader
-	inherits crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
-	from     set           // followers whose reports catchUpTarget was computed from
-	open     bool          // the leader has caught up and may serve requests
-	doubtful bool          // the term was opened without some member: see LeaseGuard.MustRewrite
-	closing  time.Time     // when the leader began to resign and stopped admitting requests; zero before that
-	over     atomic.Bool   // the term has ended permanently
-	inside   int           // number of lease guards that have not been released
-	proved   time.Time     // send time of the latest probe that a quorum of followers has echoed
-	provedAt time.Duration // leaseStart as measured by sinceBoot
+	leader         region.Leader
+	catchUpTarget  crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
+	catchUpPeers   regionSet     // followers whose reports catchUpTarget was computed from
+	open           bool          // the leader has caught up and may serve requests
+	doubtful       bool          // the term was opened without some member: see LeaseGuard.MustRewrite
+	resigningSince time.Time     // when the leader began to resign and stopped admitting requests; zero before that
+	ended          atomic.Bool   // the term has ended permanently
+	activeRequests int           // number of lease guards that have not been released
+	proved         time.Time     // send time of the latest probe that a quorum of followers has echoed
+	provedAt       time.Duration // leaseStart as measured by sinceBoot
 }
 
 // A probe asks the members to confirm the leader. It records its send time as measured by sinceBoot.
-type question struct {
+type probe struct {
 	position.Question
-	at time.Duration
+	sentSinceBoot time.Duration
 }
 
 // term returns the state of leader's term for home, and creates it if necessary. The caller must hold mu.
-func (c *Election) term(home string, is region.Leader) *term {
+func (c *Election) term(home string, leader region.Leader) *term {
 	t := c.terms[home]
-	if t == nil || t.leader != is {
-		t = &term{leader: is}
+	if t == nil || t.leader != leader {
+		t = &term{leader: leader}
 		c.terms[home] = t
 	}
 	return t
 }
 
 // drainTimeout is how long a resigning leader waits for requests in progress to finish.
-const drains = 500 * time.Millisecond
+const drainTimeout = 500 * time.Millisecond
 
 // resign stops admitting requests to leader's term, and ends the term once they have drained or drainTimeout has
 // passed. It reports whether the term has ended. The term of an earlier process of this region ended with that process.
-func (c *Election) resign(home string, is region.Leader) bool {
-	if is.Process != c.cfg.Process {
+func (c *Election) resign(home string, leader region.Leader) bool {
+	if leader.Process != c.cfg.Process {
 		return true
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := c.term(home, is)
-	if t.closing.IsZero() {
-		t.closing = time.Now()
+	t := c.term(home, leader)
+	if t.resigningSince.IsZero() {
+		t.resigningSince = time.Now()
 	}
-	if t.inside == 0 || time.Since(t.closing) > drains {
-		c.end(home, t)
+	if t.activeRequests == 0 || time.Since(t.resigningSince) > drainTimeout {
+		c.endTerm(home, t)
 	}
-	return t.over.Load()
+	return t.ended.Load()
 }
 
 // endTerm ends t and records the resignation for the next report. The caller must hold mu.
-func (c *Election) end(home string, t *term) {
-	t.over.Store(true)
-	c.ended[home] = max(c.ended[home], t.leader.Term)
+func (c *Election) endTerm(home string, t *term) {
+	t.ended.Store(true)
+	c.endedTerms[home] = max(c.endedTerms[home], t.leader.Term)
 }
 
 // isResigning reports whether resign was called for the term. A resignation is completed even if its cause has
 // disappeared.
-func (c *Election) closes(home string, is region.Leader) bool {
+func (c *Election) isResigning(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !c.term(home, is).closing.IsZero()
+	return !c.term(home, leader).resigningSince.IsZero()
 }
 
-func (c *Election) resigned(home string, is region.Leader) bool {
+func (c *Election) termHasEnded(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.term(home, is).over.Load()
+	return c.term(home, leader).ended.Load()
 }
 
 // stepLeader records whether the accepted assignment is chosen. It then opens the terms of this process and renews
 // their leases, or resigns them if the region can no longer lead.
-func (c *Election) lead(v *view) {
+func (c *Election) stepLeader(v *view) {
 	if a := v.vote.Assignment; a != nil {
-		accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
-		valid := v.enough(a, accepted)
-		c.accept(a, valid)
-		if valid != c.valid {
-			c.update(func() { c.valid = valid })
+		accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
+		chosen := v.isQuorum(a, accepted)
+		c.setDurability(a, chosen)
+		if chosen != c.chosen {
+			c.update(func() { c.chosen = chosen })
 		}
 	}
-	for home, is := range leaders(v.vote.Assignment) {
-		if is.Region != v.self || is.Process != v.process {
+	for home, leader := range leadersOf(v.vote.Assignment) {
+		if leader.Region != v.self || leader.Process != v.process {
 			continue
 		}
-		if (c.unable || c.stuck(v) || c.closes(home, is)) && c.resign(home, is) {
+		if (c.unable || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
 			continue // only once the term has ended: draining requests still need the lease
 		}
-		followers := v.backing(func(o *region.Vote) bool { return o.Assignment.Leader(home) == is })
-		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.present(name) })
+		followers := v.votersMatching(func(o *region.Vote) bool { return o.Assignment.Leader(home) == leader })
+		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.reachable(name) })
 		if !v.vote.Assignment.HasQuorum(followers.has) {
 			continue
 		}
 		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
 		// number to another leader.
-		if a := v.vote.Assignment; c.valid && (!a.Founding || followers.hasEach(a.Members)) {
-			c.begin(v, home, is, followers)
+		if a := v.vote.Assignment; c.chosen && (!a.Founding || followers.containsAll(a.Members)) {
+			c.tryOpenTerm(v, home, leader, followers)
 		}
-		c.prove(v, home, is, followers)
+		c.prove(v, home, leader, followers)
 	}
 }
 
@@ -120,30 +120,30 @@ func (c *Election) lead(v *view) {
 //
 // The target is fixed when it is first computed, so that new writes cannot postpone the term. It is recomputed if a
 // follower drops out, because that follower may have the only copy of an entry, and the remaining quorum suffices.
-func (c *Election) begin(v *view, home string, is region.Leader, followers set) {
+func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
-	t := c.term(home, is)
+	t := c.term(home, leader)
 	c.mu.Unlock()
-	if t.open || t.over.Load() {
+	if t.open || t.ended.Load() {
 		return
 	}
-	if t.inherits == nil || !followers.hasAll(t.from) {
-		t.inherits, t.from = v.stored(followers), followers
+	if t.catchUpTarget == nil || !followers.isSupersetOf(t.catchUpPeers) {
+		t.catchUpTarget, t.catchUpPeers = v.storedByAny(followers), followers
 	}
-	c.tracker.RelayEarly(t.inherits)
-	if v.Local.Applied.Covers(t.inherits) || v.Local.Applied.Covers(c.tracker.View().WithoutLost(t.inherits)) {
+	c.tracker.RelayEarly(t.catchUpTarget)
+	if v.Local.Applied.Covers(t.catchUpTarget) || v.Local.Applied.Covers(c.tracker.View().WithoutLost(t.catchUpTarget)) {
 		c.tracker.RelayEarly(nil)
-		c.update(func() { t.open, t.doubtful = true, !followers.hasEach(v.vote.Assignment.Members) })
+		c.update(func() { t.open, t.doubtful = true, !followers.containsAll(v.vote.Assignment.Members) })
 	}
 }
 
 // renewLease starts the lease at the send time of the latest probe that a quorum of followers has echoed. Each follower
 // starts its own timeout later, when it receives the probe, so the lease expires first.
-func (c *Election) prove(v *view, home string, is region.Leader, followers set) {
+func (c *Election) prove(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
-	asked, proved := c.asked, c.term(home, is).proved
+	probes, proved := c.probes, c.term(home, leader).proved
 	c.mu.Unlock()
-	for _, q := range slices.Backward(asked) {
+	for _, q := range slices.Backward(probes) {
 		answered := func(name string) bool {
 			return followers[name] && (name == v.self || q.AnsweredBy(v.Peers[name].Echoes[v.self].Ask))
 		}
@@ -151,7 +151,7 @@ func (c *Election) prove(v *view, home string, is region.Leader, followers set) 
 			return
 		}
 		if v.vote.Assignment.HasQuorum(answered) {
-			c.update(func() { c.terms[home].proved, c.terms[home].provedAt = q.Sent, q.at })
+			c.update(func() { c.terms[home].proved, c.terms[home].provedAt = q.Sent, q.sentSinceBoot })
 			return
 		}
 	}
@@ -159,12 +159,12 @@ func (c *Election) prove(v *view, home string, is region.Leader, followers set) 
 
 // publishState passes this region's election state to the tracker, which sends it in reports. The vote is withheld
 // unless includeVote is true.
-func (c *Election) report(v *view, settled bool) {
+func (c *Election) publishState(v *view, includeVote bool) {
 	c.mu.Lock()
 	vote := c.vote
-	s := position.ElectionState{NoStoredVote: c.blank, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.ended)}
+	s := position.ElectionState{NoStoredVote: c.voteLost, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.endedTerms)}
 	c.mu.Unlock()
-	if settled {
+	if includeVote {
 		s.Vote = &vote
 	}
 	c.tracker.SetElectionState(s)

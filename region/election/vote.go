@@ -11,17 +11,17 @@ import (
 // stepAcceptor returns this region's next vote as a Paxos acceptor. It accepts the highest proposal that is not below
 // its promise and violates no lease, and then promises the highest ballot that any peer has promised. Ballots are taken
 // from any report, not only from the proposer's, so they spread around a broken link.
-func (c *Election) follow(v *view) region.Vote {
+func (c *Election) stepAcceptor(v *view) region.Vote {
 	next := v.vote
 	for _, p := range c.proposals(v) {
-		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.accepts(v, next.Assignment, p.Assignment) {
+		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.tryEndReplacedTerms(v, next.Assignment, p.Assignment) {
 			next = region.Vote{Promised: p.Ballot, Accepted: p.Ballot, Assignment: p.Assignment}
 		}
 	}
 	for _, p := range v.Peers {
 		if p.Vote != nil && p.Vote.Promised.Compare(next.Promised) > 0 {
 			next.Promised = p.Vote.Promised
-			c.yield()
+			c.delayNextBallot()
 		}
 	}
 	return next
@@ -46,21 +46,21 @@ func (c *Election) proposals(v *view) (all []region.Proposal) {
 
 // tryEndReplacedTerms reports whether this region may accept next in place of a: no leader that next replaces may still
 // rely on a lease from this region. If this region is such a leader, it begins to resign.
-func (c *Election) accepts(v *view, a, next *region.Assignment) bool {
+func (c *Election) tryEndReplacedTerms(v *view, a, next *region.Assignment) bool {
 	all := true
-	for home, is := range leaders(a) {
+	for home, leader := range leadersOf(a) {
 		switch {
-		case next.Leader(home) == is:
-		case is.Region == v.self:
-			all = c.resign(home, is) && all
+		case next.Leader(home) == leader:
+		case leader.Region == v.self:
+			all = c.resign(home, leader) && all
 		default:
-			all = all && v.over(home, is, cmp.Or(c.listed[is.Region], c.started))
+			all = all && v.mayReplaceLeader(home, leader, cmp.Or(c.lastListed[leader.Region], c.started))
 		}
 	}
 	return all
 }
 
-func leaders(a *region.Assignment) map[string]region.Leader {
+func leadersOf(a *region.Assignment) map[string]region.Leader {
 	if a == nil {
 		return nil
 	}
@@ -71,34 +71,34 @@ func leaders(a *region.Assignment) map[string]region.Leader {
 // a new ballot itself, which peers treat as a prepare request. Phase 2 begins when a quorum has promised. The proposal
 // must be derived from the assignment with the highest accepted ballot in that quorum, because that assignment may
 // already be chosen.
-func (c *Election) propose(v *view, next region.Vote) region.Vote {
+func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 	switch {
 	case c.ballot == region.Ballot{}:
-		if time.Now().After(c.retryAt) && c.wants(v, next) {
+		if time.Now().After(c.nextBallotAt) && c.shouldPropose(v, next) {
 			c.ballot = region.Ballot{N: next.Promised.N + 1, Proposer: v.process}
-			if v.recovers(next.Assignment) {
-				c.ballot.N += generation
+			if v.hasNewGeneration(next.Assignment) {
+				c.ballot.N += generationGap
 			}
 			next.Promised = c.ballot
 		}
 		return next
 	case next.Promised != c.ballot || next.Accepted == c.ballot: // a higher ballot has preempted this one, or this region has accepted its own proposal
-		c.backOff()
+		c.abandonBallot()
 		return next
 	case c.proposal != nil:
 		if c.wish(v, next) == nil { // no change is needed any more, for example because the leader is back
-			c.backOff()
+			c.abandonBallot()
 		}
 		return next
 	}
-	promised := v.backing(func(o *region.Vote) bool { return o.Promised == c.ballot })
+	promised := v.votersMatching(func(o *region.Vote) bool { return o.Promised == c.ballot })
 	latest := next
 	for name := range promised {
 		if o := v.Peers[name].Vote; o != nil && o.Accepted.Compare(latest.Accepted) > 0 {
 			latest = *o
 		}
 	}
-	if !v.enough(latest.Assignment, promised) {
+	if !v.isQuorum(latest.Assignment, promised) {
 		return next
 	}
 	wanted := c.wish(v, latest)
@@ -106,21 +106,21 @@ func (c *Election) propose(v *view, next region.Vote) region.Vote {
 		wanted = latest.Assignment // propose it again, because only some voters may have accepted it
 	}
 	if wanted == nil {
-		c.backOff()
+		c.abandonBallot()
 		return next
 	}
 	c.proposal = &region.Proposal{Ballot: c.ballot, Assignment: wanted}
-	c.rouse()
+	c.triggerStep()
 	return next
 }
 
 // generationGap is added to ballot and term numbers when regions are force-removed. If those regions are in fact still
 // running, the numbers that they use remain lower.
-const generation = 1 << 20
+const generationGap = 1 << 20
 
 // hasNewGeneration reports whether an operator has raised the generation in topology.yaml above a.Generation, which
 // declares that members of a are permanently lost.
-func (v *view) recovers(a *region.Assignment) bool {
+func (v *view) hasNewGeneration(a *region.Assignment) bool {
 	return a != nil && v.World.Generation > a.Generation
 }
 
@@ -128,9 +128,9 @@ func (v *view) recovers(a *region.Assignment) bool {
 // leaders, every voter is required, because a region that is left out would still act as owner by its own
 // topology.yaml. The same holds for a new generation. In both cases, voters that topology.yaml no longer lists are
 // exempt.
-func (v *view) enough(a *region.Assignment, some set) bool {
-	if !a.HasLeaders() || v.recovers(a) {
+func (v *view) isQuorum(a *region.Assignment, voters regionSet) bool {
+	if !a.HasLeaders() || v.hasNewGeneration(a) {
 		a = &region.Assignment{Members: v.World.Voters(), Founding: true}
 	}
-	return a.IsChosen(func(name string) bool { return some[name] || a.Founding && !slices.Contains(v.World.Voters(), name) })
+	return a.IsChosen(func(name string) bool { return voters[name] || a.Founding && !slices.Contains(v.World.Voters(), name) })
 }

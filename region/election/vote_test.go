@@ -39,8 +39,8 @@ func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 		wants  bool
 	}{
 		"reported now":          {func(*position.Heard) {}, false},
-		"reported in its lease": {func(eu *position.Heard) { eu.Silent = lease + 100*time.Millisecond }, false},
-		"silent":                {func(eu *position.Heard) { eu.Silent = follows }, true},
+		"reported in its lease": {func(eu *position.Heard) { eu.Silent = leaseDuration + 100*time.Millisecond }, false},
+		"silent":                {func(eu *position.Heard) { eu.Silent = followerTimeout }, true},
 		"resigned":              {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
 		"resigned before":       {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
 		"restarted":             {func(eu *position.Heard) { eu.Instance = "eu2" }, true},
@@ -56,7 +56,7 @@ func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 		ap := v.Peers["ap"]
 		ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 3}, Assignment: ledBy("us1", 3)}
 		v.Peers["ap"] = ap
-		next := New(Config{Region: "us", Process: "us1"}, nil, nil).follow(v)
+		next := New(Config{Region: "us", Process: "us1"}, nil, nil).stepAcceptor(v)
 		if accepts := next.Accepted.N == 3; accepts != c.wants {
 			t.Errorf("%s: another leader is accepted: %t", name, accepts)
 		}
@@ -71,11 +71,11 @@ func TestFollow_KeepsAPromise(t *testing.T) {
 	ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 4}, Assignment: ledBy("eu1", 1)}
 	v.Peers["ap"] = ap
 	c := New(Config{Region: "us", Process: "us1"}, nil, nil)
-	if next := c.follow(v); next != v.vote {
+	if next := c.stepAcceptor(v); next != v.vote {
 		t.Errorf("after a promise of %+v it accepts %+v", v.vote.Promised, next)
 	}
 	ap.Proposal.Ballot.N = 5
-	if next := c.follow(v); next.Accepted.N != 5 {
+	if next := c.stepAcceptor(v); next.Accepted.N != 5 {
 		t.Errorf("it does not accept what it has promised: %+v", next)
 	}
 }
@@ -84,31 +84,31 @@ func TestFollow_KeepsAPromise(t *testing.T) {
 func TestBacking_IsOfPresentProcesses(t *testing.T) {
 	v := seen()
 	all := func(*region.Vote) bool { return true }
-	if got := v.backing(all); len(got) != 3 {
+	if got := v.votersMatching(all); len(got) != 3 {
 		t.Errorf("%v back it, want all", got)
 	}
 	ap := v.Peers["ap"]
 	ap.Echoes["eu"] = region.Echo{Instance: "eu2"}
-	if got := v.backing(all); got["eu"] || len(got) != 2 {
+	if got := v.votersMatching(all); got["eu"] || len(got) != 2 {
 		t.Errorf("%v back it, and ap has seen a later process of eu", got)
 	}
 	ap.Silent = position.Absent
 	v.Peers["ap"] = ap
-	if got := v.backing(all); len(got) != 3 {
+	if got := v.votersMatching(all); len(got) != 3 {
 		t.Errorf("%v back it, and what ap had seen is outdated", got)
 	}
 }
 
 // Before the first assignment any region may lead by its topology.yaml, so all have to agree to it.
 func TestEnough_IsAllAtFirst(t *testing.T) {
-	v, most := seen(), set{"ap": true, "us": true}
+	v, most := seen(), regionSet{"ap": true, "us": true}
 	first := ledBy("eu1", 1)
 	first.Founding = true
-	if v.enough(nil, most) || v.enough(first, most) || !v.enough(ledBy("eu1", 1), most) {
+	if v.isQuorum(nil, most) || v.isQuorum(first, most) || !v.isQuorum(ledBy("eu1", 1), most) {
 		t.Error("two of three suffice, or do not later")
 	}
 	v.World.Regions = []string{"ap", "us"} // eu was taken out of the file
-	if !v.enough(first, most) {
+	if !v.isQuorum(first, most) {
 		t.Error("a region is waited for that is no longer in topology.yaml")
 	}
 }

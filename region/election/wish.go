@@ -10,7 +10,7 @@ import (
 )
 
 // minVoters is the smallest number of voters that still has a majority after the loss of one.
-const fewest = 3
+const minVoters = 3
 
 // desiredAssignment returns the assignment that should replace latest.Assignment, or nil if no change is needed.
 // Regions with the same view compute the same result, so it does not matter which of them proposes it.
@@ -18,36 +18,36 @@ func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 	a := latest.Assignment
 	switch {
 	case !a.HasLeaders():
-		if len(v.World.Voters()) >= fewest && v.unanimous() && c.allAble(v) {
-			return c.assign(v, a)
+		if len(v.World.Voters()) >= minVoters && v.allVoteWithSameTopology() && c.allAble(v) {
+			return c.assignmentFromTopology(v, a)
 		}
 		return nil
-	case v.recovers(a) && v.unanimous(): // checked first, because an unfinished membership change may need the lost regions
-		return c.assign(v, a)
+	case v.hasNewGeneration(a) && v.allVoteWithSameTopology(): // checked first, because an unfinished membership change may need the lost regions
+		return c.assignmentFromTopology(v, a)
 	case a.Reconfiguring():
-		if c.complete(v, latest) {
+		if c.changeComplete(v, latest) {
 			next := a.Next()
 			next.PreviousMembers, next.Founding, next.Joining = nil, false, ""
 			return next
 		}
-	case a.WorldDigest != v.World.Digest && v.unanimous() && v.informed(a):
-		return c.assign(v, a)
+	case a.WorldDigest != v.World.Digest && v.allVoteWithSameTopology() && v.allHaveDecisions(a):
+		return c.assignmentFromTopology(v, a)
 	}
-	return c.succeed(v, a)
+	return c.reassignLeaders(v, a)
 }
 
 // proposerStagger is how long a region delays its ballot for each eligible region whose name sorts before its own.
-const turnAfter = time.Second
+const proposerStagger = time.Second
 
 // shouldPropose reports whether a ballot is needed and this region has waited for its turn. Regions take turns in name
 // order, because simultaneous proposers would preempt each other.
-func (c *Election) wants(v *view, latest region.Vote) bool {
-	if v.self == region.Witness || c.wish(v, latest) == nil && !v.strands(latest) {
-		c.wanted = time.Time{}
+func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
+	if v.self == region.Witness || c.wish(v, latest) == nil && !v.hasStrandedVoter(latest) {
+		c.ballotNeededSince = time.Time{}
 		return false
 	}
-	if c.wanted.IsZero() {
-		c.wanted = time.Now()
+	if c.ballotNeededSince.IsZero() {
+		c.ballotNeededSince = time.Now()
 	}
 	before := 0
 	for _, name := range v.World.Regions {
@@ -55,36 +55,36 @@ func (c *Election) wants(v *view, latest region.Vote) bool {
 			before++
 		}
 	}
-	return time.Since(c.wanted) >= time.Duration(before)*turnAfter
+	return time.Since(c.ballotNeededSince) >= time.Duration(before)*proposerStagger
 }
 
 // hasStrandedVoter reports whether a reachable voter cannot accept the latest assignment because it has promised a
 // higher ballot. That ballot may have been abandoned, so the assignment must be proposed again in a new one.
-func (v *view) strands(latest region.Vote) bool {
+func (v *view) hasStrandedVoter(latest region.Vote) bool {
 	return slices.ContainsFunc(v.World.Voters(), func(name string) bool {
 		vote := &v.vote
 		if name != v.self {
 			vote = v.Peers[name].Vote
 		}
-		return vote != nil && v.present(name) && vote.Accepted.Compare(latest.Accepted) < 0 && vote.Promised.Compare(latest.Accepted) > 0
+		return vote != nil && v.reachable(name) && vote.Accepted.Compare(latest.Accepted) < 0 && vote.Promised.Compare(latest.Accepted) > 0
 	})
 }
 
 // assignmentFromTopology returns the successor of a that topology.yaml describes, with each home as its own leader. If
 // the members differ, the result keeps the previous members too, and needs a majority of both sets (joint consensus).
-func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
+func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
-		Version: c.versionAfter(v, a), WorldDigest: v.World.Digest, Generation: v.World.Generation,
+		Version: c.nextVersion(v, a), WorldDigest: v.World.Digest, Generation: v.World.Generation,
 		Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
 	}
-	next.Founding = !a.HasLeaders() || v.recovers(a)
+	next.Founding = !a.HasLeaders() || v.hasNewGeneration(a)
 	switch {
-	case v.recovers(a):
-		next.Version += generation
+	case v.hasNewGeneration(a):
+		next.Version += generationGap
 	case a.HasLeaders() && !slices.Equal(a.Members, next.Members):
 		next.PreviousMembers = a.Members
 	}
-	if len(next.Members) < fewest {
+	if len(next.Members) < minVoters {
 		return next
 	}
 	if slices.Contains(next.Members, region.Witness) {
@@ -100,16 +100,16 @@ func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
 // changeComplete reports whether a change of members or holders can be finalized. A quorum and all holders must have
 // accepted the assignment, and earlier decisions must be durable under it, or a new quorum could miss them. For a
 // founding assignment every region must store the earlier decisions, because as few as two regions had each of them.
-func (c *Election) complete(v *view, latest region.Vote) bool {
+func (c *Election) changeComplete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
-	accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
-	if !v.enough(a, accepted) || !accepted.hasEach(a.Holders) {
+	accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
+	if !v.isQuorum(a, accepted) || !accepted.containsAll(a.Holders) {
 		return false
 	}
-	if c.before == nil || c.before.ballot != latest.Accepted {
-		c.before = &before{latest.Accepted, v.stored(accepted)}
+	if c.barrier == nil || c.barrier.ballot != latest.Accepted {
+		c.barrier = &changeBarrier{latest.Accepted, v.storedByAny(accepted)}
 	}
-	informed := func(name string) bool { return name == region.Witness || v.storedBy(name).Covers(c.before.stored) }
+	informed := func(name string) bool { return name == region.Witness || v.storedBy(name).Covers(c.barrier.stored) }
 	done := a.Durable(informed)
 	if a.Founding {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
@@ -128,31 +128,31 @@ func (v *view) storedBy(name string) crdt.Vector {
 }
 
 // A changeBarrier records the entries that the acceptors of a ballot stored when they first formed a quorum.
-type before struct {
+type changeBarrier struct {
 	ballot region.Ballot
 	stored crdt.Vector
 }
 
 // storedByAny returns a vector that covers every entry stored by this region or by one of regions.
-func (v *view) stored(by set) crdt.Vector {
+func (v *view) storedByAny(regions regionSet) crdt.Vector {
 	all := v.Local.Stored.Clone()
-	for name := range by {
+	for name := range regions {
 		all.Join(v.Peers[name].Stored)
 	}
 	return all
 }
 
 // reassignLeaders returns the successor of a with new leaders, terms or holders, or nil if none need to change.
-func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
+func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assignment {
 	next := a.Next()
-	next.Version = c.versionAfter(v, a)
-	c.hold(v, next)
-	for home, is := range a.Leaders {
-		to := c.successor(v, next, home, is.Region)
-		if a.Founding && to != is.Region {
+	next.Version = c.nextVersion(v, a)
+	c.updateHolders(v, next)
+	for home, leader := range a.Leaders {
+		to := c.successor(v, next, home, leader.Region)
+		if a.Founding && to != leader.Region {
 			continue // the home may not have accepted a yet, and may still act as owner by its topology.yaml
 		}
-		if c.isAble(to) && (to != is.Region || v.processOf(to) != is.Process || c.hasResigned(v, home, is) || c.overtaken(home, is)) {
+		if c.isAble(to) && (to != leader.Region || v.processOf(to) != leader.Process || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
 			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
 		}
 	}
@@ -163,7 +163,7 @@ func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
 }
 
 // failbackAfter is how long a home must be eligible without interruption before it leads its handles again.
-const steadyAfter = 30 * time.Second
+const failbackAfter = 30 * time.Second
 
 // successor returns the region that should lead the handles of home. It prefers the home, once that has been eligible
 // for failbackAfter. Next it prefers the current leader, if that is eligible or only some links to it are down.
@@ -171,9 +171,9 @@ const steadyAfter = 30 * time.Second
 func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
 	since := c.able[home]
 	switch {
-	case !since.IsZero() && time.Since(since) >= steadyAfter && a.CanLead(home):
+	case !since.IsZero() && time.Since(since) >= failbackAfter && a.CanLead(home):
 		return home
-	case a.CanLead(leader) && (c.isAble(leader) || !v.present(leader) && !v.unheard(a, leader)):
+	case a.CanLead(leader) && (c.isAble(leader) || !v.reachable(leader) && !v.unheard(a, leader)):
 		return leader
 	}
 	at := max(0, slices.Index(a.Members, home))
@@ -185,11 +185,11 @@ func (c *Election) successor(v *view, a *region.Assignment, home, leader string)
 	return leader
 }
 
-func (c *Election) hasResigned(v *view, home string, is region.Leader) bool {
-	if is.Region == v.self {
-		return is.Process == v.process && c.resigned(home, is)
+func (c *Election) hasResigned(v *view, home string, leader region.Leader) bool {
+	if leader.Region == v.self {
+		return leader.Process == v.process && c.termHasEnded(home, leader)
 	}
-	return v.Peers[is.Region].Resigned[home] >= is.Term
+	return v.Peers[leader.Region].Resigned[home] >= leader.Term
 }
 
 // eligibilityGrace is how long a region still counts as eligible after it stops satisfying the conditions, so that a
@@ -197,31 +197,31 @@ func (c *Election) hasResigned(v *view, home string, is region.Leader) bool {
 const unableFor = time.Second
 
 // updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
-func (c *Election) observe(v *view) {
+func (c *Election) updateEligibility(v *view) {
 	a := c.vote.Assignment
-	if v.Able && c.votes && (!a.HasLeaders() || a.HasQuorum(v.present)) {
+	if v.Able && c.voting && (!a.HasLeaders() || a.HasQuorum(v.reachable)) {
 		c.wasAble = time.Now()
 	}
 	c.unable = time.Since(c.wasAble) >= unableFor
 	c.mu.Lock()
-	leaves := c.leaving && c.relief
+	leaves := c.leaving && c.hasSuccessor
 	c.mu.Unlock()
-	c.note(v.self, c.votes && !leaves && !c.unable && v.self != region.Witness)
+	c.setEligible(v.self, c.voting && !leaves && !c.unable && v.self != region.Witness)
 	for name, p := range v.Peers {
-		c.note(name, v.present(name) && p.Able)
-		c.listed[name] = time.Now()
+		c.setEligible(name, v.reachable(name) && p.Able)
+		c.lastListed[name] = time.Now()
 	}
-	for name := range c.listed {
+	for name := range c.lastListed {
 		_, listed := v.Peers[name]
-		if !listed && !c.dropped[name] { // the peer was removed at some time since the last step, so assume the latest
-			c.listed[name] = time.Now()
+		if !listed && !c.removedPeers[name] { // the peer was removed at some time since the last step, so assume the latest
+			c.lastListed[name] = time.Now()
 		}
-		c.dropped[name] = !listed
+		c.removedPeers[name] = !listed
 	}
 	maps.DeleteFunc(c.able, func(name string, _ time.Time) bool { return name != v.self && v.Peers[name].Instance == "" })
 }
 
-func (c *Election) note(name string, able bool) {
+func (c *Election) setEligible(name string, able bool) {
 	switch {
 	case !able:
 		delete(c.able, name)
@@ -233,7 +233,7 @@ func (c *Election) note(name string, able bool) {
 func (c *Election) isAble(name string) bool { return !c.able[name].IsZero() }
 
 // successorAvailable reports whether another member is eligible to lead in place of this region.
-func (c *Election) relieved(v *view) bool {
+func (c *Election) successorAvailable(v *view) bool {
 	a := v.vote.Assignment
 	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isAble(name) })
 }

@@ -28,7 +28,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
-	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.Leads() { // the votes that recorded that term were lost, so adopt it from the row
+	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesLeaders() { // the votes that recorded that term were lost, so adopt it from the row
 		w.Handle.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}

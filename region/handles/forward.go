@@ -117,7 +117,7 @@ func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.
 	if _, moves := h.rule().(led); moves {
 		go func() {
 			defer cancel()
-			h.parts.Election.WaitMoved(ctx, name, owner)
+			h.parts.Election.WaitLeaderChange(ctx, name, owner)
 			select {
 			case <-time.After(lateAnswer):
 			case <-ctx.Done():

@@ -85,13 +85,13 @@ type Config struct {
 
 // Election provides the elected leaders. It is implemented by election.Election.
 type Election interface {
-	Leads() bool
+	UsesLeaders() bool
 	Assignment() *region.Assignment
 	Undecided() string
-	Elects() bool
+	CanElect() bool
 	Leader(name string) string
-	WaitMoved(ctx context.Context, name, from string)
-	Enter(ctx context.Context, name string) (*election.Seat, error)
+	WaitLeaderChange(ctx context.Context, name, from string)
+	Acquire(ctx context.Context, name string) (*election.Seat, error)
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 
@@ -134,7 +134,7 @@ type rule interface {
 }
 
 func (h *Handles) rule() rule {
-	if c := h.parts.Election; c != nil && c.Leads() {
+	if c := h.parts.Election; c != nil && c.UsesLeaders() {
 		return led{h}
 	}
 	return fixed{h}
@@ -219,7 +219,7 @@ func (h *Handles) read(ctx context.Context, name string) (region.Result, error) 
 func (h *Handles) Again(ctx context.Context, err error, since time.Time) bool {
 	_, moves := h.rule().(led)
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !moves || reserved || !h.parts.Election.Elects() || time.Since(since) > h.cfg.Patience ||
+	if !moves || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.Patience ||
 		!errors.Is(err, ErrOwnerAway) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}

@@ -49,17 +49,17 @@ const entering = time.Second
 func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*election.Seat) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, entering)
 	defer cancel()
-	seat, err := l.parts.Election.Enter(waiting, name)
+	seat, err := l.parts.Election.Acquire(waiting, name)
 	switch {
 	case errors.Is(err, election.ErrNotLeader):
 		return region.Result{}, ErrNotOwner
 	case err != nil:
 		return region.Result{}, &Undecided{cmp.Or(l.parts.Election.Undecided(), err.Error())}
 	}
-	defer seat.Leave()
+	defer seat.Release()
 	result, err := ask(seat)
 	if later, ok := errors.AsType[*region.StaleTermError](err); ok {
-		seat.Overtaken(later.Term)
+		seat.ReportLaterTerm(later.Term)
 		return region.Result{}, &Undecided{later.Error()}
 	}
 	if err != nil {

@@ -5,23 +5,23 @@ import "github.com/pangea-db/pangea/region"
 // ReportLaterTerm records that a handle's last decision has a higher term than this leader's. Usually another leader
 // has taken over. But if all votes were lost while the data survived, term numbers have restarted below those in the
 // data, and the home needs a higher term before its handles can change again (I10).
-func (s *Seat) Overtaken(term uint64) {
+func (s *Seat) ReportLaterTerm(term uint64) {
 	c := s.election
 	c.update(func() { c.met[s.home] = max(c.met[s.home], term) })
-	c.rouse()
+	c.triggerStep()
 }
 
 // sawLaterTerm reports whether a handle of home was found with a decision from a term higher than leader.Term.
-func (c *Election) overtaken(home string, is region.Leader) bool {
+func (c *Election) sawLaterTerm(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.met[home] > is.Term
+	return c.met[home] > leader.Term
 }
 
 // nextVersion returns a version higher than that of a, which may be nil, and than every term known to have been used.
 // The version becomes the term of new leaders, so it must exceed both. A used term can exceed a.Version only after all
 // votes were lost.
-func (c *Election) versionAfter(v *view, a *region.Assignment) uint64 {
+func (c *Election) nextVersion(v *view, a *region.Assignment) uint64 {
 	var last uint64
 	if a != nil {
 		last = a.Version
@@ -36,7 +36,7 @@ func (c *Election) versionAfter(v *view, a *region.Assignment) uint64 {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	include(c.ended)
+	include(c.endedTerms)
 	include(c.met)
 	return last + 1
 }

@@ -11,32 +11,32 @@ import (
 // loadVote loads the region's vote if necessary, and reports whether the region may vote. Paxos is safe only if
 // acceptors remember their promises. So if the stored vote is missing or outdated, the region abstains until
 // recoverVote has rebuilt the vote from the peers.
-func (c *Election) recall(ctx context.Context, v *view) bool {
-	if v.Replaced != c.replaced {
-		c.replaced = v.Replaced
+func (c *Election) loadVote(ctx context.Context, v *view) bool {
+	if v.DBReplacements != c.dbReplacements {
+		c.dbReplacements = v.DBReplacements
 		c.forget()
 	}
-	if c.votes && c.cycle > 0 {
+	if c.voting && c.cycle > 0 {
 		return true
 	}
-	if !v.Sound || !v.answered() || time.Now().Before(c.saveAt) {
+	if !v.HasOwnDecisions || !v.answered() || time.Now().Before(c.nextSaveAt) {
 		return false
 	}
 	vote, cycle, err := c.store.Vote(ctx)
 	if err != nil {
 		return false
 	}
-	if c.blank = cycle == 0 || v.knowsMore(vote); c.blank {
+	if c.voteLost = cycle == 0 || v.peerSawLaterPromise(vote); c.voteLost {
 		c.forget()
-		if !c.learn(v, &vote) {
+		if !c.recoverVote(v, &vote) {
 			return false
 		}
 	}
 	c.cycle = cycle
-	c.save(ctx, vote) // makes the vote durable, and fences off any other process that has read this revision
+	c.saveVote(ctx, vote) // makes the vote durable, and fences off any other process that has read this revision
 	if c.cycle > 0 {
-		c.blank = false
-		c.update(func() { c.votes = true })
+		c.voteLost = false
+		c.update(func() { c.voting = true })
 	}
 	return c.cycle > 0
 }
@@ -45,14 +45,14 @@ func (c *Election) recall(ctx context.Context, v *view) bool {
 // the database may have lost decisions that were made in them.
 func (c *Election) forget() {
 	c.cycle, c.ballot, c.proposal = 0, region.Ballot{}, nil
-	if !c.votes {
+	if !c.voting {
 		return
 	}
-	c.learned = nil
+	c.recoveryTarget = nil
 	c.update(func() {
-		c.votes = false
+		c.voting = false
 		for home, t := range c.terms {
-			c.end(home, t)
+			c.endTerm(home, t)
 		}
 	})
 }
@@ -69,7 +69,7 @@ func (v *view) answered() bool {
 
 // peerSawLaterPromise reports whether a peer has seen this region promise a higher ballot than vote.Promised, which
 // shows that the stored vote was rolled back.
-func (v *view) knowsMore(vote region.Vote) bool {
+func (v *view) peerSawLaterPromise(vote region.Vote) bool {
 	for _, p := range v.Peers {
 		if p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 {
 			return true
@@ -85,10 +85,10 @@ func (v *view) knowsMore(vote region.Vote) bool {
 // chosen assignment is missed. Failing that, all peers must have responded and none may be withholding a vote. Second,
 // the region must store every entry that those peers store, because its lost copy may have counted towards the quorum
 // for a decision.
-func (c *Election) learn(v *view, vote *region.Vote) bool {
-	answers, voters, withheld := set{}, set{}, false
+func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
+	answers, voters, withheld := regionSet{}, regionSet{}, false
 	for name, p := range v.Peers {
-		if !p.Answers || !v.present(name) {
+		if !p.Answers || !v.reachable(name) {
 			continue
 		}
 		answers[name], withheld = true, withheld || p.VoteWithheld
@@ -102,19 +102,19 @@ func (c *Election) learn(v *view, vote *region.Vote) bool {
 		}
 		vote.Promised = slices.MaxFunc(append(promised, vote.Promised), region.Ballot.Compare)
 	}
-	if !v.meets(vote.Assignment, voters) && (withheld || len(answers) < len(v.Peers)) {
-		c.learned = nil
+	if !v.intersectsAllQuorums(vote.Assignment, voters) && (withheld || len(answers) < len(v.Peers)) {
+		c.recoveryTarget = nil
 		return false
 	}
-	if c.learned == nil || !answers.hasAll(c.from) {
-		c.learned, c.from = v.stored(answers), answers
+	if c.recoveryTarget == nil || !answers.isSupersetOf(c.recoveryPeers) {
+		c.recoveryTarget, c.recoveryPeers = v.storedByAny(answers), answers
 	}
-	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLost(c.learned))
+	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLost(c.recoveryTarget))
 }
 
 // intersectsAllQuorums reports whether voters contains a member of every majority that this region may have voted in.
 // During a membership change, that includes majorities of the previous members.
-func (v *view) meets(a *region.Assignment, voters set) bool {
+func (v *view) intersectsAllQuorums(a *region.Assignment, voters regionSet) bool {
 	groups := [][]string{v.World.Voters()}
 	if a.HasLeaders() {
 		groups = [][]string{a.Members, a.PreviousMembers}
