@@ -170,5 +170,5 @@ func (k *keeper) unreserve(ctx context.Context) error {
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
 		return nil
 	}
-	return k.node.handles.Sweep(ctx)
+	return k.node.handles.AbortAbandoned(ctx)
 }

@@ -122,7 +122,7 @@ func (b *batch) checkHome() error {
 
 func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
 	if all.HasHandles() {
-		return b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
+		return b.api.Handles.Commit(b.ctx, all, handles.AckOptions{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
 	}
 	return b.api.Writer.Do(b.ctx, all)
 }

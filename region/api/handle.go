@@ -28,7 +28,7 @@ func (c *call) getHandle() error {
 		held, err := c.api.Handles.Peek(c.ctx, c.key)
 		return c.upToDate(c.handle(held, err))
 	case "", "strong":
-		return c.askOwner(func(peers handles.Peers) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
+		return c.askOwner(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
 	default:
 		return malformed.because("Use ?consistency=strong, the default, or ?consistency=eventual.")
 	}
@@ -72,21 +72,21 @@ func parseQuery(raw string) (url.Values, error) {
 
 func (c *call) decide(op region.Op, claimant string) error {
 	c.claim = claim{op, claimant}
-	return c.askOwner(func(peers handles.Peers) (region.Result, error) {
+	return c.askOwner(func(peers handles.AckOptions) (region.Result, error) {
 		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.cond.once}, peers)
 	})
 }
 
 // serveAtOwner calls serve if this region owns the handle, and otherwise forwards the request to the owner. It retries
 // while ownership is changing.
-func (c *call) askOwner(answer func(handles.Peers) (region.Result, error)) error {
+func (c *call) askOwner(answer func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
 		err := c.rename(asked)
 		if err == nil {
 			err = c.answerOrForward(forwarded, answer)
 		}
-		if err == nil || forwarded || !c.api.Handles.Again(c.ctx, err, c.start) {
+		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.start) {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (c *call) askOwner(answer func(handles.Peers) (region.Result, error)) error
 // resolveHandleName rewrites the request to use the name under which the handle is stored, usually its normalized form.
 // The owner and the idempotency hash are derived from that name.
 func (c *call) rename(asked string) error {
-	name, err := c.api.Handles.Row(c.ctx, asked)
+	name, err := c.api.Handles.RowName(c.ctx, asked)
 	if err != nil || name == c.key {
 		return err
 	}
@@ -110,7 +110,7 @@ func (c *call) rename(asked string) error {
 
 // serveOrForward serves the request if this region owns the handle, and forwards it otherwise. A forwarded request is
 // forwarded again only if its sender asked for a relay.
-func (c *call) answerOrForward(forwarded bool, answer func(handles.Peers) (region.Result, error)) error {
+func (c *call) answerOrForward(forwarded bool, answer func(handles.AckOptions) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.OnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
 		return c.forward(onward)
@@ -118,7 +118,7 @@ func (c *call) answerOrForward(forwarded bool, answer func(handles.Peers) (regio
 	if err := c.catchUp(); err != nil {
 		return err
 	}
-	result, err := answer(handles.Peers{All: c.cond.ack == ackAll, Wait: c.cond.ackWait})
+	result, err := answer(handles.AckOptions{All: c.cond.ack == ackAll, Wait: c.cond.ackWait})
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
@@ -139,8 +139,8 @@ func (c *call) forward(onward bool) error {
 }
 
 // forwardedRequest returns a copy of the request to send to another region.
-func (c *call) forwarded(onward bool) handles.Forwarded {
-	request := handles.Forwarded{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.raw), Onward: onward}
+func (c *call) forwarded(onward bool) handles.ForwardedRequest {
+	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.raw), SecondHop: onward}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
 			request.Header.Add(name, string(value))

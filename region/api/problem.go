@@ -96,7 +96,7 @@ func (c *call) asProblem(err error) *problem {
 		return notConfirmed.because("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
 	case errors.Is(err, region.ErrUnknownOutcome):
 		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
-	case errors.Is(err, handles.ErrOwnerAway):
+	case errors.Is(err, handles.ErrOwnerUnavailable):
 		return ownerAway.because("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
 	case errors.Is(err, handles.ErrNotOwner):
 		return notOwner.because("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))

@@ -91,7 +91,7 @@ func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
 			continue
 		}
 		if l.Class == region.Handle {
-			if l.Key, err = c.api.Handles.Row(c.ctx, l.Key); err != nil {
+			if l.Key, err = c.api.Handles.RowName(c.ctx, l.Key); err != nil {
 				return nil, err
 			}
 		}

@@ -13,7 +13,7 @@ import (
 func (c *call) reserve() error {
 	return answerPeer(c, func(wishes handles.Wishes) (any, error) {
 		unfit := func(w handles.Wish) bool { return !isText(w.Name) || !isText(w.Claimant) }
-		if !isText(string(wishes.For)) || len(wishes.Names) > region.MaxBatchLines || slices.ContainsFunc(wishes.Names, unfit) {
+		if !isText(string(wishes.Batch)) || len(wishes.Intents) > region.MaxBatchLines || slices.ContainsFunc(wishes.Intents, unfit) {
 			return nil, impossible.because("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxText)
 		}
 		return c.api.Handles.Reserve(c.ctx, wishes, c.cond.ackWait), nil
@@ -23,7 +23,7 @@ func (c *call) reserve() error {
 // settle serves POST /settle, by which a handle's owner asks this region to resolve an in-doubt reservation of one of
 // this region's batches.
 func (c *call) settle() error {
-	return answerPeer(c, func(q handles.Question) (any, error) {
+	return answerPeer(c, func(q handles.SettleRequest) (any, error) {
 		if err := checkKey(q.Name); err != nil {
 			return nil, err
 		}

@@ -153,7 +153,7 @@ func (s *search) removalWrites(class region.Class, page []region.Remnant) (write
 // through their owners, because only this region knows that they are being erased. Rejected releases are retried in the
 // next round.
 func (s *search) releaseHandles(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.View().Pins(), handles.Peers{Wait: releaseTimeout}
+	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Wait: releaseTimeout}
 	var all errgroup.Group
 	all.SetLimit(maxConcurrentReleases)
 	for _, w := range writes {

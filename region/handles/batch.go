@@ -15,21 +15,21 @@ import (
 // Commit writes an atomic batch that claims or releases handles, as the coordinator of a two-phase commit (I15). First
 // the owners reserve the handles. Then this region commits all lines in one log entry, so every region applies all of
 // them or none. A refused line is returned as a *region.BatchLineError. Commit modifies batch.Lines.
-func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (region.Result, error) {
+func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptions) (region.Result, error) {
 	if older := h.parts.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
 	if !h.parts.Positions.CanSettle() { // reservations that this region cannot resolve would block the handles everywhere
 		return region.Result{}, &Undecided{"this region cannot commit decisions now"}
 	}
-	for id, since := h.running.newID(h.cfg.Region), time.Now(); ; {
-		names, err := h.namesOf(ctx, batch.Lines)
+	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
+		names, err := h.collectHandles(ctx, batch.Lines)
 		if err != nil {
 			return region.Result{}, err
 		}
-		result, err := h.attempt(ctx, id, batch, names, peers)
+		result, err := h.tryCommit(ctx, id, batch, names, peers)
 		if err == nil {
-			return result, h.waitKnown(ctx, result.Position, names, peers)
+			return result, h.waitReplicated(ctx, result.Position, names, peers)
 		}
 		if !errors.Is(err, region.ErrContended) || time.Since(since) > h.cfg.Patience {
 			return region.Result{}, err
@@ -39,10 +39,10 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (
 
 // tryCommit reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
 // idempotent replay.
-func (h *Handles) attempt(ctx context.Context, id region.BatchID, batch region.Write, names []*name, peers Peers) (result region.Result, err error) {
-	defer h.running.begin(id)()
+func (h *Handles) tryCommit(ctx context.Context, id region.BatchID, batch region.Write, names []*batchHandle, peers AckOptions) (result region.Result, err error) {
+	defer h.batches.begin(id)()
 	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
-		lend(batch.Lines, names)
+		attachReservations(batch.Lines, names)
 		result, err = h.parts.Writer.Do(ctx, batch)
 	} else if batch.Idempotency.Key != "" { // without reservations the writer commits nothing, but can replay the result for the idempotency key
 		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
@@ -50,66 +50,66 @@ func (h *Handles) attempt(ctx context.Context, id region.BatchID, batch region.W
 		}
 	}
 	if err != nil || result.Replayed {
-		h.giveUp(ctx, names)
+		h.abortReservations(ctx, names)
 	}
 	return result, err
 }
 
 // reserveAll is the prepare phase. It returns nil once all handles are reserved and this region has applied the
 // reservations, which the writer checks in its own rows when it commits. It retries during a change of owner.
-func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*name, wait time.Duration) error {
+func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) error {
 	for missing, since := names, time.Now(); ; {
-		h.askOwners(ctx, id, missing, wait)
-		missing = slices.DeleteFunc(slices.Clone(missing), (*name).reserved)
+		h.reserveAtOwners(ctx, id, missing, wait)
+		missing = slices.DeleteFunc(slices.Clone(missing), (*batchHandle).reserved)
 		if len(missing) == 0 {
 			break
 		}
-		first := slices.MinFunc(missing, func(a, b *name) int { return a.rank() - b.rank() })
+		first := slices.MinFunc(missing, func(a, b *batchHandle) int { return a.errorRank() - b.errorRank() })
 		if first.denied() {
-			return h.denial(ctx, first)
+			return h.denialError(ctx, first)
 		}
-		if !h.Again(ctx, first.err, since) {
-			return &region.BatchLineError{Line: first.line(), Err: first.err}
+		if !h.WaitToRetry(ctx, first.err, since) {
+			return &region.BatchLineError{Line: first.refusedLine(), Err: first.err}
 		}
 	}
 	applying, cancel := context.WithTimeout(ctx, h.cfg.Patience)
 	defer cancel()
-	if err := h.parts.Positions.WaitApplied(applying, reservations(names)); err != nil {
-		return fmt.Errorf("%w: its log does not arrive: %w", ErrOwnerAway, err)
+	if err := h.parts.Positions.WaitApplied(applying, reservationVector(names)); err != nil {
+		return fmt.Errorf("%w: its log does not arrive: %w", ErrOwnerUnavailable, err)
 	}
 	return nil
 }
 
 // denialError returns the error for a batch that claims a taken handle or releases a free one. It first waits briefly
 // for the entry that caused the denial, so that the client's next local read agrees with the error.
-func (h *Handles) denial(ctx context.Context, n *name) error {
+func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
 	h.catchUp(ctx, n.At.Vector())
 	result := region.Result{Outcome: region.Taken, Value: n.Holder, Position: n.At}
 	if n.Outcome == Free {
 		result.Outcome = region.Free
 	}
-	return &region.BatchLineError{Line: n.line(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
+	return &region.BatchLineError{Line: n.refusedLine(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
 }
 
 // abortReservations aborts the reservations of a batch. That is safe even if the outcome of the commit is unknown,
 // because the writer aborts a reservation only while the row still holds it. AbortAbandoned finds any that are missed
 // here.
-func (h *Handles) giveUp(ctx context.Context, names []*name) {
+func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
 	var writes []region.Write
 	for _, n := range names {
 		if n.reserved() {
-			writes = append(writes, unreserving(n.Name, n.At))
+			writes = append(writes, newAbortWrite(n.Name, n.At))
 		}
 	}
-	h.catchUp(ctx, reservations(names))
+	h.catchUp(ctx, reservationVector(names))
 	h.parts.Writer.DoAll(ctx, writes)
 }
 
 // waitReplicated waits until the loss of a region cannot undo the batch's entry, and then briefly until the owners have
 // applied it. The second wait may time out safely: an owner that still finds the reservation asks this region for the
 // outcome.
-func (h *Handles) waitKnown(ctx context.Context, entry region.Position, names []*name, peers Peers) error {
-	if err := h.rule().waitDurable(ctx, entry, peers); err != nil {
+func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, names []*batchHandle, peers AckOptions) error {
+	if err := h.policy().waitDurable(ctx, entry, peers); err != nil {
 		return err
 	}
 	var owners []string
@@ -118,7 +118,7 @@ func (h *Handles) waitKnown(ctx context.Context, entry region.Position, names []
 			owners = append(owners, n.owner)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, h.cfg.Catchup)
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.CatchUpTimeout)
 	defer cancel()
 	_ = h.parts.Positions.WaitAppliedBy(ctx, entry.Vector(), owners)
 	return nil

@@ -17,7 +17,7 @@ func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration,
 		return err
 	}
 	header := http.Header{"Prefer": {fmt.Sprintf("wait=%.0f", math.Ceil(wait.Seconds()))}}
-	reply, err := h.Send(ctx, Forwarded{Method: http.MethodPost, URI: path + "?to=" + to, Header: header, Body: body}, to)
+	reply, err := h.Send(ctx, ForwardedRequest{Method: http.MethodPost, URI: path + "?to=" + to, Header: header, Body: body}, to)
 	if err != nil {
 		return err
 	}
@@ -29,10 +29,10 @@ func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration,
 
 // Send sends r to the region to. Every error wraps ErrOwnerUnavailable, even if the request may have arrived, so r must
 // be safe to repeat.
-func (h *Handles) Send(ctx context.Context, r Forwarded, to string) (Reply, error) {
-	reply, _, err := h.askBy(ctx, r, h.ways(r, to), to)
+func (h *Handles) Send(ctx context.Context, r ForwardedRequest, to string) (Reply, error) {
+	reply, _, err := h.sendViaAny(ctx, r, h.nextHops(r, to), to)
 	if err != nil {
-		return Reply{}, fmt.Errorf("%w: ask %s: %w", ErrOwnerAway, to, err)
+		return Reply{}, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, to, err)
 	}
 	return reply, nil
 }

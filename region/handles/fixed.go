@@ -10,13 +10,13 @@ import (
 
 // fixedOwners is the ownership policy without elections: topology.yaml names the owner of each handle, and there is no
 // failover.
-type fixed struct{ *Handles }
+type fixedOwners struct{ *Handles }
 
-func (f fixed) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
+func (f fixedOwners) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
 
-func (f fixed) disagreement() string { return f.parts.Positions.Disagreement() }
+func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.Disagreement() }
 
-func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
+func (f fixedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // read before the ownership check, so that the writer detects a reload in between
 	if c := f.parts.Election; c != nil && c.Assignment() != nil {
 		w.Handle.Term = c.Assignment().Version // higher than the term of any previously elected leader
@@ -24,7 +24,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 	if err := f.mayDecide(w.Key); err != nil {
 		return region.Result{}, err
 	}
-	if err := f.confirmable(ctx, w); err != nil {
+	if err := f.checkConfirmable(ctx, w); err != nil {
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
@@ -40,7 +40,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 
 // checkConfirmable refuses a write that would change a handle while no peer is reachable to store it, because the loss
 // of this region would undo the change (I10). A write that leaves the handle unchanged is allowed.
-func (f fixed) confirmable(ctx context.Context, w region.Write) error {
+func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error {
 	if !f.parts.Positions.Alone() {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (f fixed) confirmable(ctx context.Context, w region.Write) error {
 }
 
 // checkOwner returns an error unless this region owns the named handle and may currently act as its owner (I10).
-func (f fixed) mayDecide(name string) error {
+func (f fixedOwners) mayDecide(name string) error {
 	if why := f.parts.Positions.WhyUndecided(); why != "" {
 		return &Undecided{why}
 	}
@@ -67,11 +67,11 @@ func (f fixed) mayDecide(name string) error {
 
 // get reads the named handle. It calls checkOwner both before and after the read, because the database may be rolled
 // back in between.
-func (f fixed) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
+func (f fixedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	if err := f.mayDecide(name); err != nil {
 		return region.Result{}, err
 	}
-	held, err := f.read(ctx, name)
+	held, err := f.readAsOwner(ctx, name)
 	if err == nil {
 		err = f.mayDecide(name)
 	}
@@ -83,7 +83,7 @@ func (f fixed) get(ctx context.Context, name string, peers Peers) (region.Result
 
 // waitDurable waits until peers store the entry at p, so that the loss of this region cannot undo
 // it. If no peer is registered, there is none to wait for.
-func (f fixed) waitDurable(ctx context.Context, p region.Position, peers Peers) error {
+func (f fixedOwners) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
 	if p == (region.Position{}) || f.parts.Positions.NumRegistered() == 0 {
 		return nil
 	}

@@ -30,7 +30,7 @@ const (
 )
 
 // maxReplyBytes limits the size of an owner's response. It allows for one claimant per line of a batch.
-const maxReply = 4 << 20
+const maxReplyBytes = 4 << 20
 
 // ForwardedHeaders returns the names of the client's headers that are passed on to the owner.
 func ForwardedHeaders() []string {
@@ -38,12 +38,12 @@ func ForwardedHeaders() []string {
 }
 
 // ForwardedRequest is a request that this region sends to another region, usually on behalf of a client.
-type Forwarded struct {
-	Method string
-	URI    string      // path and query, exactly as the client sent them
-	Header http.Header // the headers named by ForwardedHeaders
-	Body   []byte
-	Onward bool // the request was already forwarded once, and this region is only the intermediate hop
+type ForwardedRequest struct {
+	Method    string
+	URI       string      // path and query, exactly as the client sent them
+	Header    http.Header // the headers named by ForwardedHeaders
+	Body      []byte
+	SecondHop bool // the request was already forwarded once, and this region is only the intermediate hop
 }
 
 // Reply is an owner's response, which is relayed to the client unchanged.
@@ -58,20 +58,20 @@ type Reply struct {
 // Any other 503 comes from a proxy, which may have delivered the request, so the outcome is unknown.
 func (r Reply) outcome() string {
 	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
-		return away
+		return outcomeUnavailable
 	}
 	if r.Status != http.StatusServiceUnavailable {
-		return relayed
+		return outcomeRelayed
 	}
 	var problem struct{ Type string }
 	_ = json.Unmarshal(r.Body, &problem)
 	switch problem.Type {
 	case "/problems/not-caught-up", "/problems/reserved":
-		return relayed
+		return outcomeRelayed
 	case "/problems/not-ready", "/problems/unavailable", "/problems/busy", "/problems/owner-away":
-		return away
+		return outcomeUnavailable
 	}
-	return broken
+	return outcomeUnknown
 }
 
 func newClient(cfg Config) *http.Client {
@@ -91,20 +91,20 @@ const lateAnswer = 500 * time.Millisecond
 
 // Forward sends a client's request to the owner of the named handle, through a third region if the direct link is down.
 // wait is how long the client allows the owner to wait for its peers.
-func (h *Handles) Forward(ctx context.Context, r Forwarded, name string, wait time.Duration) (Reply, error) {
-	rule := h.rule()
-	if why := rule.disagreement(); why != "" {
+func (h *Handles) Forward(ctx context.Context, r ForwardedRequest, name string, wait time.Duration) (Reply, error) {
+	policy := h.policy()
+	if why := policy.whyOwnerUnknown(); why != "" {
 		return Reply{}, &Undecided{why}
 	}
-	owner := rule.owner(name)
-	asking, cancel := h.untilMoved(ctx, name, owner, wait)
+	owner := policy.owner(name)
+	asking, cancel := h.ownerContext(ctx, name, owner, wait)
 	defer cancel()
-	reply, outcome, err := h.askBy(asking, r, h.ways(r, owner), owner)
+	reply, outcome, err := h.sendViaAny(asking, r, h.nextHops(r, owner), owner)
 	h.forwards.WithLabelValues(owner, outcome).Inc()
 	if err != nil {
 		return Reply{}, forwardError(owner, outcome, r.Method, err)
 	}
-	if v, err := crdt.ParseVector(reply.Header.Get(PositionHeader)); err == nil && !r.Onward {
+	if v, err := crdt.ParseVector(reply.Header.Get(PositionHeader)); err == nil && !r.SecondHop {
 		h.catchUp(ctx, v)
 	}
 	return reply, nil
@@ -112,9 +112,9 @@ func (h *Handles) Forward(ctx context.Context, r Forwarded, name string, wait ti
 
 // ownerContext returns a context for a request to owner. It ends after wait plus Config.OwnerTimeout, or shortly after
 // another region takes over the handle, because the old owner may never respond.
-func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
+func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.Patience)
-	if _, moves := h.rule().(led); moves {
+	if _, elected := h.policy().(electedOwners); elected {
 		go func() {
 			defer cancel()
 			h.parts.Election.WaitLeaderChange(ctx, name, owner)
@@ -129,77 +129,77 @@ func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.
 
 // nextHops returns the regions through which r can reach owner. A request that was already forwarded may only go
 // directly to the owner, which prevents loops.
-func (h *Handles) ways(r Forwarded, owner string) []string {
-	ways := h.parts.Positions.RoutesTo(owner)
-	if r.Onward {
-		ways = slices.DeleteFunc(ways, func(way string) bool { return way != owner })
+func (h *Handles) nextHops(r ForwardedRequest, owner string) []string {
+	hops := h.parts.Positions.RoutesTo(owner)
+	if r.SecondHop {
+		hops = slices.DeleteFunc(hops, func(hop string) bool { return hop != owner })
 	}
-	return ways
+	return hops
 }
 
 // sendViaAny tries each of hops in order until the owner responds. It does not resend a write that may have reached the
 // owner, because the write could then take effect twice.
-func (h *Handles) askBy(ctx context.Context, r Forwarded, ways []string, owner string) (reply Reply, outcome string, err error) {
-	outcome, err = away, errors.New("it has not reported recently")
-	for _, way := range ways {
-		reply, outcome, err = h.ask(ctx, r, way, owner)
-		responded := outcome == relayed || way == owner && reply.Status != 0
-		if responded || outcome == broken && !reads(r.Method) || ctx.Err() != nil {
+func (h *Handles) sendViaAny(ctx context.Context, r ForwardedRequest, hops []string, owner string) (reply Reply, outcome string, err error) {
+	outcome, err = outcomeUnavailable, errors.New("it has not reported recently")
+	for _, hop := range hops {
+		reply, outcome, err = h.sendVia(ctx, r, hop, owner)
+		responded := outcome == outcomeRelayed || hop == owner && reply.Status != 0
+		if responded || outcome == outcomeUnknown && !isReadMethod(r.Method) || ctx.Err() != nil {
 			break
 		}
 	}
 	return reply, outcome, err
 }
 
-func reads(method string) bool { return method == http.MethodGet || method == http.MethodHead }
+func isReadMethod(method string) bool { return method == http.MethodGet || method == http.MethodHead }
 
 // forwardError wraps err in region.ErrUnknownOutcome for a write that may have taken effect, and otherwise in
 // ErrOwnerUnavailable.
 func forwardError(owner, outcome, method string, err error) error {
-	if outcome == away || reads(method) {
-		return fmt.Errorf("%w: ask %s: %w", ErrOwnerAway, owner, err)
+	if outcome == outcomeUnavailable || isReadMethod(method) {
+		return fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, owner, err)
 	}
 	return fmt.Errorf("%w: ask %s: %w", region.ErrUnknownOutcome, owner, err)
 }
 
 // sendVia sends r to hop, which is the owner or a region that forwards to the owner. It returns the reply, its outcome,
 // and an error unless the reply can be relayed.
-func (h *Handles) ask(ctx context.Context, r Forwarded, way, owner string) (Reply, string, error) {
-	out, err := h.outgoing(ctx, r, way)
+func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner string) (Reply, string, error) {
+	out, err := h.newRequest(ctx, r, hop)
 	if err != nil {
-		return Reply{}, away, err
+		return Reply{}, outcomeUnavailable, err
 	}
-	if way != owner {
+	if hop != owner {
 		out.Header.Set(OnwardHeader, "1")
 	}
 	resp, err := h.client.Do(out)
 	if err != nil {
 		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.Rejected(err) {
-			return Reply{}, away, err
+			return Reply{}, outcomeUnavailable, err
 		}
-		return Reply{}, broken, err
+		return Reply{}, outcomeUnknown, err
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxReply+1))
-	if err == nil && len(answer) > maxReply {
-		err = fmt.Errorf("a response of more than %d bytes", maxReply)
+	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxReplyBytes+1))
+	if err == nil && len(answer) > maxReplyBytes {
+		err = fmt.Errorf("a response of more than %d bytes", maxReplyBytes)
 	}
 	if err != nil {
-		return Reply{}, broken, err
+		return Reply{}, outcomeUnknown, err
 	}
 	reply := Reply{Status: resp.StatusCode, Header: resp.Header, Body: answer}
 	outcome := reply.outcome()
-	if _, moves := h.rule().(led); reply.Status == http.StatusMisdirectedRequest && (moves || way != owner) {
-		outcome = away // the handle has another owner by now, or an older build does not pass the request on
+	if _, elected := h.policy().(electedOwners); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
+		outcome = outcomeUnavailable // the handle has another owner by now, or an older build does not pass the request on
 	}
-	if outcome != relayed {
-		err = fmt.Errorf("%s responded with %d: %s", way, reply.Status, reply.Body)
+	if outcome != outcomeRelayed {
+		err = fmt.Errorf("%s responded with %d: %s", hop, reply.Status, reply.Body)
 	}
 	return reply, outcome, err
 }
 
 // newRequest builds the HTTP request that forwards r to the region to.
-func (h *Handles) outgoing(ctx context.Context, r Forwarded, to string) (*http.Request, error) {
+func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string) (*http.Request, error) {
 	address := h.cfg.Topology().Address(h.cfg.Region, to, topology.HTTP)
 	if address == "" {
 		return nil, errors.New("topology.yaml does not have it")
@@ -227,7 +227,7 @@ func (h *Handles) catchUp(ctx context.Context, v crdt.Vector) {
 	if len(v) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, h.cfg.Catchup)
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.CatchUpTimeout)
 	defer cancel()
 	_ = h.parts.Positions.WaitApplied(ctx, v)
 }

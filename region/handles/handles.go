@@ -20,9 +20,9 @@ import (
 
 // Errors returned by requests for a handle.
 var (
-	ErrOwnerAway       = errors.New("the region that owns the handle cannot be asked now")
-	ErrNotOwner        = errors.New("this region does not own the handle")
-	ErrNotAcknowledged = errors.New("no peer has stored the entry in time")
+	ErrOwnerUnavailable = errors.New("the region that owns the handle cannot be asked now")
+	ErrNotOwner         = errors.New("this region does not own the handle")
+	ErrNotAcknowledged  = errors.New("no peer has stored the entry in time")
 )
 
 // Writer commits claims and releases.
@@ -73,7 +73,7 @@ type Config struct {
 	Topology func() *topology.Topology // returns the current topology
 	// CatchUpTimeout bounds the wait for an owner's entry to be applied locally before the owner's response is relayed.
 	// Defaults to 1s.
-	Catchup time.Duration
+	CatchUpTimeout time.Duration
 	// OwnerTimeout is how long the owner may take in addition to the wait that the client requested. It also bounds
 	// retries. Defaults to 3s.
 	Patience time.Duration
@@ -109,39 +109,39 @@ type Handles struct {
 	parts    Parts
 	client   *http.Client
 	forwards *prometheus.CounterVec
-	running  running
+	batches  activeBatches
 }
 
 // New returns a Handles and registers its metrics. It starts no goroutines.
 func New(cfg Config, parts Parts) *Handles {
-	cfg.Catchup = cmp.Or(cfg.Catchup, time.Second)
+	cfg.CatchUpTimeout = cmp.Or(cfg.CatchUpTimeout, time.Second)
 	cfg.Patience = cmp.Or(cfg.Patience, 3*time.Second)
 	if cfg.Dial == nil {
 		cfg.Dial = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
 	}
-	return &Handles{cfg: cfg, parts: parts, client: newClient(cfg), forwards: newForwards(cfg)}
+	return &Handles{cfg: cfg, parts: parts, client: newClient(cfg), forwards: newForwardCounter(cfg)}
 }
 
 // An ownershipPolicy determines which region owns a handle, and what the owner must check before it responds. The
 // implementations are electedOwners and fixedOwners.
-type rule interface {
+type ownershipPolicy interface {
 	owner(name string) string
-	disagreement() string // returns why the owner cannot be determined, or "" if it can
-	decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error)
-	get(ctx context.Context, name string, peers Peers) (region.Result, error)
+	whyOwnerUnknown() string // returns why the owner cannot be determined, or "" if it can
+	decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error)
+	get(ctx context.Context, name string, peers AckOptions) (region.Result, error)
 	// waitDurable waits until the loss of this region cannot undo an entry. Its error is ErrNotAcknowledged.
-	waitDurable(ctx context.Context, p region.Position, peers Peers) error
+	waitDurable(ctx context.Context, p region.Position, peers AckOptions) error
 }
 
-func (h *Handles) rule() rule {
+func (h *Handles) policy() ownershipPolicy {
 	if c := h.parts.Election; c != nil && c.UsesLeaders() {
-		return led{h}
+		return electedOwners{h}
 	}
-	return fixed{h}
+	return fixedOwners{h}
 }
 
 // Owner returns the region that currently owns the named handle, as far as this region knows.
-func (h *Handles) Owner(name string) string { return h.rule().owner(name) }
+func (h *Handles) Owner(name string) string { return h.policy().owner(name) }
 
 // Owns reports whether this region is the owner of the named handle.
 func (h *Handles) Owns(name string) bool { return h.Owner(name) == h.cfg.Region }
@@ -150,28 +150,28 @@ func (h *Handles) Owns(name string) bool { return h.Owner(name) == h.cfg.Region 
 func (h *Handles) Close() { h.client.CloseIdleConnections() }
 
 // AckOptions specifies which peers must store the entry that a response depends on.
-type Peers struct {
+type AckOptions struct {
 	All  bool          // wait for every registered peer, not only for the minimum
 	Wait time.Duration // timeout for the peers' acknowledgements
 }
 
 // ClaimOrRelease executes w on a handle that this region owns. The result's Value is the handle's claimant afterwards.
-func (h *Handles) Decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.folds()
-	return h.unreserved(ctx, w.Handle.ReserveFor, func(r rule) (region.Result, error) { return r.decide(ctx, w, peers) })
+func (h *Handles) Decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.allPeersFoldNames()
+	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.decide(ctx, w, peers) })
 }
 
 // Get is a linearizable read of a handle that this region owns.
-func (h *Handles) Get(ctx context.Context, name string, peers Peers) (region.Result, error) {
-	return h.unreserved(ctx, "", func(r rule) (region.Result, error) { return r.get(ctx, name, peers) })
+func (h *Handles) Get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
+	return h.retryWhileReserved(ctx, "", func(r ownershipPolicy) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
 // checkPolicyChange returns ErrNotAcknowledged if a request began under fixed ownership more than a second ago and the
 // world has since switched to elections. Such a request holds no lease, and another owner may have been elected
 // meanwhile.
-func (h *Handles) outdated(began rule, at time.Time) error {
-	_, now := h.rule().(led)
-	if _, then := began.(fixed); then && now && time.Since(at) > time.Second {
+func (h *Handles) checkPolicyChange(began ownershipPolicy, at time.Time) error {
+	_, now := h.policy().(electedOwners)
+	if _, then := began.(fixedOwners); then && now && time.Since(at) > time.Second {
 		return ErrNotAcknowledged
 	}
 	return nil
@@ -205,7 +205,7 @@ func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region
 
 // readAsOwner is like Peek, but returns a reservation as an error. The coordinator may already have committed its
 // batch, so the local row may be stale.
-func (h *Handles) read(ctx context.Context, name string) (region.Result, error) {
+func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, error) {
 	result, reserved, err := h.peek(ctx, name)
 	if reserved != nil {
 		return region.Result{}, reserved
@@ -216,19 +216,19 @@ func (h *Handles) read(ctx context.Context, name string) (region.Result, error) 
 // WaitToRetry reports whether a request that failed with err should be retried, and if so pauses briefly first. That is
 // the case if the request had no effect, an election can provide an owner, and less than Config.OwnerTimeout has
 // passed. since is the request's arrival time.
-func (h *Handles) Again(ctx context.Context, err error, since time.Time) bool {
-	_, moves := h.rule().(led)
+func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) bool {
+	_, elected := h.policy().(electedOwners)
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !moves || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.Patience ||
-		!errors.Is(err, ErrOwnerAway) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
+	if !elected || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.Patience ||
+		!errors.Is(err, ErrOwnerUnavailable) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}
 	select {
-	case <-time.After(againAfter):
+	case <-time.After(retryDelay):
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-const againAfter = 50 * time.Millisecond
+const retryDelay = 50 * time.Millisecond

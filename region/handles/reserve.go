@@ -14,8 +14,8 @@ import (
 
 // ReserveRequest is the body of POST /reserve. It lists the handles that a batch needs from one owner.
 type Wishes struct {
-	For   region.BatchID `json:"for"`
-	Names []Wish         `json:"names"`
+	Batch   region.BatchID `json:"for"`
+	Intents []Wish         `json:"names"`
 }
 
 // An Intent is the first claim or release of one handle in a batch. The owner checks it before reserving the handle.
@@ -27,7 +27,7 @@ type Wish struct {
 
 // ReserveResponse is the response to POST /reserve. It has one ReserveResult for each Intent, in the same order.
 type Answers struct {
-	Names []Answer `json:"names"`
+	Results []Answer `json:"names"`
 }
 
 // ReserveResult is an owner's response to one Intent.
@@ -41,32 +41,32 @@ type Answer struct {
 type Outcome string
 
 const (
-	Reserved Outcome = "reserved" // the handle is reserved, and the reservation is as durable as a claim
-	Taken    Outcome = "taken"
-	Free     Outcome = "free"    // the handle has no claimant, so it cannot be released
-	Blocked  Outcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
-	Erased   Outcome = "erased"  // the name or the claimant is being erased
-	Away     Outcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
+	Reserved    Outcome = "reserved" // the handle is reserved, and the reservation is as durable as a claim
+	Taken       Outcome = "taken"
+	Free        Outcome = "free"    // the handle has no claimant, so it cannot be released
+	Blocked     Outcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
+	Erased      Outcome = "erased"  // the name or the claimant is being erased
+	Unavailable Outcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
 )
 
 // reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
-func (h *Handles) askOwners(ctx context.Context, id region.BatchID, names []*name, wait time.Duration) {
-	rule, owned := h.rule(), map[string][]*name{}
+func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) {
+	policy, owned := h.policy(), map[string][]*batchHandle{}
 	for _, n := range names {
-		n.owner = rule.owner(n.Name)
+		n.owner = policy.owner(n.Name)
 		owned[n.owner] = append(owned[n.owner], n)
 	}
 	var asking sync.WaitGroup
 	for owner, names := range owned {
 		asking.Go(func() {
-			wishes := Wishes{For: id}
+			wishes := Wishes{Batch: id}
 			for _, n := range names {
-				wishes.Names = append(wishes.Names, n.Wish)
+				wishes.Intents = append(wishes.Intents, n.Wish)
 			}
-			answers, err := h.askOwner(ctx, owner, wishes, wait)
+			answers, err := h.reserveAtOwner(ctx, owner, wishes, wait)
 			for i, n := range names {
 				if n.err = err; err == nil {
-					n.take(answers.Names[i])
+					n.setResult(answers.Results[i])
 				}
 			}
 		})
@@ -74,7 +74,7 @@ func (h *Handles) askOwners(ctx context.Context, id region.BatchID, names []*nam
 	asking.Wait()
 }
 
-func (n *name) take(a Answer) {
+func (n *batchHandle) setResult(a Answer) {
 	switch n.Answer = a; a.Outcome {
 	case Reserved, Taken, Free:
 	case Erased:
@@ -82,40 +82,40 @@ func (n *name) take(a Answer) {
 	case Blocked:
 		n.err = &region.Reservation{Name: n.Name, For: region.BatchID(a.Holder), At: a.At}
 	default:
-		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerAway, n.owner, n.Name)
+		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerUnavailable, n.owner, n.Name)
 	}
 }
 
 // reserveAtOwner sends the request to one owner. A reservation does not change a handle's claimant, so an error has no
 // effect that clients can see, even if the request arrived.
-func (h *Handles) askOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (answers Answers, err error) {
-	if why := h.rule().disagreement(); why != "" {
+func (h *Handles) reserveAtOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (answers Answers, err error) {
+	if why := h.policy().whyOwnerUnknown(); why != "" {
 		return answers, &Undecided{why}
 	}
 	if owner == h.cfg.Region {
 		return h.Reserve(ctx, wishes, wait), nil
 	}
-	ctx, cancel := h.untilMoved(ctx, wishes.Names[0].Name, owner, wait)
+	ctx, cancel := h.ownerContext(ctx, wishes.Intents[0].Name, owner, wait)
 	defer cancel()
-	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &answers); err != nil || len(answers.Names) != len(wishes.Names) {
-		return answers, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerAway, owner, len(answers.Names), err)
+	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &answers); err != nil || len(answers.Results) != len(wishes.Intents) {
+		return answers, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerUnavailable, owner, len(answers.Results), err)
 	}
 	return answers, nil
 }
 
 // maxConcurrentReserves limits how many handles of one batch are reserved concurrently.
-const reserveAtOnce = 512
+const maxConcurrentReserves = 512
 
 // Reserve reserves handles that this region owns, as a participant in the prepare phase. It reports a handle as
 // Reserved only when the reservation is durable, so that a successor of this owner honours it. wait is the timeout for
 // that.
 func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration) Answers {
-	answers := Answers{Names: make([]Answer, len(wishes.Names))}
+	answers := Answers{Results: make([]Answer, len(wishes.Intents))}
 	var all errgroup.Group
-	all.SetLimit(reserveAtOnce)
-	for i, wish := range wishes.Names {
+	all.SetLimit(maxConcurrentReserves)
+	for i, wish := range wishes.Intents {
 		all.Go(func() error {
-			answers.Names[i] = h.reserve(ctx, wishes.For, wish, wait)
+			answers.Results[i] = h.reserve(ctx, wishes.Batch, wish, wait)
 			return nil
 		})
 	}
@@ -125,14 +125,14 @@ func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration
 
 func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wait time.Duration) Answer {
 	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
-	if row, err := h.Row(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
-		return Answer{Outcome: Away}
+	if row, err := h.RowName(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
+		return Answer{Outcome: Unavailable}
 	}
 	w := region.Write{Op: region.ClaimHandle, Key: wish.Name, Value: wish.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
 	if wish.Release {
 		w.Op = region.ReleaseHandle
 	}
-	result, err := h.Decide(ctx, w, Peers{Wait: wait})
+	result, err := h.Decide(ctx, w, AckOptions{Wait: wait})
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
 	case blocked:
@@ -140,7 +140,7 @@ func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wai
 	case errors.Is(err, region.ErrErased):
 		return Answer{Outcome: Erased}
 	case err != nil:
-		return Answer{Outcome: Away}
+		return Answer{Outcome: Unavailable}
 	case result.Outcome == region.Taken:
 		return Answer{Outcome: Taken, At: result.Position, Holder: result.Value}
 	case result.Outcome == region.Free:

@@ -7,17 +7,19 @@ import (
 )
 
 // allPeersFoldNames reports whether every peer runs a build that treats all spellings of a handle as one name.
-func (h *Handles) folds() bool { return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0 }
+func (h *Handles) allPeersFoldNames() bool {
+	return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0
+}
 
 // RowName returns the name under which a handle is stored, which also determines its owner (I10). This is the folded
 // name (region.Fold), unless an older build has stored the handle under an unfolded spelling. Such a row remains in use
 // until the handle is released. If two claimants hold different spellings of one name, each spelling finds its own row.
 //
 // While a region runs an older build, all regions store names as they are written.
-func (h *Handles) Row(ctx context.Context, name string) (string, error) {
+func (h *Handles) RowName(ctx context.Context, name string) (string, error) {
 	folded := region.Fold(name)
 	others := h.parts.Reader.Spellings(folded)
-	if folded == name && len(others) == 0 || !h.folds() {
+	if folded == name && len(others) == 0 || !h.allPeersFoldNames() {
 		return name, nil
 	}
 	for _, row := range append([]string{name, folded}, others...) {

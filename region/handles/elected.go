@@ -12,27 +12,27 @@ import (
 )
 
 // electedOwners is the ownership policy under which the elected leader owns a handle.
-type led struct{ *Handles }
+type electedOwners struct{ *Handles }
 
-func (l led) owner(name string) string { return l.parts.Election.Leader(name) }
+func (l electedOwners) owner(name string) string { return l.parts.Election.Leader(name) }
 
-func (l led) disagreement() string {
+func (l electedOwners) whyOwnerUnknown() string {
 	if l.parts.Election.Assignment() == nil {
 		return l.parts.Election.Undecided()
 	}
 	return ""
 }
 
-func (l led) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
+func (l electedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.answer(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
 		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.Doubtful
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
 
-func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
+func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	return l.answer(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
-		held, err := l.read(ctx, name)
+		held, err := l.readAsOwner(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.AlreadyHeld
@@ -42,12 +42,12 @@ func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, 
 }
 
 // acquireTimeout is how long a request waits for a term that is about to open.
-const entering = time.Second
+const acquireTimeout = time.Second
 
 // withLease runs op in this region's term for the named handle. It returns a result as successful only after
 // LeaseGuard.Confirm, because this region may have been deposed without knowing it.
-func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*election.Seat) (region.Result, error)) (region.Result, error) {
-	waiting, cancel := context.WithTimeout(ctx, entering)
+func (l electedOwners) answer(ctx context.Context, name string, peers AckOptions, op func(*election.Seat) (region.Result, error)) (region.Result, error) {
+	waiting, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
 	seat, err := l.parts.Election.Acquire(waiting, name)
 	switch {
@@ -57,7 +57,7 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*ele
 		return region.Result{}, &Undecided{cmp.Or(l.parts.Election.Undecided(), err.Error())}
 	}
 	defer seat.Release()
-	result, err := ask(seat)
+	result, err := op(seat)
 	if later, ok := errors.AsType[*region.StaleTermError](err); ok {
 		seat.ReportLaterTerm(later.Term)
 		return region.Result{}, &Undecided{later.Error()}
@@ -68,7 +68,7 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*ele
 	ctx, cancel = context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
 	if err = seat.Confirm(ctx, result.Position); err == nil {
-		err = l.waitAll(ctx, result.Position, peers)
+		err = l.waitAllPeers(ctx, result.Position, peers)
 	}
 	switch {
 	case err == nil:
@@ -76,21 +76,21 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*ele
 	case result.Outcome == region.Created || result.Outcome == region.Done:
 		return result, fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	default: // nothing was written
-		return region.Result{}, fmt.Errorf("%w: %w", ErrOwnerAway, err)
+		return region.Result{}, fmt.Errorf("%w: %w", ErrOwnerUnavailable, err)
 	}
 }
 
-func (l led) waitDurable(ctx context.Context, p region.Position, peers Peers) error {
+func (l electedOwners) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
 	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	if err := cmp.Or(l.parts.Election.WaitDurable(ctx, p), l.waitAll(ctx, p, peers)); err != nil {
+	if err := cmp.Or(l.parts.Election.WaitDurable(ctx, p), l.waitAllPeers(ctx, p, peers)); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil
 }
 
-// waitAll waits until all peers store an entry, if the client has asked for that.
-func (l led) waitAll(ctx context.Context, p region.Position, peers Peers) error {
+// waitAllPeers waits until all peers store an entry, if the client has asked for that.
+func (l electedOwners) waitAllPeers(ctx context.Context, p region.Position, peers AckOptions) error {
 	if !peers.All || p.Seq == 0 {
 		return nil
 	}

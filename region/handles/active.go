@@ -11,50 +11,50 @@ import (
 
 // activeBatches tracks the batches that this process is coordinating. It only affects which requests wait. Safety does
 // not depend on it, because the rows of the handles determine whether a batch may commit.
-type running struct {
-	mu    sync.Mutex
-	last  int64 // number of the latest batch
-	ended map[region.BatchID]chan struct{}
+type activeBatches struct {
+	mu     sync.Mutex
+	lastID int64 // number of the latest batch
+	done   map[region.BatchID]chan struct{}
 }
 
 // newID returns a new batch id for the region self. Ids begin with a fixed-width timestamp, so older batches sort
 // first.
-func (r *running) newID(self string) region.BatchID {
+func (r *activeBatches) newID(self string) region.BatchID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.last = max(r.last+1, time.Now().UnixMicro())
-	return region.BatchID(fmt.Sprintf("%014x@%s", r.last, self))
+	r.lastID = max(r.lastID+1, time.Now().UnixMicro())
+	return region.BatchID(fmt.Sprintf("%014x@%s", r.lastID, self))
 }
 
 // begin records an attempt to write a batch, until end is called.
-func (r *running) begin(id region.BatchID) (end func()) {
+func (r *activeBatches) begin(id region.BatchID) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ended == nil {
-		r.ended = map[region.BatchID]chan struct{}{}
+	if r.done == nil {
+		r.done = map[region.BatchID]chan struct{}{}
 	}
-	r.ended[id] = make(chan struct{})
+	r.done[id] = make(chan struct{})
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		close(r.ended[id])
-		delete(r.ended, id)
+		close(r.done[id])
+		delete(r.done, id)
 	}
 }
 
 // doneChan returns a channel that is closed when the current attempt of batch id ends, or nil if there is no attempt.
-func (r *running) find(id region.BatchID) <-chan struct{} {
+func (r *activeBatches) doneChan(id region.BatchID) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.ended[id]
+	return r.done[id]
 }
 
 // wait blocks until the current attempt of batch id ends, timeout passes, or ctx ends.
-func (r *running) wait(ctx context.Context, id region.BatchID, most time.Duration) {
-	if ended := r.find(id); ended != nil {
+func (r *activeBatches) wait(ctx context.Context, id region.BatchID, timeout time.Duration) {
+	if ended := r.doneChan(id); ended != nil {
 		select {
 		case <-ended:
-		case <-time.After(most):
+		case <-time.After(timeout):
 		case <-ctx.Done():
 		}
 	}
