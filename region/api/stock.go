@@ -130,14 +130,14 @@ func (c *call) freeze() error {
 
 // transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
 func (c *call) give() error {
-	return answerPeer(c, func(q escrow.Request) (any, error) {
+	return answerPeer(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
 		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
 			return nil, impossible.because("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
-		return c.api.Rights.Give(c.ctx, q, c.api.Writer.Do)
+		return c.api.Rights.GrantTransfer(c.ctx, q, c.api.Writer.Do)
 	})
 }
 

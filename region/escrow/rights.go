@@ -36,25 +36,25 @@ type Parts struct {
 // A Manager obtains units from peers for one region's takes, and serves the peers' transfer requests.
 type Rights struct {
 	Parts
-	waits prometheus.Histogram
-	asked *prometheus.CounterVec
+	waitSeconds   prometheus.Histogram
+	requestsTotal *prometheus.CounterVec
 
-	demand demand
+	sales salesHistory
 
-	mu     sync.Mutex
-	queues map[string]*queue // queues by stock key
-	asking int               // number of transfer requests in progress, over all stocks
+	mu         sync.Mutex
+	queues     map[string]*takeQueue // queues by stock key
+	numPending int                   // number of transfer requests in progress, over all stocks
 }
 
 // New returns a Manager and registers its metrics. It starts no goroutines.
 func New(parts Parts, metrics prometheus.Registerer) *Rights {
 	return &Rights{
-		Parts: parts, queues: map[string]*queue{},
-		waits: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
+		Parts: parts, queues: map[string]*takeQueue{},
+		waitSeconds: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
 			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for transfers of stock from other regions. Those that did not wait are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.025, 2, 9),
 		}),
-		asked: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
+		requestsTotal: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_stock_requests_total", Help: "Requests for transfers of stock, by the region that was asked, and by outcome: given, empty or failed.",
 		}, []string{"peer", "outcome"}),
 	}
@@ -65,19 +65,19 @@ func New(parts Parts, metrics prometheus.Registerer) *Rights {
 // that peers can cover. Peers' transfer requests may be declined while commit runs, so commit should not wait for peer
 // acknowledgements.
 func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
-	wants := takes(writes)
-	if len(wants) == 0 {
+	needed := unitsNeeded(writes)
+	if len(needed) == 0 {
 		return commit()
 	}
 	for waited := time.Duration(0); ; {
 		var err error
-		took, crowded := r.gather(ctx, wants, deadline, func() { err = commit() })
+		took, queueFull := r.acquireAndCommit(ctx, needed, deadline, func() { err = commit() })
 		waited += took
 		if len(writes) > 1 {
-			r.recomputeShortage(ctx, err, wants)
+			r.recomputeShortage(ctx, err, needed)
 		}
-		if crowded || !r.mayEnd(ctx, err, deadline) {
-			r.sold(ctx, wants, waited)
+		if queueFull || !r.shouldRetry(ctx, err, deadline) {
+			r.afterSale(ctx, needed, waited)
 			return err
 		}
 	}
@@ -87,13 +87,13 @@ func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.
 func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
-	wants := r.possible(ctx, writes)
-	waited, crowded := r.gather(ctx, wants, deadline, func() { results, errs = commit(ctx, writes) })
-	r.sold(ctx, wants, waited)
+	needed := r.satisfiableUnits(ctx, writes)
+	waited, queueFull := r.acquireAndCommit(ctx, needed, deadline, func() { results, errs = commit(ctx, writes) })
+	r.afterSale(ctx, needed, waited)
 	var again []region.Write
 	var places []int
 	for i, err := range errs {
-		if !crowded && r.mayEnd(ctx, err, deadline) {
+		if !queueFull && r.shouldRetry(ctx, err, deadline) {
 			again, places = append(again, writes[i]), append(places, i)
 		}
 	}
@@ -108,44 +108,44 @@ func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline t
 
 // unitsNeeded returns, for each stock that writes take from, the local share that is required to execute writes in
 // order. Units that a write adds are available to later takes.
-func takes(writes []region.Write) (wants map[string]int64) {
+func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 	if !slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.TakeStock }) {
 		return nil
 	}
-	wants, taken := map[string]int64{}, map[string]int64{}
+	needed, taken := map[string]int64{}, map[string]int64{}
 	for i := range writes {
 		switch w := &writes[i]; w.Op {
 		case region.AddStock:
 			taken[w.Key] -= w.By
 		case region.TakeStock:
 			taken[w.Key] += w.By
-			wants[w.Key] = max(wants[w.Key], taken[w.Key])
+			needed[w.Key] = max(needed[w.Key], taken[w.Key])
 		}
 	}
-	return wants
+	return needed
 }
 
 // satisfiableUnits sums the takes in writes by stock key, skipping each take for which the reachable regions have too
 // few units.
-func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string]int64 {
-	wants, all := takes(writes), map[string]int64{}
-	for key := range wants {
-		wants[key], all[key] = 0, r.look(ctx, key).all
+func (r *Rights) satisfiableUnits(ctx context.Context, writes []region.Write) map[string]int64 {
+	needed, all := unitsNeeded(writes), map[string]int64{}
+	for key := range needed {
+		needed[key], all[key] = 0, r.readShares(ctx, key).totalUnits
 	}
 	for i := range writes {
-		if w := &writes[i]; w.Op == region.TakeStock && wants[w.Key]+w.By <= all[w.Key] {
-			wants[w.Key] += w.By
+		if w := &writes[i]; w.Op == region.TakeStock && needed[w.Key]+w.By <= all[w.Key] {
+			needed[w.Key] += w.By
 		}
 	}
-	return wants
+	return needed
 }
 
 // recomputeShortage rewrites a *region.ShortageError in err to describe what the whole batch needs of that stock, because a
 // refused batch writes none of its lines.
-func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[string]int64) {
+func (r *Rights) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
-			*short = *r.Positions.Tills().Shortage(short.Key, wants[short.Key], stock.Pieces())
+			*short = *r.Positions.Tills().Shortage(short.Key, needed[short.Key], stock.Pieces())
 		}
 	}
 }
@@ -153,38 +153,38 @@ func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[str
 // acquireAndCommit waits until the local account has the needed units of each stock, or cannot get them by deadline,
 // and then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full. The
 // takes remain queued until commit returns, so that GrantTransfer does not send the units straight back.
-func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline time.Time, commit func()) (waited time.Duration, crowded bool) {
+func (r *Rights) acquireAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
 	var joined map[string]int64
-	for key, want := range wants {
-		switch s := r.look(ctx, key); {
-		case !s.lacks(want):
-		case r.join(key, want, s):
-			defer r.leave(key, want)
+	for key, want := range needed {
+		switch s := r.readShares(ctx, key); {
+		case !s.needsTransfer(want):
+		case r.enqueue(key, want, s):
+			defer r.dequeue(key, want)
 			if joined == nil {
 				joined = map[string]int64{}
 			}
 			joined[key] = want
 		default:
-			crowded = true
+			queueFull = true
 		}
 	}
 	for len(joined) > 0 && ctx.Err() == nil && time.Now().Before(deadline) {
 		var changes []<-chan struct{}
 		for key, want := range joined {
-			if s := r.look(ctx, key); s.lacks(want) {
-				changes = append(changes, r.askForTakes(key, want, s))
+			if s := r.readShares(ctx, key); s.needsTransfer(want) {
+				changes = append(changes, r.requestShortfall(key, want, s))
 			}
 		}
 		if len(changes) == 0 {
 			break
 		}
-		waited += await(ctx, changes, deadline)
+		waited += waitForAll(ctx, changes, deadline)
 	}
 	commit()
-	return waited, crowded
+	return waited, queueFull
 }
 
-func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
+func waitForAll(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
 	begun := time.Now()
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -199,17 +199,17 @@ func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) t
 
 // shouldRetry reports whether err is a shortage, deadline has not passed, and this region and its reachable peers
 // together have enough units.
-func (r *Rights) mayEnd(ctx context.Context, err error, deadline time.Time) bool {
+func (r *Rights) shouldRetry(ctx context.Context, err error, deadline time.Time) bool {
 	short, ok := errors.AsType[*region.ShortageError](err)
-	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= short.Requested
+	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.readShares(ctx, short.Key).totalUnits >= short.Requested
 }
 
 // afterSale records the waiting time, and starts background refills for the stocks that are running low.
-func (r *Rights) sold(ctx context.Context, wants map[string]int64, waited time.Duration) {
+func (r *Rights) afterSale(ctx context.Context, needed map[string]int64, waited time.Duration) {
 	if waited > 0 {
-		r.waits.Observe(waited.Seconds())
+		r.waitSeconds.Observe(waited.Seconds())
 	}
-	for key, want := range wants {
-		r.refill(key, max(1, want), r.look(ctx, key))
+	for key, want := range needed {
+		r.refill(key, max(1, want), r.readShares(ctx, key))
 	}
 }

@@ -18,14 +18,14 @@ func TestShares_FollowTheSales(t *testing.T) {
 	}{
 		"few sales, a third":         {share{pieces: 10}, share{pieces: 30}, 1, 0},
 		"few sales, a fifth":         {share{pieces: 10}, share{pieces: 50}, 1, 20},
-		"one large take":             {share{pieces: 200, sold: 100}, share{pieces: 300}, 100, 0},
-		"the last unit remains":      {share{sold: 900}, share{pieces: 1}, 1, 0},
-		"the busy one, equal shares": {share{pieces: 5000, sold: 8992}, share{pieces: 5000, sold: 992}, 1, 4000},
-		"the busy one, its part":     {share{pieces: 8900, sold: 8992}, share{pieces: 1100, sold: 992}, 1, 0},
-		"the quiet one, its part":    {share{pieces: 950, sold: 992}, share{pieces: 9050, sold: 8992}, 1, 0},
-		"the quiet one, too little":  {share{pieces: 500, sold: 992}, share{pieces: 9500, sold: 8992}, 1, 500},
-		"the quiet one, nothing":     {share{}, share{pieces: 20, sold: 8992}, 1, 1},
-		"the greatest totals":        {share{sold: 1 << 52}, share{pieces: 1 << 52, sold: 1 << 52}, 1e12, 1 << 51},
+		"one large take":             {share{pieces: 200, recentSales: 100}, share{pieces: 300}, 100, 0},
+		"the last unit remains":      {share{recentSales: 900}, share{pieces: 1}, 1, 0},
+		"the busy one, equal shares": {share{pieces: 5000, recentSales: 8992}, share{pieces: 5000, recentSales: 992}, 1, 4000},
+		"the busy one, its part":     {share{pieces: 8900, recentSales: 8992}, share{pieces: 1100, recentSales: 992}, 1, 0},
+		"the quiet one, its part":    {share{pieces: 950, recentSales: 992}, share{pieces: 9050, recentSales: 8992}, 1, 0},
+		"the quiet one, too little":  {share{pieces: 500, recentSales: 992}, share{pieces: 9500, recentSales: 8992}, 1, 500},
+		"the quiet one, nothing":     {share{}, share{pieces: 20, recentSales: 8992}, 1, 1},
+		"the greatest totals":        {share{recentSales: 1 << 52}, share{pieces: 1 << 52, recentSales: 1 << 52}, 1e12, 1 << 51},
 	} {
 		asks := int64(0)
 		if c.other.outlasts(c.own, c.take) {
@@ -42,26 +42,26 @@ func TestShares_FollowTheSales(t *testing.T) {
 
 func soldSoFar(n int64) *shares {
 	stock := crdt.Stock{{Till: us, Move: crdt.Taken, Log: us}: n, {Till: eu, Move: crdt.Taken, Log: eu}: 2 * n, {Till: eu, Move: crdt.Added, Log: eu}: 9 * n}
-	return &shares{stock: stock, own: share{till: us}, near: []share{{till: eu}}}
+	return &shares{stock: stock, own: share{till: us}, peers: []share{{till: eu}}}
 }
 
 func TestDemand_IsThatOfTheLastSeconds(t *testing.T) {
-	var d demand
+	var d salesHistory
 	for second, want := range []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 5, 6} {
 		s := soldSoFar(int64(100 + second))
-		if d.weigh("lamp", s, time.Unix(int64(second), 0)); s.own.sold != want || s.near[0].sold != 2*want {
-			t.Errorf("second %d: sold %d and %d, want %d and twice that", second, s.own.sold, s.near[0].sold, want)
+		if d.fillRecentSales("lamp", s, time.Unix(int64(second), 0)); s.own.recentSales != want || s.peers[0].recentSales != 2*want {
+			t.Errorf("second %d: sold %d and %d, want %d and twice that", second, s.own.recentSales, s.peers[0].recentSales, want)
 		}
 	}
 }
 
 func TestDemand_KeepsTheStocksInUse(t *testing.T) {
-	var d demand
+	var d salesHistory
 	for n := range int64(3 * generationKeys) {
-		d.weigh(strconv.FormatInt(n, 10), soldSoFar(1), time.Time{})
+		d.fillRecentSales(strconv.FormatInt(n, 10), soldSoFar(1), time.Time{})
 		s := soldSoFar(n)
-		if d.weigh("lamp", s, time.Time{}); s.own.sold != n || len(d.young)+len(d.old) > 2*generationKeys {
-			t.Fatalf("after %d stocks: %d sold, and %d are remembered", n, s.own.sold, len(d.young)+len(d.old))
+		if d.fillRecentSales("lamp", s, time.Time{}); s.own.recentSales != n || len(d.young)+len(d.old) > 2*generationKeys {
+			t.Fatalf("after %d stocks: %d sold, and %d are remembered", n, s.own.recentSales, len(d.young)+len(d.old))
 		}
 	}
 }
@@ -69,7 +69,7 @@ func TestDemand_KeepsTheStocksInUse(t *testing.T) {
 func TestDonors_AreAsFewAsKeepHalf(t *testing.T) {
 	for lacking, want := range map[int64][]int64{0: nil, 1: {1}, 300: {300}, 400: {300, 100}, 601: {451, 151}, 800: {600, 200}, 1 << 60: {600, 200}} {
 		var parts []int64
-		for _, part := range donors(lacking, []share{{pieces: 600}, {pieces: 200}}) {
+		for _, part := range chooseDonors(lacking, []share{{pieces: 600}, {pieces: 200}}) {
 			parts = append(parts, part)
 		}
 		if !slices.Equal(parts, want) {

@@ -9,19 +9,19 @@ import (
 
 // TransferRequest is the body of POST /give. The donor transfers half of its share, but at most MaxUnits, and at least
 // MinUnits if it has that many. Older builds that do not know these two fields ignore them.
-type Request struct {
-	Key    string      `json:"key"`
-	Till   crdt.Origin `json:"till"`
-	Had    int64       `json:"had"`            // total units received from the donor so far; if the donor has sent more, it makes no new transfer
-	Most   int64       `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
-	Urgent bool        `json:"urgent"`         // a take is waiting, so the donor may transfer even its last unit
-	Least  int64       `json:"takes,omitzero"` // the donor's part of the waiting takes' shortfall; used only if Urgent
+type TransferRequest struct {
+	Key             string      `json:"key"`
+	Till            crdt.Origin `json:"till"`
+	AlreadyReceived int64       `json:"had"`            // total units received from the donor so far; if the donor has sent more, it makes no new transfer
+	MaxUnits        int64       `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
+	Urgent          bool        `json:"urgent"`         // a take is waiting, so the donor may transfer even its last unit
+	MinUnits        int64       `json:"takes,omitzero"` // the donor's part of the waiting takes' shortfall; used only if Urgent
 }
 
 // TransferResponse is the donor's response to a TransferRequest.
 type Gift struct {
-	Given bool            `json:"given"`
-	At    region.Position `json:"at,omitzero"` // the entry that has the transfer or shows that there is nothing to transfer; zero if the donor declines
+	Transferred bool            `json:"given"`
+	At          region.Position `json:"at,omitzero"` // the entry that has the transfer or shows that there is nothing to transfer; zero if the donor declines
 	// Limit is the total that the requesting account can obtain from the donor: the units transferred so far plus the
 	// donor's remaining share. It is nil if the donor does not report it.
 	Limit *int64 `json:"limit,omitzero"`
@@ -32,10 +32,10 @@ type Gift struct {
 // If takes of the same stock are waiting in both regions, the regions could pass units back and forth until both time
 // out. To prevent that livelock, a region with waiting takes grants only urgent requests from regions whose names sort
 // before its own, and only the minimum amount.
-func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Context, region.Write) (region.Result, error)) (Gift, error) {
-	w := region.Write{Op: region.GiveStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.Had, Limit: q.Most}}
+func (r *Rights) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (Gift, error) {
+	w := region.Write{Op: region.GiveStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
 	if q.Urgent {
-		w.By = max(1, q.Least)
+		w.By = max(1, q.MinUnits)
 	}
 	if r.hasTakes(q.Key) {
 		if !q.Urgent || q.Till.Region > r.Positions.Tills().Own.Region {
@@ -51,11 +51,11 @@ func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Contex
 }
 
 // buildResponse returns the response to q, given the result of committing the transfer.
-func (r *Rights) answer(ctx context.Context, q Request, result region.Result) Gift {
+func (r *Rights) answer(ctx context.Context, q TransferRequest, result region.Result) Gift {
 	own := r.Positions.Tills().Own
-	gift := Gift{Given: result.Position.Seq > 0, At: result.Position}
+	gift := Gift{Transferred: result.Position.Seq > 0, At: result.Position}
 	for log, seq := range result.Vector {
-		if !gift.Given && log.Region == own.Region && log.Epoch > gift.At.Origin.Epoch {
+		if !gift.Transferred && log.Region == own.Region && log.Epoch > gift.At.Origin.Epoch {
 			gift.At = region.Position{Origin: log, Seq: seq}
 		}
 	}

@@ -16,12 +16,12 @@ func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
 		r := New(Parts{Reader: healed{}, Positions: healed{}, Call: func(context.Context, string, string, time.Duration, any, any) error { return nil }}, nil)
 		gives := func(body string, least, most int64) {
 			t.Helper()
-			var q Request
+			var q TransferRequest
 			var got region.Write
 			if err := json.Unmarshal([]byte(body), &q); err != nil {
 				t.Fatal(err)
 			}
-			_, err := r.Give(t.Context(), q, func(_ context.Context, w region.Write) (region.Result, error) { got = w; return region.Result{}, nil })
+			_, err := r.GrantTransfer(t.Context(), q, func(_ context.Context, w region.Write) (region.Result, error) { got = w; return region.Result{}, nil })
 			if err != nil || got.By != least || got.Stock.Limit != most {
 				t.Errorf("%s gets %d to %d units, want %d to %d: %v", body, got.By, got.Stock.Limit, least, most, err)
 			}
@@ -40,6 +40,6 @@ func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
 		gives(background, 0, 90)
 		gives(earlier, 7, 90)
 		gives(later, 7, 90)
-		time.Sleep(2 * askTimeout)
+		time.Sleep(2 * transferTimeout)
 	})
 }

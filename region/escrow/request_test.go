@@ -50,14 +50,14 @@ func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
 				synctest.Wait()
 			}
 			r.mu.Lock()
-			if got := r.queues["lamp"].takes; got != int64(want) || r.asking != 1 {
-				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", answer, got, r.asking, want)
+			if got := r.queues["lamp"].takes; got != int64(want) || r.numPending != 1 {
+				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", answer, got, r.numPending, want)
 			}
 			r.mu.Unlock()
 			takes.Wait()
-			time.Sleep(2 * askTimeout)
-			if synctest.Wait(); len(r.queues) > 0 || r.asking > 0 {
-				t.Errorf("%d queues and %d requests are left", len(r.queues), r.asking)
+			time.Sleep(2 * transferTimeout)
+			if synctest.Wait(); len(r.queues) > 0 || r.numPending > 0 {
+				t.Errorf("%d queues and %d requests are left", len(r.queues), r.numPending)
 			}
 		})
 	}
@@ -83,7 +83,7 @@ func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
 			if time.Sleep(time.Millisecond); to == "ap" {
 				return region.ErrUnavailable
 			}
-			askedOfEU.Store(in.(Request).Least)
+			askedOfEU.Store(in.(TransferRequest).MinUnits)
 			return nil
 		}
 		r := New(Parts{Reader: threeRegions{}, Positions: threeRegions{}, Call: call}, nil)
@@ -93,6 +93,6 @@ func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
 			}
 			return nil
 		})
-		time.Sleep(2 * askTimeout)
+		time.Sleep(2 * transferTimeout)
 	})
 }
