@@ -12,16 +12,16 @@ import (
 )
 
 // voteFile is the path of the file that stores the vote. It implements election.Store.
-type file string
+type voteFile string
 
-type saved struct {
+type savedVote struct {
 	Cycle int64       `json:"cycle"`
 	Vote  region.Vote `json:"vote"`
 }
 
 // Vote returns the stored vote and its revision. The revision is 0 if the file does not exist.
-func (f file) Vote(context.Context) (region.Vote, int64, error) {
-	var s saved
+func (f voteFile) Vote(context.Context) (region.Vote, int64, error) {
+	var s savedVote
 	text, err := os.ReadFile(string(f))
 	if errors.Is(err, os.ErrNotExist) {
 		return s.Vote, 0, nil
@@ -39,13 +39,13 @@ func (f file) Vote(context.Context) (region.Vote, int64, error) {
 }
 
 // SaveVote atomically replaces the stored vote, and returns once the new vote is durable.
-func (f file) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
-	text, err := json.Marshal(saved{cycle + 1, v})
+func (f voteFile) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
+	text, err := json.Marshal(savedVote{cycle + 1, v})
 	if err != nil {
 		return err
 	}
 	next := string(f) + ".next"
-	if err := write(next, text); err != nil {
+	if err := writeAndSync(next, text); err != nil {
 		return fmt.Errorf("save the vote: %w", err)
 	}
 	if err := os.Rename(next, string(f)); err != nil {
@@ -54,7 +54,7 @@ func (f file) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
 	return syncDir(filepath.Dir(string(f)))
 }
 
-func write(name string, text []byte) error {
+func writeAndSync(name string, text []byte) error {
 	out, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 
 // A vote is there after a restart, and one that cannot be read is no vote that was never given.
 func TestFile(t *testing.T) {
-	f := file(filepath.Join(t.TempDir(), "vote.json"))
+	f := voteFile(filepath.Join(t.TempDir(), "vote.json"))
 	if v, cycle, err := f.Vote(t.Context()); err != nil || cycle != 0 || v.Assignment != nil {
 		t.Fatalf("a new file has %+v, revision %d, %v", v, cycle, err)
 	}

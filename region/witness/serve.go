@@ -14,7 +14,7 @@ import (
 func (w *Witness) serve(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /readyz", func(out http.ResponseWriter, _ *http.Request) { answer(out, map[string]bool{"ready": true}) })
-	mux.HandleFunc("GET /world", func(out http.ResponseWriter, _ *http.Request) { answer(out, w.world()) })
+	mux.HandleFunc("GET /world", func(out http.ResponseWriter, _ *http.Request) { answer(out, w.worldStatus()) })
 	server := &http.Server{Handler: mux, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := w.trust.Serve(server, w.listener); !errors.Is(err, http.ErrServerClosed) {
@@ -28,7 +28,7 @@ func answer(out http.ResponseWriter, page any) {
 	_ = json.NewEncoder(out).Encode(page) // fails only if the client has disconnected
 }
 
-func (w *Witness) world() region.WorldStatus {
+func (w *Witness) worldStatus() region.WorldStatus {
 	world := w.voter.tracker.View().World()
 	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.Undecided(), Homes: w.voter.election.Homes()}
 	if a := w.voter.election.Assignment(); a != nil {

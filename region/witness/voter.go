@@ -49,12 +49,12 @@ func NewVoter(p Parts) *Voter {
 }
 
 // ApplyTopology connects to the regions in t, and closes the connections to regions that have moved or were removed.
-func (v *Voter) Follow(t *topology.Topology) error {
+func (v *Voter) ApplyTopology(t *topology.Topology) error {
 	if is := v.topology; t.Witness == nil || is != nil && *t.Witness != *is.Witness {
 		return errors.New("the witness is gone, or has other addresses: stop or restart it")
 	}
 	for name, p := range v.peers {
-		if address(name, t) != address(name, v.topology) {
+		if natsAddress(name, t) != natsAddress(name, v.topology) {
 			p.Close()
 			delete(v.peers, name)
 		}
@@ -63,7 +63,7 @@ func (v *Voter) Follow(t *topology.Topology) error {
 		if v.peers[name] != nil {
 			continue
 		}
-		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: address(name, t), OnReport: v.tracker.Observe, Logger: v.parts.Logger}
+		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.Observe, Logger: v.parts.Logger}
 		if cluster, ok := t.Cluster(name); ok {
 			c.World, c.Credentials = cluster.World, cluster.Credentials
 		}
@@ -78,7 +78,7 @@ func (v *Voter) Follow(t *topology.Topology) error {
 	return nil
 }
 
-func address(name string, t *topology.Topology) string {
+func natsAddress(name string, t *topology.Topology) string {
 	return t.Address(region.Witness, name, topology.NATS)
 }
 
@@ -99,7 +99,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 			case <-beat.C:
 				v.tracker.Heartbeat()
 			case next := <-changes:
-				if err := v.Follow(next); err != nil {
+				if err := v.ApplyTopology(next); err != nil {
 					v.parts.Reloads.Refuse(v.parts.Logger, err)
 				}
 			}

@@ -47,7 +47,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	if w.trust, err = trust.Open(credentials); err != nil {
 		return nil, err
 	}
-	w.voter = NewVoter(Parts{Store: file(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger, Reloads: cfg.Reloads})
+	w.voter = NewVoter(Parts{Store: voteFile(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger, Reloads: cfg.Reloads})
 	defer func() {
 		if err != nil {
 			w.close()
@@ -64,7 +64,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	if w.listener, err = net.Listen("tcp", here.HTTP); err != nil {
 		return nil, fmt.Errorf("listen for HTTP: %w", err)
 	}
-	return w, w.voter.Follow(cfg.Topology)
+	return w, w.voter.ApplyTopology(cfg.Topology)
 }
 
 func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
