@@ -20,7 +20,7 @@ type Config struct {
 	// Address returns the address at which this region reaches another region's HTTP interface.
 	Address func(region string) string
 	// PollInterval is how often to check whether a snapshot is needed. Defaults to 200ms.
-	Every time.Duration
+	PollInterval time.Duration
 	// ResponseTimeout is how long a donor may take to send its response headers. Defaults to 10s.
 	AnswerTimeout time.Duration
 	// IdleTimeout is how long a snapshot download may stall. Defaults to 30s.
@@ -38,7 +38,7 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	c.Every = cmp.Or(c.Every, 200*time.Millisecond)
+	c.PollInterval = cmp.Or(c.PollInterval, 200*time.Millisecond)
 	c.AnswerTimeout = cmp.Or(c.AnswerTimeout, 10*time.Second)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 30*time.Second)
 	c.ProgressEvery = cmp.Or(c.ProgressEvery, 10*time.Second)

@@ -20,7 +20,7 @@ func newClient(cfg Config) *http.Client {
 }
 
 // requestSnapshot requests donor's snapshot, and returns the response body. The caller must close it.
-func (s *Seeder) open(ctx context.Context, donor string) (io.ReadCloser, error) {
+func (s *Seeder) requestSnapshot(ctx context.Context, donor string) (io.ReadCloser, error) {
 	u := url.URL{
 		Scheme: "http", Host: s.cfg.Address(donor), Path: "/snapshot",
 		RawQuery: url.Values{"for": {s.cfg.Region}}.Encode(),
@@ -36,7 +36,7 @@ func (s *Seeder) open(ctx context.Context, donor string) (io.ReadCloser, error) 
 		cancel(nil)
 		return nil, err
 	}
-	body := &stream{resp.Body, cancel, s.cfg.IdleTimeout}
+	body := &idleTimeoutBody{resp.Body, cancel, s.cfg.IdleTimeout}
 	if resp.StatusCode != http.StatusOK {
 		defer body.Close()
 		reason, _ := io.ReadAll(io.LimitReader(body, 512)) // if the body is unreadable, the status is enough
@@ -46,19 +46,19 @@ func (s *Seeder) open(ctx context.Context, donor string) (io.ReadCloser, error) 
 }
 
 // idleTimeoutBody is a response body whose Read fails after blocking for timeout. Time between reads does not count.
-type stream struct {
+type idleTimeoutBody struct {
 	io.ReadCloser
-	cancel context.CancelCauseFunc // cancels the HTTP request
-	idle   time.Duration
+	cancel  context.CancelCauseFunc // cancels the HTTP request
+	timeout time.Duration
 }
 
-func (s *stream) Read(b []byte) (int, error) {
-	silent := time.AfterFunc(s.idle, func() { s.cancel(fmt.Errorf("the donor sends nothing more: for %s", s.idle)) })
+func (s *idleTimeoutBody) Read(b []byte) (int, error) {
+	silent := time.AfterFunc(s.timeout, func() { s.cancel(fmt.Errorf("the donor sends nothing more: for %s", s.timeout)) })
 	defer silent.Stop()
 	return s.ReadCloser.Read(b)
 }
 
-func (s *stream) Close() error {
+func (s *idleTimeoutBody) Close() error {
 	s.cancel(nil)
 	return s.ReadCloser.Close()
 }

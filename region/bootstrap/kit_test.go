@@ -52,7 +52,7 @@ func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 
 	cfg.Region, cfg.Registerer, cfg.Logger = "us", w.registry, slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	cfg.Address = func(name string) string { return topo.Address("us", name, topology.HTTP) }
-	cfg.Every, cfg.RetryMin, cfg.RetryMax = 10*time.Millisecond, 20*time.Millisecond, 80*time.Millisecond
+	cfg.PollInterval, cfg.RetryMin, cfg.RetryMax = 10*time.Millisecond, 20*time.Millisecond, 80*time.Millisecond
 	var err error
 	if w.seeder, err = bootstrap.New(cfg, w.tracker, w.writer); err != nil {
 		t.Fatal(err)

@@ -5,7 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-type metrics struct{ joined, failed prometheus.Counter }
+type metrics struct{ installed, failed prometheus.Counter }
 
 func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
 	with := promauto.With(reg)
@@ -16,24 +16,24 @@ func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
 	with.NewCounterFunc(prometheus.CounterOpts{
 		Name: "pangea_seed_rows_total",
 		Help: "Rows read from peers' snapshots, including failed attempts.",
-	}, s.look(func() float64 { return float64(s.total().rows) }))
+	}, s.withLock(func() float64 { return float64(s.totalRead().rows) }))
 	with.NewCounterFunc(prometheus.CounterOpts{
 		Name: "pangea_seed_bytes_total",
 		Help: "Bytes read from peers' snapshots, including failed attempts.",
-	}, s.look(func() float64 { return float64(s.total().bytes) }))
+	}, s.withLock(func() float64 { return float64(s.totalRead().bytes) }))
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_needed",
 		Help: "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
-	}, s.look(func() float64 { return truth(s.why != "") }))
+	}, s.withLock(func() float64 { return boolToFloat(s.needReason != "") }))
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_active",
 		Help: "1 while a peer's snapshot is being installed.",
-	}, s.look(func() float64 { return truth(s.current != nil) }))
-	return &metrics{joined: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
+	}, s.withLock(func() float64 { return boolToFloat(s.current != nil) }))
+	return &metrics{installed: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
 }
 
 // withLock returns a function that calls value with s.mu held.
-func (s *Seeder) look(value func() float64) func() float64 {
+func (s *Seeder) withLock(value func() float64) func() float64 {
 	return func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -41,7 +41,7 @@ func (s *Seeder) look(value func() float64) func() float64 {
 	}
 }
 
-func truth(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

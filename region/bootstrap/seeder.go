@@ -21,19 +21,19 @@ type Writer interface {
 
 // A Bootstrapper downloads and installs a peer's snapshot whenever the region needs one.
 type Seeder struct {
-	cfg     Config
-	tracker *position.Tracker
-	writer  Writer
-	client  *http.Client
-	metrics *metrics
-	logged  map[string]string // last error logged for each donor; accessed only by Run
+	cfg          Config
+	tracker      *position.Tracker
+	writer       Writer
+	client       *http.Client
+	metrics      *metrics
+	loggedErrors map[string]string // last error logged for each donor; accessed only by Run
 
-	mu      sync.Mutex
-	why     string   // why a snapshot is needed; "" if none is
-	current *attempt // the installation in progress, or nil
-	before  amount   // rows and bytes read in earlier attempts
-	failure string   // error message of the last attempt; "" if it succeeded
-	last    *region.SeedResult
+	mu            sync.Mutex
+	needReason    string     // why a snapshot is needed; "" if none is
+	current       *attempt   // the installation in progress, or nil
+	earlierTotals readTotals // rows and bytes read in earlier attempts
+	lastError     string     // error message of the last attempt; "" if it succeeded
+	lastResult    *region.SeedResult
 }
 
 // New returns a Bootstrapper. Call Run to start it.
@@ -42,31 +42,31 @@ func New(cfg Config, tracker *position.Tracker, writer Writer) (*Seeder, error) 
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	s := &Seeder{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), logged: map[string]string{}}
+	s := &Seeder{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loggedErrors: map[string]string{}}
 	s.metrics = newMetrics(cfg.Registerer, s)
 	return s, nil
 }
 
 // idlePollFactor multiplies Config.PollInterval while the region is ready and needs no snapshot.
-const calm = 10
+const idlePollFactor = 10
 
 // Run installs snapshots as they are needed, until ctx is cancelled.
 func (s *Seeder) Run(ctx context.Context) error {
 	pause := s.cfg.RetryMin
 	for {
-		wait := s.cfg.Every
+		wait := s.cfg.PollInterval
 		why, donors := s.tracker.SnapshotNeed()
-		s.need(why, donors)
+		s.recordNeed(why, donors)
 		if why == "" {
 			pause = s.cfg.RetryMin
 			if ready, _ := s.tracker.Ready(); ready {
-				wait *= calm
+				wait *= idlePollFactor
 			}
 		}
 		if len(donors) > 0 {
 			wait = pause/2 + rand.N(pause)
 			pause = min(2*pause, s.cfg.RetryMax)
-			s.round(ctx, donors, wait)
+			s.tryDonors(ctx, donors, wait)
 		}
 		select {
 		case <-ctx.Done():
@@ -78,12 +78,12 @@ func (s *Seeder) Run(ctx context.Context) error {
 
 // tryDonors tries each donor in order until a snapshot is installed. If all fail, it postpones this region's request,
 // so that peers waiting for a snapshot from this region can go first.
-func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration) {
+func (s *Seeder) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
-		err := s.fetch(ctx, donor)
-		s.end(err)
+		err := s.fetchAndInstall(ctx, donor)
+		s.finishAttempt(err)
 		if err == nil {
-			clear(s.logged)
+			clear(s.loggedErrors)
 		}
 		if err == nil || ctx.Err() != nil {
 			return
@@ -93,18 +93,18 @@ func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration
 			next = "asking " + donors[i+1]
 		}
 		level := slog.LevelWarn
-		if s.logged[donor] == err.Error() {
+		if s.loggedErrors[donor] == err.Error() {
 			level = slog.LevelDebug
 		}
 		s.cfg.Logger.Log(ctx, level, "a snapshot was not installed; the database is unchanged", "peer", donor, "err", err, "next", next)
-		s.logged[donor] = err.Error()
+		s.loggedErrors[donor] = err.Error()
 	}
 	s.tracker.PostponeSnapshot()
 }
 
 // fetchAndInstall downloads donor's snapshot, and installs it as it arrives.
-func (s *Seeder) fetch(ctx context.Context, donor string) error {
-	stream, err := s.open(ctx, donor)
+func (s *Seeder) fetchAndInstall(ctx context.Context, donor string) error {
+	stream, err := s.requestSnapshot(ctx, donor)
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 	}
 	defer s.tracker.BeginDelivery()() // a snapshot contains peers' entries, so it counts as a delivery in progress
 	s.tracker.SetDonor(donor)
-	if err := s.join(ctx, s.begin(donor, snap)); err != nil {
+	if err := s.install(ctx, s.beginAttempt(donor, snap)); err != nil {
 		s.tracker.SetDonor("")
 		return err
 	}
@@ -127,7 +127,7 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 }
 
 // install passes the snapshot to the writer, and logs the progress until the writer returns.
-func (s *Seeder) join(ctx context.Context, a *attempt) error {
+func (s *Seeder) install(ctx context.Context, a *attempt) error {
 	joined := make(chan error, 1)
 	go func() { joined <- s.writer.Join(ctx, a.snapshot) }()
 	tick := time.NewTicker(s.cfg.ProgressEvery)
@@ -137,7 +137,7 @@ func (s *Seeder) join(ctx context.Context, a *attempt) error {
 		case err := <-joined:
 			return err
 		case <-tick.C:
-			s.cfg.Logger.Info("installing a snapshot: in progress", a.progress()...)
+			s.cfg.Logger.Info("installing a snapshot: in progress", a.logAttrs()...)
 		}
 	}
 }

@@ -25,11 +25,11 @@ func (a *attempt) status() region.SeedStatus {
 }
 
 // logAttrs returns the attempt's progress as log attributes.
-func (a *attempt) progress() []any {
+func (a *attempt) logAttrs() []any {
 	s := a.status()
 	left := "unknown"
 	if s.SecondsLeft >= 0 {
-		left = seconds(s.SecondsLeft).Round(time.Second).String()
+		left = secondsToDuration(s.SecondsLeft).Round(time.Second).String()
 	}
 	return []any{
 		"peer", s.Donor, "rows", s.Rows, "of_about", s.TotalRows, "mb", s.Bytes >> 20,
@@ -37,57 +37,57 @@ func (a *attempt) progress() []any {
 	}
 }
 
-func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+func secondsToDuration(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
 // recordNeed records why a snapshot is needed, and logs a new reason if no donor is available.
-func (s *Seeder) need(why string, donors []string) {
+func (s *Seeder) recordNeed(why string, donors []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if why != "" && why != s.why && len(donors) == 0 {
+	if why != "" && why != s.needReason && len(donors) == 0 {
 		s.cfg.Logger.Warn("a snapshot is needed: waiting for a peer that can give one, and that serves meanwhile", "why", why)
 	}
-	if s.why = why; why == "" {
-		s.failure = ""
+	if s.needReason = why; why == "" {
+		s.lastError = ""
 	}
 }
 
 // beginAttempt records and logs that donor has begun to send snap.
-func (s *Seeder) begin(donor string, snap *snapshot.Reader) *attempt {
+func (s *Seeder) beginAttempt(donor string, snap *snapshot.Reader) *attempt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.current = &attempt{donor: donor, start: time.Now(), snapshot: snap}
-	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.Rows, "at", snap.Header.Vector(), "why", s.why)
+	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.Rows, "at", snap.Header.Vector(), "why", s.needReason)
 	return s.current
 }
 
 // finishAttempt records the result of an attempt. err is nil if the snapshot was installed.
-func (s *Seeder) end(err error) {
+func (s *Seeder) finishAttempt(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	joined := s.current
-	s.before, s.current = s.total(), nil
+	s.earlierTotals, s.current = s.totalRead(), nil
 	if err != nil {
-		s.failure = err.Error()
+		s.lastError = err.Error()
 		s.metrics.failed.Inc()
 		return
 	}
 	is := joined.status()
-	s.why, s.failure = "", ""
-	s.last = &region.SeedResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
-	s.metrics.joined.Inc()
-	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", seconds(is.Seconds).Round(time.Millisecond))
+	s.needReason, s.lastError = "", ""
+	s.lastResult = &region.SeedResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
+	s.metrics.installed.Inc()
+	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", secondsToDuration(is.Seconds).Round(time.Millisecond))
 }
 
 // readTotals counts the rows and bytes read from snapshots.
-type amount struct{ rows, bytes int64 }
+type readTotals struct{ rows, bytes int64 }
 
 // totalRead returns the totals since the process started, including the current attempt. The caller must hold mu.
-func (s *Seeder) total() amount {
+func (s *Seeder) totalRead() readTotals {
 	if s.current == nil {
-		return s.before
+		return s.earlierTotals
 	}
 	rows, bytes := s.current.snapshot.Progress()
-	return amount{s.before.rows + rows, s.before.bytes + bytes}
+	return readTotals{s.earlierTotals.rows + rows, s.earlierTotals.bytes + bytes}
 }
 
 // Status returns the state of bootstrapping for /status. It is nil if no snapshot is needed and this process has
@@ -95,15 +95,15 @@ func (s *Seeder) total() amount {
 func (s *Seeder) Status() *region.SeedStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.why == "" && s.last == nil {
+	if s.needReason == "" && s.lastResult == nil {
 		return nil
 	}
 	var is region.SeedStatus
 	if s.current != nil {
 		is = s.current.status()
-	} else if s.why != "" {
+	} else if s.needReason != "" {
 		is.SecondsLeft = -1
 	}
-	is.Reason, is.Failure, is.Last = s.why, s.failure, s.last
+	is.Reason, is.Failure, is.Last = s.needReason, s.lastError, s.lastResult
 	return &is
 }
