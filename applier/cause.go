@@ -71,9 +71,9 @@ func causeOf(err error) string {
 	}{
 		{stream.ErrLinkLost, linkLost},
 		{stream.ErrHeartbeat, noHeartbeat},
-		{stream.ErrDeleted, deleted},
+		{stream.ErrConsumerDeleted, deleted},
 		{stream.ErrNoLog, noLog},
-		{stream.ErrAhead, ahead},
+		{stream.ErrPositionAhead, ahead},
 		{errBehind, behind},
 		{errStalled, stalled},
 		{errOvertaken, overtaken},

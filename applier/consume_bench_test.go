@@ -55,7 +55,7 @@ func fill(b *testing.B, entries, n int) *stream.Server {
 	b.Cleanup(func() { _ = server.Close() })
 	log := server.Log(us)
 	if err = log.Recreate(b.Context(), 1); err == nil {
-		err = log.Offer(b.Context())
+		err = log.Expose(b.Context())
 	}
 	if err != nil {
 		b.Fatal(err)

@@ -75,7 +75,7 @@ func TestApplier_StreamTakesNoMoreEntries(t *testing.T) {
 	w.read(t, nil)
 	w.awaitAll(t)
 	w.us.commit(150)
-	w.awaitWithin(t, 2*stream.Quiet+while)
+	w.awaitWithin(t, 2*stream.IdleTimeout+while)
 	if n := w.value(t, "applier_resets_total", "behind"); n > 1 { // none if a busy machine has ended it before
 		t.Errorf("%v sessions ended as the stream ends before the log, want 1", n)
 	}
@@ -117,7 +117,7 @@ func TestApplier_ReturnsToTheStream(t *testing.T) {
 		}
 	})
 	w.awaitGrowth(t, 500)
-	check(t, w.log.Offer(t.Context()))
+	check(t, w.log.Expose(t.Context()))
 	eventually(t, "the stream brings entries", func() bool {
 		return w.value(t, "applier_entries_total")-w.value(t, "applier_log_read_entries_total") > 500
 	})

@@ -104,7 +104,7 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 		wait, end := linger, io.EOF
 		switch last.Seq {
 		case 0:
-			wait, end = stream.Quiet, errQuiet
+			wait, end = stream.IdleTimeout, errQuiet
 		case last.Last:
 			wait = 0
 		}

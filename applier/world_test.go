@@ -108,7 +108,7 @@ func remake(t testing.TB, log *stream.Log, first uint64) {
 func (w *world) recreate(t testing.TB, first uint64) {
 	t.Helper()
 	remake(t, w.log, first)
-	if err := w.log.Offer(t.Context()); err != nil {
+	if err := w.log.Expose(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }

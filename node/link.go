@@ -57,7 +57,7 @@ func (n *Node) connect(r route) (*link, error) {
 		Trust: n.trust, OnReport: n.tracker.Observe, Logger: n.cfg.Logger,
 	}
 	if r.clustered {
-		c.Confirm = n.confirm(r.name)
+		c.ConfirmInstance = n.confirm(r.name)
 	}
 	peer, err := n.cfg.Machine.Peer(c)
 	if err != nil {

@@ -86,8 +86,10 @@ func (machine) Store(ctx context.Context, cfg store.Config) (Store, error) {
 	return writer.Postgres{Store: s}, nil
 }
 
-func (machine) Serve(cfg stream.Config) (Stream, error)       { return served(stream.Serve(cfg)) }
-func (machine) Join(cfg stream.ClusterConfig) (Stream, error) { return served(stream.Join(cfg)) }
+func (machine) Serve(cfg stream.Config) (Stream, error) { return served(stream.Serve(cfg)) }
+func (machine) Join(cfg stream.ClusterConfig) (Stream, error) {
+	return served(stream.ConnectCluster(cfg))
+}
 
 func (machine) Peer(cfg stream.PeerConfig) (Peer, error) {
 	p, err := stream.Dial(cfg)

@@ -102,7 +102,7 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 		if err == nil {
 			why := contradiction(tail, origin, head)
 			// A stream that is being refilled may end long before the log did, so it cannot rule out a rollback (I18).
-			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refill
+			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refilling
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}

@@ -32,9 +32,9 @@ func (s *Shipper) mayRenew() bool { return time.Since(s.renewed) >= s.cfg.RenewE
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
 func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
 	switch {
-	case f == nil && tail.Full: // JetStream would evict the earlier entries again
+	case f == nil && tail.OverHalfFull: // JetStream would evict the earlier entries again
 		return max(needs.Kept, tail.First)
-	case f != nil && tail.Refill && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
+	case f != nil && tail.Refilling && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
 		half := (tail.Last.Seq - tail.First) / 2
 		s.fitsFrom = max(needs.Kept, needs.Head-min(half, needs.Head))
 		return s.fitsFrom

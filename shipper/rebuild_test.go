@@ -19,7 +19,7 @@ func shipped(t *testing.T, n int) (*stream.Log, *outbox) {
 	l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
 	check(t, l.Recreate(t.Context(), 1))
 	check(t, l.Publish(t.Context(), o.commit(n)))
-	check(t, l.Offer(t.Context()))
+	check(t, l.Expose(t.Context()))
 	o.stored = o.head()
 	return l, o
 }
@@ -38,7 +38,7 @@ func begun(t *testing.T, l *stream.Log) uint64 {
 	t.Helper()
 	tail, err := l.Tail(t.Context())
 	check(t, err)
-	return tail.Begun
+	return tail.InitialSeq
 }
 
 // A restored database reads from the stream what was written since the backup. So the stream that an erasure leaves has every
@@ -75,7 +75,7 @@ func TestRebuild_AfterHarmKeepsAllThatTheOutboxHas(t *testing.T) {
 			start(t, o, l, us)
 			eventually(t, "the stream is rebuilt", func() bool {
 				tail, err := l.Tail(context.Background())
-				return err == nil && tail.Begun == 11
+				return err == nil && tail.InitialSeq == 11
 			})
 			awaitStream(t, l, o, 11, 50)
 		})
@@ -90,7 +90,7 @@ func TestRebuild_CrashAnywhere(t *testing.T) {
 	o.trim(11)
 	for n := 1; n <= 30; n++ { // later points are those of the next check
 		eventually(t, "a new stream", func() bool {
-			return errors.Join(l.Recreate(t.Context(), 1), l.Publish(t.Context(), all), l.Offer(t.Context())) == nil
+			return errors.Join(l.Recreate(t.Context(), 1), l.Publish(t.Context(), all), l.Expose(t.Context())) == nil
 		})
 		hit := make(chan struct{})
 		f := &faults{crash: n, onHit: func() { close(hit) }}
@@ -177,7 +177,7 @@ func (d smallDisk) Publish(ctx context.Context, records []region.EncodedEntry) e
 	if err != nil {
 		return err
 	}
-	if room := tail.Begun + 40 - tail.Next; uint64(len(records)) > room {
+	if room := tail.InitialSeq + 40 - tail.Next; uint64(len(records)) > room {
 		return errors.Join(d.Log.Publish(ctx, records[:room]), errors.New("no space left on device"))
 	}
 	return d.Log.Publish(ctx, records)
@@ -211,8 +211,8 @@ func TestRebuild_OfAFullStream(t *testing.T) {
 	s := start(t, o, l, us)
 	awaitStream(t, l, o, 150, 150)
 	full, err := l.Tail(t.Context())
-	if err != nil || full.Begun != 1 || full.First <= 3 {
-		t.Fatalf("the stream was created with entry %d and begins with %d (%v)", full.Begun, full.First, err)
+	if err != nil || full.InitialSeq != 1 || full.First <= 3 {
+		t.Fatalf("the stream was created with entry %d and begins with %d (%v)", full.InitialSeq, full.First, err)
 	}
 	expunge(t, s, 2)
 	if first := begun(t, l); first != full.First {

@@ -44,7 +44,7 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if beginsLate(tail, needs) && needs.Kept >= s.fitsFrom && s.mayRenew() {
 		return s.rebuild(ctx, needs.Kept, needs.Head, nil)
 	}
-	s.files.begin(s.log.Origin, tail.Begun)
+	s.files.begin(s.log.Origin, tail.InitialSeq)
 	s.rebuilt(tail.Next, needs.Head) // an earlier rebuild may have succeeded although its response was lost
 	return tail.Next, nil
 }
@@ -90,14 +90,14 @@ func beginsLate(tail stream.Tail, needs Needs) bool {
 	if tail.Last.Seq == 0 {
 		return tail.Next > needs.Kept
 	}
-	return tail.First > needs.Kept && !tail.Full
+	return tail.First > needs.Kept && !tail.OverHalfFull
 }
 
 // checkEmpty returns the defect of an empty stream, or nil if the stream is new or no peer needs the entries that it
 // held.
 func checkEmpty(tail stream.Tail, needs Needs) *flaw {
 	within := needs.Floor <= tail.Next && tail.Next <= needs.Head+1
-	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refill && within {
+	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refilling && within {
 		return nil
 	}
 	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Kept, needs.Head)}
@@ -112,7 +112,7 @@ func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
 		held = min(held, next-1)
 	}
 	for _, seq := range needs.Wanted {
-		if read := min(seq-1, held); read >= tail.Next && !tail.Refill {
+		if read := min(seq-1, held); read >= tail.Next && !tail.Refilling {
 			return &flaw{rolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.Last.Seq, read)}
 		}
 	}

@@ -196,18 +196,18 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 	}{
 		"emptied": {func(t *testing.T, l *stream.Log, _ *outbox) {
 			check(t, l.Recreate(t.Context(), 101))
-			check(t, l.Offer(t.Context()))
+			check(t, l.Expose(t.Context()))
 		}, 1, "it is empty and waits for entry 101"},
 		"emptied, and nobody needs it": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.trim(101)
 			check(t, l.Recreate(t.Context(), 101))
-			check(t, l.Offer(t.Context()))
+			check(t, l.Expose(t.Context()))
 		}, 101, ""},
 		"rolled back": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.want(91)
 			check(t, l.Recreate(t.Context(), 1))
 			check(t, l.Publish(t.Context(), o.records(1, 80)))
-			check(t, l.Offer(t.Context()))
+			check(t, l.Expose(t.Context()))
 		}, 1, "it ends with entry 80, and a peer has stored 90"},
 		"wrong where a peer reads": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.want(50)
@@ -215,7 +215,7 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 			check(t, l.Publish(t.Context(), o.records(1, 49)))
 			check(t, l.Publish(t.Context(), otherHistory().commit(50)[49:]))
 			check(t, l.Publish(t.Context(), o.records(51, 100)))
-			check(t, l.Offer(t.Context()))
+			check(t, l.Expose(t.Context()))
 		}, 1, "its entry 50 has checksum"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -247,7 +247,7 @@ func TestShipper_OffersWhatItHasRefilled(t *testing.T) {
 	s := start(t, o, l, us)
 	eventually(t, "the stream is offered", func() bool {
 		tail, err := l.Tail(context.Background())
-		return err == nil && !tail.Refill && tail.Last.Seq == 100
+		return err == nil && !tail.Refilling && tail.Last.Seq == 100
 	})
 	s.stop()
 	if s.log.Len() > 0 {

@@ -111,7 +111,7 @@ func awaitStream(t testing.TB, l *stream.Log, o *outbox, first, seq uint64) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("the stream ends in entry %d", seq), func() bool {
 		tail, err := l.Tail(context.Background())
-		return err == nil && tail.Damage == "" && !tail.Refill && (tail.Last.Seq == seq || first > seq) && tail.Next == seq+1
+		return err == nil && tail.Damage == "" && !tail.Refilling && (tail.Last.Seq == seq || first > seq) && tail.Next == seq+1
 	})
 	for want := first; want <= seq; want++ {
 		r, err := l.Read(context.Background(), want)

@@ -41,8 +41,8 @@ func (s *Shipper) outlived(tail stream.Tail, needs Needs) bool {
 	s.files.mu.Lock()
 	unwanted := s.files.unwanted
 	s.files.mu.Unlock()
-	expunge := unwanted.Origin == s.log.Origin && tail.Origin == s.log.Origin && tail.Begun <= unwanted.Seq && unwanted.Seq < needs.Kept
-	return expunge || tail.Fixed && hasOld(tail, needs)
+	expunge := unwanted.Origin == s.log.Origin && tail.Origin == s.log.Origin && tail.InitialSeq <= unwanted.Seq && unwanted.Seq < needs.Kept
+	return expunge || tail.TrimDenied && hasOld(tail, needs)
 }
 
 // hasTrimmableEntries reports whether an undamaged stream has entries that were already deleted from the outbox.

@@ -82,7 +82,7 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 		return nil, err
 	}
 	log := server.Log(last.Origin)
-	if err := errors.Join(log.Recreate(ctx, 1), log.Offer(ctx)); err != nil {
+	if err := errors.Join(log.Recreate(ctx, 1), log.Expose(ctx)); err != nil {
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Checksums = map[crdt.Origin]region.Checksum{}

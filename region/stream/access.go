@@ -21,25 +21,25 @@ import (
 
 // configureTLS configures an embedded server to admit only regions and the witness, identified by their certificates
 // (I16).
-func secure(opts *server.Options, of names, t *trust.Trust) {
+func configureTLS(opts *server.Options, of natsNames, t *trust.Trust) {
 	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.Strict()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
-	opts.CustomClientAuthentication = &door{names: of, trust: t, inside: map[uint64]*trust.Chain{}}
+	opts.CustomClientAuthentication = &authenticator{names: of, trust: t, clients: map[uint64]*trust.Chain{}}
 	if t.Strict() {
 		opts.HTTPHost, opts.HTTPPort = "", 0 // disable the monitoring endpoint, which has no authentication
 	}
 }
 
 // authenticator admits NATS clients by their TLS certificates. It implements server.Authentication.
-type door struct {
-	names names
+type authenticator struct {
+	names natsNames
 	trust *trust.Trust
 
-	mu     sync.Mutex
-	inside map[uint64]*trust.Chain // certificate chains of admitted clients, by NATS client id
+	mu      sync.Mutex
+	clients map[uint64]*trust.Chain // certificate chains of admitted clients, by NATS client id
 }
 
-func (d *door) Check(c server.ClientAuthentication) bool {
+func (d *authenticator) Check(c server.ClientAuthentication) bool {
 	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // the region's own in-process connection
 		return true
 	}
@@ -48,15 +48,15 @@ func (d *door) Check(c server.ClientAuthentication) bool {
 		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader)})
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.inside[c.GetID()] = chain
+		d.clients[c.GetID()] = chain
 	}
 	return ok
 }
 
 // disconnectUntrusted disconnects the clients whose certificates are no longer trusted.
-func (d *door) expel(s *server.Server) {
+func (d *authenticator) disconnectUntrusted(s *server.Server) {
 	d.mu.Lock()
-	inside := maps.Clone(d.inside)
+	inside := maps.Clone(d.clients)
 	d.mu.Unlock()
 	for id, chain := range inside {
 		if d.trust.Check(chain) != nil {
@@ -65,7 +65,7 @@ func (d *door) expel(s *server.Server) {
 			continue
 		}
 		d.mu.Lock()
-		delete(d.inside, id)
+		delete(d.clients, id)
 		d.mu.Unlock()
 	}
 }
@@ -73,26 +73,26 @@ func (d *door) expel(s *server.Server) {
 // permissions returns the NATS permissions of reader. Every voter may subscribe to reports, and a region may also read
 // the log through its own consumer. NATS does not check reply subjects, so a region can still make the server publish
 // into the stream. The shipper then rebuilds the stream.
-func (n names) permissions(reader trust.Holder) *server.Permissions {
+func (n natsNames) permissions(reader trust.Holder) *server.Permissions {
 	p := &server.Permissions{
-		Subscribe: &server.SubjectPermission{Allow: []string{n.reports(), inbox(reader.Name) + ".>"}},
+		Subscribe: &server.SubjectPermission{Allow: []string{n.reportSubject(), inboxPrefix(reader.Name) + ".>"}},
 		Publish:   &server.SubjectPermission{Deny: []string{">"}},
 	}
 	if reader.Kind != trust.Region {
 		return p
 	}
-	p.Publish = &server.SubjectPermission{Allow: []string{"$JS.API.STREAM.INFO." + n.stream()}}
+	p.Publish = &server.SubjectPermission{Allow: []string{"$JS.API.STREAM.INFO." + n.streamName()}}
 	for _, verb := range []string{"CREATE", "INFO", "DELETE", "MSG.NEXT"} {
-		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.%s.%s.%s", verb, n.stream(), consumerOf(reader.Name)))
+		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.%s.%s.%s", verb, n.streamName(), consumerName(reader.Name)))
 	}
-	for _, legacy := range formerConsumersOf(reader.Name) {
-		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.DELETE.%s.%s", n.stream(), legacy))
+	for _, legacy := range legacyConsumerNames(reader.Name) {
+		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.DELETE.%s.%s", n.streamName(), legacy))
 	}
 	return p
 }
 
 // inboxPrefix returns the prefix of the subjects on which the region reader receives replies.
-func inbox(reader string) string { return "_INBOX." + reader }
+func inboxPrefix(reader string) string { return "_INBOX." + reader }
 
 // clusterDialer connects to the servers of a NATS cluster in a world that uses TLS. Each Dial may update config,
 // because package nats dials one server at a time and performs the handshake with a copy.
@@ -120,18 +120,18 @@ func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
 }
 
 // peerTLSDialer connects to a peer's embedded server, using TLS if the server offers it.
-type securingDialer struct {
+type peerTLSDialer struct {
 	*dialer
-	cfg     PeerConfig
-	refused string // last logged TLS error, kept to avoid repeating it
+	cfg          PeerConfig
+	lastTLSError string // last logged TLS error, kept to avoid repeating it
 }
 
 // SkipTLSHandshake returns true so that package nats does not repeat the handshake that Dial has performed.
-func (*securingDialer) SkipTLSHandshake() bool { return true }
+func (*peerTLSDialer) SkipTLSHandshake() bool { return true }
 
 // Dial connects, reads the server's INFO greeting, and upgrades to TLS if the greeting offers it. The returned
 // connection replays the greeting for package nats.
-func (d *securingDialer) Dial(network, address string) (net.Conn, error) {
+func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 	c, err := d.dialer.Dial(network, address)
 	if err != nil {
 		return nil, err
@@ -141,20 +141,20 @@ func (d *securingDialer) Dial(network, address string) (net.Conn, error) {
 		c.Close()
 		return nil, err
 	}
-	if c, err = d.secure(c, hasTLS); err != nil {
-		if _, broke := errors.AsType[*net.OpError](err); !broke && err.Error() != d.refused {
-			d.refused = err.Error()
+	if c, err = d.upgradeToTLS(c, hasTLS); err != nil {
+		if _, broke := errors.AsType[*net.OpError](err); !broke && err.Error() != d.lastTLSError {
+			d.lastTLSError = err.Error()
 			d.cfg.Logger.Warn("the peer's stream is not trusted", "err", err)
 		}
 		return nil, err
 	}
-	d.refused = ""
+	d.lastTLSError = ""
 	return trust.Replay(c, greeting), nil
 }
 
 // upgradeToTLS performs the handshake if the server has TLS, and refuses a plaintext server in strict mode. It closes c
 // on error.
-func (d *securingDialer) secure(c net.Conn, hasTLS bool) (net.Conn, error) {
+func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) {
 	switch {
 	case hasTLS:
 		return d.cfg.Trust.Secure(context.Background(), c, trust.Voter(d.cfg.Name))

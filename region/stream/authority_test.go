@@ -62,7 +62,7 @@ func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
 	if cluster.Start(); !cluster.ReadyForConnections(20 * time.Second) {
 		t.Fatal("NATS has not started")
 	}
-	s, err := stream.Join(stream.ClusterConfig{
+	s, err := stream.ConnectCluster(stream.ClusterConfig{
 		Region: "us", URL: cluster.ClientURL(), StreamBytes: 8 << 20, Trust: trusttest.Open(t, world, trust.Voter("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

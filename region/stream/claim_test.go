@@ -54,7 +54,7 @@ func TestClaim_OneProcessHasTheNames(t *testing.T) {
 			eventually(t, "it is settled", func() bool {
 				one, two = first.report(), second.report()
 				<-time.After(100 * time.Millisecond)
-				return one == nil && two == nil && c.both || errors.Is(one, stream.ErrTaken) || errors.Is(two, stream.ErrTaken)
+				return one == nil && two == nil && c.both || errors.Is(one, stream.ErrNamesInUse) || errors.Is(two, stream.ErrNamesInUse)
 			})
 			if c.ahead && one != nil || !c.both && (one == nil) == (two == nil) {
 				t.Errorf("the first gets %v, the second %v", one, two)

@@ -11,14 +11,14 @@ import (
 // waits for its names too, and does not take it for a rival.
 func TestClaim_WaitsForAProcessThatHasJustEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &claim{reached: time.Now(), ready: true}
+		c := &nameClaim{connectedAt: time.Now(), rivalReady: true}
 		time.Sleep(10 * time.Second)
 		c.heard = time.Now() // its last report
-		if _, err := c.use(); !errors.Is(err, errListening) {
-			t.Errorf("got %v, want %v", err, errListening)
+		if _, err := c.acquire(); !errors.Is(err, errClaimPending) {
+			t.Errorf("got %v, want %v", err, errClaimPending)
 		}
-		time.Sleep(freeAfter)
-		if _, err := c.use(); err != nil {
+		time.Sleep(namesFreeAfter)
+		if _, err := c.acquire(); err != nil {
 			t.Errorf("got %v once it was silent", err)
 		}
 	})

@@ -30,22 +30,22 @@ type ClusterConfig struct {
 
 // ConnectCluster returns a Server backed by an external NATS cluster. It connects in the background, and reconnects
 // until it is closed.
-func Join(cfg ClusterConfig) (*Server, error) {
+func ConnectCluster(cfg ClusterConfig) (*Server, error) {
 	if err := validateBytes(cfg.StreamBytes); err != nil {
 		return nil, fmt.Errorf("stream: %w", err)
 	}
 	s := &Server{
-		names: names{cfg.World, cfg.Region}, closed: make(chan struct{}),
+		names: natsNames{cfg.World, cfg.Region}, closed: make(chan struct{}),
 		streamBytes: cfg.StreamBytes, replicas: cfg.Replicas, logger: cfg.Logger,
 		// A killed server never acknowledges. A short timeout lets the publish be retried at the next stream leader,
 		// which is elected after 4 to 9 s.
 		ackTimeout: 3 * time.Second,
 	}
-	s.claim = &claim{names: s.names, instance: cfg.Instance, logger: cfg.Logger}
-	options := reconnecting(cfg.Region, cfg.Credentials, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
-	err := s.connect(cfg.URL, append(options, s.claim.follow()...)...)
+	s.claim = &nameClaim{names: s.names, instance: cfg.Instance, logger: cfg.Logger}
+	options := reconnectOptions(cfg.Region, cfg.Credentials, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
+	err := s.connect(cfg.URL, append(options, s.claim.connectionHandlers()...)...)
 	if err == nil {
-		_, err = s.conn.Subscribe(s.names.reports(), s.claim.hear)
+		_, err = s.conn.Subscribe(s.names.reportSubject(), s.claim.hear)
 	}
 	if err != nil {
 		_ = s.Close()
@@ -56,10 +56,10 @@ func Join(cfg ClusterConfig) (*Server, error) {
 
 // connectionHandlers returns options that record when the cluster is reached, and log when all of its servers are
 // unreachable. They need no lock, because NATS runs one handler at a time.
-func (c *claim) follow() []nats.Option {
+func (c *nameClaim) connectionHandlers() []nats.Option {
 	failures := 0 // consecutive failed connection attempts, each to a different server
 	connected := func(conn *nats.Conn) {
-		c.reach()
+		c.markConnected()
 		if failures >= len(conn.Servers()) {
 			c.logger.Info("NATS cluster is reachable again", "server", conn.ConnectedUrlRedacted())
 		}
@@ -75,7 +75,7 @@ func (c *claim) follow() []nats.Option {
 
 // reconnectOptions returns the options for a connection that reconnects indefinitely. The connection buffers nothing
 // while it is down, because a stale entry, acknowledgement or pull request must not be sent later.
-func reconnecting(name, credentials string, t *trust.Trust, d *dialer, log *slog.Logger) []nats.Option {
+func reconnectOptions(name, credentials string, t *trust.Trust, d *dialer, log *slog.Logger) []nats.Option {
 	options := []nats.Option{
 		nats.Name(name),
 		nats.SetCustomDialer(d),

@@ -31,7 +31,7 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 		t.Fatal(err)
 	}
 	publish(t, l, records(us, 1, 3, 1))
-	if err := l.Offer(t.Context()); err != nil {
+	if err := l.Expose(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	reports := make(chan region.Report, 16)
@@ -92,7 +92,7 @@ func join(t *testing.T, cfg stream.ClusterConfig) *stream.Server {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	c, err := stream.Join(cfg)
+	c, err := stream.ConnectCluster(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

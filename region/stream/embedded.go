@@ -36,11 +36,11 @@ func Serve(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("stream: %w", err)
 	}
 	s := &Server{
-		names: names{region: cfg.Region}, closed: make(chan struct{}), dir: cfg.StoreDir,
+		names: natsNames{region: cfg.Region}, closed: make(chan struct{}), dir: cfg.StoreDir,
 		streamBytes: cfg.StreamBytes, replicas: 1, ackTimeout: 10 * time.Second, logger: cfg.Logger,
 	}
-	s.streamDir = filepath.Join(s.dir, server.JetStreamStoreDir, "$G", "streams", s.names.stream())
-	if s.lock, err = lock(cfg.StoreDir); err != nil {
+	s.streamDir = filepath.Join(s.dir, server.JetStreamStoreDir, "$G", "streams", s.names.streamName())
+	if s.lock, err = lockDir(cfg.StoreDir); err != nil {
 		return nil, err
 	}
 	if err := s.start(opts, newLogger(cfg.Logger)); err != nil {
@@ -54,10 +54,10 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 	if s.embedded, err = server.NewServer(opts); err != nil {
 		return err
 	}
-	s.door, _ = opts.CustomClientAuthentication.(*door)
+	s.auth, _ = opts.CustomClientAuthentication.(*authenticator)
 	s.embedded.SetLoggerV2(log, false, false, false)
 	go s.embedded.Start()
-	if err := s.ready(log.fatal); err != nil {
+	if err := s.waitReady(log.fatal); err != nil {
 		return err
 	}
 	return s.connect("", nats.InProcessServer(s.embedded), nats.Name(s.names.region),
@@ -65,7 +65,7 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 }
 
 // waitReady waits until the embedded server accepts connections, reports a fatal error, or exceeds startTimeout.
-func (s *Server) ready(fatal <-chan error) error {
+func (s *Server) waitReady(fatal <-chan error) error {
 	const poll = 30 * time.Millisecond // nats-server busy-waits with a shorter timeout
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
 		up := s.embedded.ReadyForConnections(poll)
@@ -117,7 +117,7 @@ func (c Config) options() (*server.Options, error) {
 		}
 	}
 	if c.Trust.Secures() {
-		secure(opts, names{region: c.Region}, c.Trust)
+		configureTLS(opts, natsNames{region: c.Region}, c.Trust)
 	}
 	return opts, validateBytes(c.StreamBytes)
 }

@@ -79,7 +79,7 @@ func TestLog_TakesUpChangedLimits(t *testing.T) {
 	cfg.StreamBytes, cfg.Logger = 32<<20, slog.New(slog.NewTextHandler(log, nil))
 	s = serve(t, cfg)
 	l := openLog(t, s, us)
-	if err := l.Offer(t.Context()); err != nil {
+	if err := l.Expose(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	conn, err := nats.Connect(s.Address())
@@ -104,7 +104,7 @@ func TestLog_TakesUpChangedLimits(t *testing.T) {
 		return err == nil
 	})
 	for range 2 {
-		if err := cluster.Log(us).Offer(t.Context()); err != nil {
+		if err := cluster.Log(us).Expose(t.Context()); err != nil {
 			t.Error(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // lockDir locks dir for this process until the returned file is closed. nats-server does not detect a second server in
 // the same directory, and two servers would corrupt the stream.
-func lock(dir string) (*os.File, error) {
+func lockDir(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("make the stream's directory: %w", err)
 	}

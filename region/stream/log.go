@@ -24,10 +24,10 @@ const (
 
 // quietHeader is the message header that carries region.EncodedEntry.Unawaited: the reader need not acknowledge the entry at
 // once. Older builds ignore it.
-const quietKey = "Pangea-Quiet"
+const quietHeader = "Pangea-Quiet"
 
 // tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
-const tracedKey = "Pangea-Traced"
+const tracedHeader = "Pangea-Traced"
 
 // Log gives write access to a region's own stream. Only the shipper writes to it.
 type Log struct {
@@ -39,17 +39,17 @@ type Log struct {
 // replicas). After an error some records may still be stored, so the caller must read Tail again. Publishing a record
 // twice is safe, because each message states the sequence that it must follow (I3).
 func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error {
-	if _, err := l.server.claim.use(); err != nil {
+	if _, err := l.server.claim.acquire(); err != nil {
 		return err
 	}
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
-		m := &nats.Msg{Subject: l.server.names.log(), Data: r.Payload, Header: nats.Header{}}
+		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: nats.Header{}}
 		if r.Unawaited {
-			m.Header.Set(quietKey, "1")
+			m.Header.Set(quietHeader, "1")
 		}
 		if r.Traced {
-			m.Header.Set(tracedKey, "1")
+			m.Header.Set(tracedHeader, "1")
 		}
 		ack, err := l.server.js.PublishMsgAsync(m, jetstream.WithExpectLastSequence(r.Seq-1), jetstream.WithRetryAttempts(0),
 			jetstream.WithStallWait(l.server.ackTimeout)) // the default of 200 ms is too short for a full window
@@ -73,7 +73,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 // Recreate replaces the stream with an empty one that starts at sequence first. The new stream is hidden from peers
 // until Expose is called, because a partly refilled stream would make them believe that they have caught up.
 func (l *Log) Recreate(ctx context.Context, first uint64) error {
-	if _, err := l.server.claim.use(); err != nil {
+	if _, err := l.server.claim.acquire(); err != nil {
 		return err
 	}
 	if err := l.remove(ctx); err != nil {
@@ -118,7 +118,7 @@ func (l *Log) Trim(ctx context.Context, first uint64) error {
 // remove deletes the stream and its files. JetStream's own background deletion can skip the files when streams are
 // deleted in quick succession, and the next stream would then start with the old entries.
 func (l *Log) remove(ctx context.Context) error {
-	err := l.server.js.DeleteStream(ctx, l.server.names.stream())
+	err := l.server.js.DeleteStream(ctx, l.server.names.streamName())
 	if err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return fmt.Errorf("delete the stream: %w", err)
 	}
@@ -133,9 +133,9 @@ func (l *Log) remove(ctx context.Context) error {
 
 func (l *Log) config(first uint64) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
-		Name:        l.server.names.stream(),
+		Name:        l.server.names.streamName(),
 		Description: "the log of " + l.origin.String() + ", a cache of its outbox",
-		Subjects:    []string{l.server.names.log()},
+		Subjects:    []string{l.server.names.logSubject()},
 		Storage:     jetstream.FileStorage,
 		Replicas:    l.server.replicas,
 		Retention:   jetstream.LimitsPolicy,
@@ -152,7 +152,7 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 
 // Expose makes a refilled stream visible to peers, and applies the configured size limit and replica count. It is
 // idempotent.
-func (l *Log) Offer(ctx context.Context) error {
+func (l *Log) Expose(ctx context.Context) error {
 	s, err := l.stream(ctx)
 	if err != nil {
 		return fmt.Errorf("look up the stream: %w", err)
@@ -168,7 +168,7 @@ func (l *Log) Offer(ctx context.Context) error {
 	cfg.MaxBytes, cfg.Replicas = l.server.streamBytes, l.server.replicas
 	_, err = l.server.js.UpdateStream(ctx, cfg)
 	if refusal := (*jetstream.APIError)(nil); !hidden && errors.As(err, &refusal) {
-		l.server.keepLimits(refusal)
+		l.server.logLimitsRefused(refusal)
 		return nil
 	}
 	if err != nil {
@@ -178,10 +178,10 @@ func (l *Log) Offer(ctx context.Context) error {
 }
 
 func (l *Log) stream(ctx context.Context) (jetstream.Stream, error) {
-	if _, err := l.server.claim.use(); err != nil {
+	if _, err := l.server.claim.acquire(); err != nil {
 		return nil, err
 	}
-	return l.server.js.Stream(ctx, l.server.names.stream())
+	return l.server.js.Stream(ctx, l.server.names.streamName())
 }
 
 func (l *Log) epoch() string { return strconv.FormatUint(uint64(l.origin.Epoch), 10) }

@@ -1,13 +1,13 @@
 package stream
 
 // natsNames builds the names of a region's stream and subjects. world is set if several worlds share a NATS cluster.
-type names struct{ world, region string }
+type natsNames struct{ world, region string }
 
-func (n names) stream() string  { return "LOG_" + n.within("_") }
-func (n names) log() string     { return "log." + n.within(".") }
-func (n names) reports() string { return "position." + n.within(".") }
+func (n natsNames) streamName() string    { return "LOG_" + n.qualifiedRegion("_") }
+func (n natsNames) logSubject() string    { return "log." + n.qualifiedRegion(".") }
+func (n natsNames) reportSubject() string { return "position." + n.qualifiedRegion(".") }
 
-func (n names) within(separator string) string {
+func (n natsNames) qualifiedRegion(separator string) string {
 	if n.world == "" {
 		return n.region
 	}
@@ -15,7 +15,7 @@ func (n names) within(separator string) string {
 }
 
 // consumerName returns the name of the JetStream consumer through which the region reader reads a stream.
-func consumerOf(reader string) string { return reader + "-session" }
+func consumerName(reader string) string { return reader + "-session" }
 
 // legacyConsumerNames returns the consumer names that older builds used for the region reader.
-func formerConsumersOf(reader string) []string { return []string{reader, reader + "-reader"} }
+func legacyConsumerNames(reader string) []string { return []string{reader, reader + "-reader"} }

@@ -32,23 +32,23 @@ type PeerConfig struct {
 	OnReport func(region.Report)
 	// ConfirmInstance returns nil if the peer confirms that instance is its process id. It is needed in a shared NATS
 	// cluster, where another world may publish under the peer's names. If it is nil, every report is trusted.
-	Confirm func(ctx context.Context, instance string) error
-	Logger  *slog.Logger
+	ConfirmInstance func(ctx context.Context, instance string) error
+	Logger          *slog.Logger
 }
 
 // Peer is the connection to a peer's server. It reconnects until it is closed.
 type Peer struct {
 	cfg      PeerConfig
-	names    names
+	names    natsNames
 	conn     *nats.Conn
 	js       jetstream.JetStream
 	closed   chan struct{}
 	verifier verifier
 
-	mu   sync.Mutex
-	up   chan struct{}      // closed while connected
-	link context.Context    // cancelled when the current connection is lost
-	cut  context.CancelFunc // cancels linkCtx; nil while disconnected
+	mu         sync.Mutex
+	up         chan struct{}      // closed while connected
+	linkCtx    context.Context    // cancelled when the current connection is lost
+	cancelLink context.CancelFunc // cancels linkCtx; nil while disconnected
 }
 
 // connectTimeout limits connecting, and then the handshake, which takes 1.5 round trips.
@@ -59,12 +59,12 @@ const connectTimeout = 5 * time.Second
 // region's startup, until the timeout.
 type dialer struct {
 	dial.Dialer
-	failures int
+	attemptsToFail int
 }
 
 func (d *dialer) Dial(network, address string) (net.Conn, error) {
-	if d.failures > 0 {
-		d.failures--
+	if d.attemptsToFail > 0 {
+		d.attemptsToFail--
 		return nil, errors.New("connecting in the background")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // bounds how long Close can block; a slow DNS result is kept for the next attempt
@@ -85,10 +85,10 @@ var ErrNoLog = errors.New("the peer's stream is missing")
 // Dial returns a Peer that connects in the background. Use Peer.Up to wait for the connection.
 func Dial(cfg PeerConfig) (*Peer, error) {
 	cfg.Logger = cfg.Logger.With("peer", cfg.Name)
-	p := &Peer{cfg: cfg, names: names{cfg.World, cfg.Name}, closed: make(chan struct{}), up: make(chan struct{})}
-	p.verifier = verifier{logger: cfg.Logger, first: make(chan struct{})}
-	if cfg.Confirm != nil {
-		p.verifier.confirm = p.confirm
+	p := &Peer{cfg: cfg, names: natsNames{cfg.World, cfg.Name}, closed: make(chan struct{}), up: make(chan struct{})}
+	p.verifier = verifier{logger: cfg.Logger, firstReport: make(chan struct{})}
+	if cfg.ConfirmInstance != nil {
+		p.verifier.confirm = p.confirmInstance
 	}
 	var err error
 	if p.conn, err = nats.Connect(cfg.Address, p.options()...); err != nil {
@@ -105,41 +105,41 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 }
 
 func (p *Peer) options() []nats.Option {
-	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, failures: strings.Count(p.cfg.Address, ",") + 1}
-	options := reconnecting(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
+	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, attemptsToFail: strings.Count(p.cfg.Address, ",") + 1}
+	options := reconnectOptions(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
 	if p.cfg.Trust.Secures() && !strings.Contains(p.cfg.Address, "://") { // an embedded server
-		options = append(options, nats.SetCustomDialer(&securingDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inbox(p.cfg.Self)))
+		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.Self)))
 	}
 	return append(options,
 		nats.ReconnectJitter(100*time.Millisecond, 100*time.Millisecond),
 		nats.IgnoreDiscoveredServers(), // discovered addresses would bypass the configured link
 		nats.FlusherTimeout(5*time.Second),
 		nats.NoEcho(),
-		nats.ConnectHandler(func(*nats.Conn) { p.connected() }),
-		nats.ReconnectHandler(func(*nats.Conn) { p.connected() }),
-		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { p.disconnected(err) }),
+		nats.ConnectHandler(func(*nats.Conn) { p.onConnect() }),
+		nats.ReconnectHandler(func(*nats.Conn) { p.onConnect() }),
+		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { p.onDisconnect(err) }),
 		nats.ClosedHandler(func(*nats.Conn) { close(p.closed) }))
 }
 
-func (p *Peer) connected() {
+func (p *Peer) onConnect() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.cut != nil {
+	if p.cancelLink != nil {
 		return
 	}
-	p.link, p.cut = context.WithCancel(context.Background())
+	p.linkCtx, p.cancelLink = context.WithCancel(context.Background())
 	close(p.up)
 	p.cfg.Logger.Info("link is up")
 }
 
-func (p *Peer) disconnected(err error) {
+func (p *Peer) onDisconnect(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.cut == nil {
+	if p.cancelLink == nil {
 		return
 	}
-	p.cut()
-	p.cut, p.up = nil, make(chan struct{})
+	p.cancelLink()
+	p.cancelLink, p.up = nil, make(chan struct{})
 	p.cfg.Logger.Info("link is down", "address", p.cfg.Address, "err", err)
 }
 
@@ -157,23 +157,23 @@ func (p *Peer) Up() <-chan struct{} {
 func (p *Peer) Connected() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.cut != nil
+	return p.cancelLink != nil
 }
 
 // withConnection returns a child of ctx that is cancelled with ErrLinkLost when the current connection is lost.
-func (p *Peer) during(ctx context.Context) (context.Context, context.CancelFunc, error) {
+func (p *Peer) withConnection(ctx context.Context) (context.Context, context.CancelFunc, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.cut == nil {
+	if p.cancelLink == nil {
 		return nil, nil, ErrLinkLost
 	}
 	ctx, end := context.WithCancelCause(ctx)
-	unlink := context.AfterFunc(p.link, func() { end(ErrLinkLost) })
+	unlink := context.AfterFunc(p.linkCtx, func() { end(ErrLinkLost) })
 	return ctx, func() { unlink(); end(nil) }, nil
 }
 
 // wrapError wraps the error of an operation on the peer's stream, or returns ErrLinkLost if there is no connection.
-func (p *Peer) failed(ctx context.Context, what string, err error) error {
+func (p *Peer) wrapError(ctx context.Context, what string, err error) error {
 	if context.Cause(ctx) == ErrLinkLost || !p.conn.IsConnected() {
 		return ErrLinkLost
 	}
@@ -184,25 +184,25 @@ func (p *Peer) failed(ctx context.Context, what string, err error) error {
 func (p *Peer) Close() {
 	p.conn.Close()
 	<-p.closed
-	p.disconnected(nil)
+	p.onDisconnect(nil)
 }
 
 // State asks the peer for the state of its stream.
 func (p *Peer) State(ctx context.Context) (State, error) {
-	ctx, end, err := p.during(ctx)
+	ctx, end, err := p.withConnection(ctx)
 	if err != nil {
 		return State{}, err
 	}
 	defer end()
-	if err := p.verifier.stream(ctx); err != nil {
+	if err := p.verifier.checkStream(ctx); err != nil {
 		return State{}, err
 	}
-	s, err := p.js.Stream(ctx, p.names.stream())
+	s, err := p.js.Stream(ctx, p.names.streamName())
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		return State{}, ErrNoLog
 	}
 	if err != nil {
-		return State{}, p.failed(ctx, "look up", err)
+		return State{}, p.wrapError(ctx, "look up", err)
 	}
 	info := s.CachedInfo()
 	origin, refill := originOf(p.cfg.Name, info.Config.Metadata)
@@ -217,21 +217,21 @@ func (p *Peer) State(ctx context.Context) (State, error) {
 }
 
 // confirmInstance calls PeerConfig.ConfirmInstance with a timeout.
-func (p *Peer) confirm(instance string) error {
-	ctx, end, err := p.during(context.Background())
+func (p *Peer) confirmInstance(instance string) error {
+	ctx, end, err := p.withConnection(context.Background())
 	if err != nil {
 		return err
 	}
 	defer end()
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	return p.cfg.Confirm(ctx, instance)
+	return p.cfg.ConfirmInstance(ctx, instance)
 }
 
 // subscribe subscribes to the peer's reports. They are handled on their own goroutine, so that they never delay the
 // log.
 func (p *Peer) subscribe() error {
-	sub, err := p.conn.Subscribe(p.names.reports(), func(m *nats.Msg) {
+	sub, err := p.conn.Subscribe(p.names.reportSubject(), func(m *nats.Msg) {
 		r, err := decodeReport(m.Data)
 		if err == nil && r.Origin.Region != p.cfg.Name {
 			err = fmt.Errorf("it claims to be of %.32q", r.Origin.Region)
@@ -240,7 +240,7 @@ func (p *Peer) subscribe() error {
 			p.cfg.Logger.Warn("dropped an unreadable report", "err", err)
 			return
 		}
-		if p.verifier.report(r.Instance) && p.cfg.OnReport != nil {
+		if p.verifier.acceptReport(r.Instance) && p.cfg.OnReport != nil {
 			p.cfg.OnReport(r)
 		}
 	})

@@ -18,22 +18,22 @@ import (
 // Server is the NATS server or cluster that stores a region's own stream. Serve starts an embedded server, and
 // ConnectCluster uses an external cluster.
 type Server struct {
-	names       names
-	conn        *nats.Conn
-	closed      chan struct{} // closed after the last callback of conn has run
-	js          jetstream.JetStream
-	streamBytes int64
-	replicas    int
-	ackTimeout  time.Duration
-	logger      *slog.Logger
-	refusal     string // last logged error from changing the stream's limits
+	names           natsNames
+	conn            *nats.Conn
+	closed          chan struct{} // closed after the last callback of conn has run
+	js              jetstream.JetStream
+	streamBytes     int64
+	replicas        int
+	ackTimeout      time.Duration
+	logger          *slog.Logger
+	lastLimitsError string // last logged error from changing the stream's limits
 
-	claim *claim // exclusive use of the region's names in a cluster; nil for an embedded server
+	claim *nameClaim // exclusive use of the region's names in a cluster; nil for an embedded server
 
 	// The remaining fields are set only for an embedded server.
 
 	embedded  *server.Server
-	door      *door // nil without TLS
+	auth      *authenticator // nil without TLS
 	lock      *os.File
 	dir       string // the server's data directory
 	streamDir string // directory of the stream's files
@@ -53,21 +53,21 @@ func (s *Server) connect(url string, options ...nats.Option) (err error) {
 
 // logLimitsRefused logs, once per distinct error, that NATS has refused to change the stream's limits. The stream keeps
 // its old limits.
-func (s *Server) keepLimits(refusal error) {
-	if text := refusal.Error(); text != s.refusal {
+func (s *Server) logLimitsRefused(refusal error) {
+	if text := refusal.Error(); text != s.lastLimitsError {
 		s.logger.Warn("NATS refuses the limits of topology.yaml for the stream, which keeps its own",
-			"stream", s.names.stream(), "bytes", s.streamBytes, "replicas", s.replicas, "err", refusal)
-		s.refusal = text
+			"stream", s.names.streamName(), "bytes", s.streamBytes, "replicas", s.replicas, "err", refusal)
+		s.lastLimitsError = text
 	}
 }
 
 // PublishReport sends r to every connected peer. Because it is called every second, it is also the place where peers
 // with untrusted certificates are disconnected.
 func (s *Server) PublishReport(r region.Report) error {
-	if s.door != nil {
-		s.door.expel(s.embedded)
+	if s.auth != nil {
+		s.auth.disconnectUntrusted(s.embedded)
 	}
-	since, err := s.claim.use()
+	since, err := s.claim.acquire()
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (s *Server) PublishReport(r region.Report) error {
 	if err != nil {
 		return fmt.Errorf("encode report: %w", err)
 	}
-	if err := s.conn.Publish(s.names.reports(), payload); err != nil {
+	if err := s.conn.Publish(s.names.reportSubject(), payload); err != nil {
 		return fmt.Errorf("publish report: %w", err)
 	}
 	return nil

@@ -13,12 +13,12 @@ import (
 
 // Errors that end a session. The reader then opens a new session at its stored position.
 var (
-	ErrLinkLost  = errors.New("the link was lost")
-	ErrHeartbeat = errors.New("the peer's heartbeats stopped")
-	ErrDeleted   = errors.New("the consumer was deleted")
-	// ErrAhead means that the start position is after the end of the stream. JetStream would
+	ErrLinkLost        = errors.New("the link was lost")
+	ErrHeartbeat       = errors.New("the peer's heartbeats stopped")
+	ErrConsumerDeleted = errors.New("the consumer was deleted")
+	// ErrPositionAhead means that the start position is after the end of the stream. JetStream would
 	// accept it and skip the entries published before it.
-	ErrAhead = errors.New("the peer's stream ends before our position")
+	ErrPositionAhead = errors.New("the peer's stream ends before our position")
 )
 
 // Flow control of a session. windowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s,
@@ -26,37 +26,37 @@ var (
 // buffer. pullExpiry is long enough for a busy link to use half of the window, which triggers the next pull request. An
 // expired pull would leave the link idle for a round trip.
 const (
-	windowBytes    = 8 << 20
-	windowMessages = 4096
-	pullExpiry     = 5 * time.Minute
-	heartbeat      = time.Second
+	windowBytes       = 8 << 20
+	windowMessages    = 4096
+	pullExpiry        = 5 * time.Minute
+	heartbeatInterval = time.Second
 	// consumerIdleTimeout is how long the server keeps an unused consumer. The next session creates a new one.
-	unreadFor = time.Hour
+	consumerIdleTimeout = time.Hour
 )
 
 // IdleTimeout is how long a reader should wait for a message before it checks whether the stream has stalled. Missing
 // heartbeats end the session sooner than that.
-const Quiet = 3 * heartbeat
+const IdleTimeout = 3 * heartbeatInterval
 
 // Session reads a peer's stream from one position, over one connection. The reader must check each
 // sequence: JetStream does not resend what was in flight when a link was cut.
 type Session struct {
 	peer     *Peer
 	ctx      context.Context // cancelled by the caller's context, by a lost connection, or by Close
-	end      context.CancelFunc
+	cancel   context.CancelFunc
 	messages jetstream.MessagesContext
-	received chan received
+	received chan receiveResult
 }
 
 // receiveResult is a received message, or the error that ended the session.
-type received struct {
+type receiveResult struct {
 	jetstream.Msg
 	err error
 }
 
 // maxBufferedMessages is how many messages are buffered for the reader in addition to the flow-control window: 16 MB at
 // most.
-const maxReceived = 16 << 20 / region.MaxEntryBytes
+const maxBufferedMessages = 16 << 20 / region.MaxEntryBytes
 
 // Message is one message of a peer's stream.
 type Message struct {
@@ -68,15 +68,15 @@ type Message struct {
 // come from Peer.State. The session ends when ctx does.
 func (p *Peer) Open(ctx context.Context, state State, after uint64) (*Session, error) {
 	if after > state.Last {
-		return nil, fmt.Errorf("%w: %d, ours is %d", ErrAhead, state.Last, after)
+		return nil, fmt.Errorf("%w: %d, ours is %d", ErrPositionAhead, state.Last, after)
 	}
-	s := &Session{peer: p, received: make(chan received, maxReceived)}
+	s := &Session{peer: p, received: make(chan receiveResult, maxBufferedMessages)}
 	var err error
-	if s.ctx, s.end, err = p.during(ctx); err != nil {
+	if s.ctx, s.cancel, err = p.withConnection(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.pull(after + 1); err != nil {
-		s.end()
+	if err := s.startConsumer(after + 1); err != nil {
+		s.cancel()
 		return nil, err
 	}
 	return s, nil
@@ -85,25 +85,25 @@ func (p *Peer) Open(ctx context.Context, state State, after uint64) (*Session, e
 // startConsumer recreates the consumer at sequence first, and starts pulling. Deleting the old consumer cancels the
 // outstanding pulls of a vanished reader, which would otherwise take some of the messages. Resetting a consumer in
 // place would require NATS 2.14.
-func (s *Session) pull(first uint64) error {
-	p, stream := s.peer, s.peer.names.stream()
-	cfg := p.consumer(first)
-	if err := s.drop(cfg.Durable); err != nil {
-		return p.failed(s.ctx, "delete a consumer of", err)
+func (s *Session) startConsumer(first uint64) error {
+	p, stream := s.peer, s.peer.names.streamName()
+	cfg := p.consumerConfig(first)
+	if err := s.deleteConsumer(cfg.Durable); err != nil {
+		return p.wrapError(s.ctx, "delete a consumer of", err)
 	}
 	consumer, err := p.js.CreateConsumer(s.ctx, stream, cfg)
 	if err != nil {
-		return p.failed(s.ctx, "create a consumer of", err)
+		return p.wrapError(s.ctx, "create a consumer of", err)
 	}
 	s.messages, err = consumer.Messages(
 		jetstream.PullMaxMessagesWithBytesLimit(windowMessages, windowBytes),
 		jetstream.PullExpiry(pullExpiry),
-		jetstream.PullHeartbeat(heartbeat))
+		jetstream.PullHeartbeat(heartbeatInterval))
 	if err != nil {
-		return p.failed(s.ctx, "pull from", err)
+		return p.wrapError(s.ctx, "pull from", err)
 	}
 	go s.receive()
-	go s.dropFormer()
+	go s.deleteLegacyConsumers()
 	return nil
 }
 
@@ -113,7 +113,7 @@ func (s *Session) receive() {
 	for {
 		m, err := s.messages.Next()
 		select {
-		case s.received <- received{m, err}:
+		case s.received <- receiveResult{m, err}:
 		case <-s.ctx.Done():
 			return
 		}
@@ -125,16 +125,16 @@ func (s *Session) receive() {
 
 // deleteLegacyConsumers deletes the consumers that older builds have created. After a downgrade, those builds create
 // them again.
-func (s *Session) dropFormer() {
-	for _, name := range formerConsumersOf(s.peer.cfg.Self) {
-		if err := s.drop(name); err != nil {
+func (s *Session) deleteLegacyConsumers() {
+	for _, name := range legacyConsumerNames(s.peer.cfg.Self) {
+		if err := s.deleteConsumer(name); err != nil {
 			s.peer.cfg.Logger.Debug("cannot delete the consumer of an older build", "consumer", name, "err", err)
 		}
 	}
 }
 
-func (s *Session) drop(consumer string) error {
-	err := s.peer.js.DeleteConsumer(s.ctx, s.peer.names.stream(), consumer)
+func (s *Session) deleteConsumer(consumer string) error {
+	err := s.peer.js.DeleteConsumer(s.ctx, s.peer.names.streamName(), consumer)
 	if errors.Is(err, jetstream.ErrConsumerNotFound) {
 		return nil
 	}
@@ -144,26 +144,26 @@ func (s *Session) drop(consumer string) error {
 // consumerConfig returns the configuration of a consumer that starts at sequence first. The consumer is durable, so
 // that it survives a lost link. It uses neither disk nor acknowledgements, because the reader keeps its position in its
 // own database.
-func (p *Peer) consumer(first uint64) jetstream.ConsumerConfig {
+func (p *Peer) consumerConfig(first uint64) jetstream.ConsumerConfig {
 	return jetstream.ConsumerConfig{
-		Durable:           consumerOf(p.cfg.Self),
+		Durable:           consumerName(p.cfg.Self),
 		Description:       p.cfg.Self + " reads the log of " + p.cfg.Name,
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
 		OptStartSeq:       first,
 		AckPolicy:         jetstream.AckNonePolicy,
 		MemoryStorage:     true,
-		InactiveThreshold: unreadFor,
+		InactiveThreshold: consumerIdleTimeout,
 	}
 }
 
 // Next waits up to d for a message; ok is false if there is none. If d is 0 it takes only what has arrived.
 func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
-	r, ok := s.await(d)
+	r, ok := s.awaitMessage(d)
 	if err := s.Err(); err != nil {
 		return Message{}, false, err
 	}
 	if r.err != nil {
-		return Message{}, false, s.reason(r.err)
+		return Message{}, false, s.translateError(r.err)
 	}
 	if !ok {
 		return Message{}, false, nil
@@ -173,11 +173,11 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
 	seq, header := meta.Sequence.Stream, r.Headers()
-	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), Unawaited: header.Get(quietKey) != "", Traced: header.Get(tracedKey) != ""}
+	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), Unawaited: header.Get(quietHeader) != "", Traced: header.Get(tracedHeader) != ""}
 	return Message{EncodedEntry: record, Last: seq + meta.NumPending}, true, nil
 }
 
-func (s *Session) await(d time.Duration) (r received, ok bool) {
+func (s *Session) awaitMessage(d time.Duration) (r receiveResult, ok bool) {
 	select {
 	case r = <-s.received:
 		return r, true
@@ -202,22 +202,22 @@ func (s *Session) Err() error {
 	if s.ctx.Err() == nil {
 		return nil
 	}
-	return s.reason(s.ctx.Err())
+	return s.translateError(s.ctx.Err())
 }
 
-func (s *Session) reason(err error) error {
+func (s *Session) translateError(err error) error {
 	switch {
 	case errors.Is(err, jetstream.ErrNoHeartbeat):
 		return ErrHeartbeat
 	case errors.Is(err, jetstream.ErrConsumerDeleted):
-		return ErrDeleted
+		return ErrConsumerDeleted
 	default:
-		return s.peer.failed(s.ctx, "read", err)
+		return s.peer.wrapError(s.ctx, "read", err)
 	}
 }
 
 // Close ends the session. The consumer remains until the next session replaces it.
 func (s *Session) Close() {
-	s.end()
+	s.cancel()
 	s.messages.Stop()
 }

@@ -79,7 +79,7 @@ func recreate(t testing.TB, l *stream.Log, first uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l.Offer(t.Context()); err != nil {
+	if err := l.Expose(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -170,7 +170,7 @@ func TestLog_SequenceIsSeqFromAnyFirst(t *testing.T) {
 		rs := records(us, first, first+499, 10)
 		publish(t, l, rs)
 		tail, err := l.Tail(t.Context())
-		want := stream.Tail{Origin: us, Last: rs[len(rs)-1], First: first, Begun: first, Next: first + 500}
+		want := stream.Tail{Origin: us, Last: rs[len(rs)-1], First: first, InitialSeq: first, Next: first + 500}
 		if d := cmp.Diff(want, tail); d != "" || err != nil {
 			t.Fatalf("tail after %d: %v\n%s", first, err, d)
 		}
@@ -235,11 +235,11 @@ func TestLog_IsMissingUntilItIsOffered(t *testing.T) {
 		if state, err := p.State(t.Context()); !errors.Is(err, stream.ErrNoLog) {
 			t.Fatalf("state of a stream that is refilled: %+v, %v", state, err)
 		}
-		if tail, err := l.Tail(t.Context()); err != nil || !tail.Refill || tail.Damage != "" {
+		if tail, err := l.Tail(t.Context()); err != nil || !tail.Refilling || tail.Damage != "" {
 			t.Fatalf("tail of a stream that is refilled: %+v, %v", tail, err)
 		}
 		for range 2 {
-			if err := l.Offer(t.Context()); err != nil {
+			if err := l.Expose(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if state, err := p.State(t.Context()); err != nil || state.Last != 3 {
@@ -400,7 +400,7 @@ func TestSession_EndsWithItsReason(t *testing.T) {
 
 	sess := open(t.Context())
 	recreate(t, l, 5)
-	if _, _, err := sess.Next(time.Minute); err != stream.ErrDeleted && err != stream.ErrHeartbeat {
+	if _, _, err := sess.Next(time.Minute); err != stream.ErrConsumerDeleted && err != stream.ErrHeartbeat {
 		t.Errorf("after the stream was recreated: %v", err)
 	}
 

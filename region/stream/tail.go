@@ -17,15 +17,15 @@ import (
 
 // Tail describes the last entry, the bounds and the health of a region's own stream.
 type Tail struct {
-	Origin crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
-	Last   region.EncodedEntry // the last readable message; Seq 0 if there is none
-	First  uint64              // the oldest sequence; earlier ones were deleted
-	Begun  uint64              // the sequence with which the stream was created: its files have no earlier entry
-	Fixed  bool                // the stream refuses Trim, because a build up to 210faf3 created it
-	Full   bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
-	Next   uint64              // the sequence of the next message; 0 if there is no stream
-	Refill bool                // the stream is being refilled, and is hidden from peers
-	Damage string              // why the stream cannot be continued; "" if it can
+	Origin       crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
+	Last         region.EncodedEntry // the last readable message; Seq 0 if there is none
+	First        uint64              // the oldest sequence; earlier ones were deleted
+	InitialSeq   uint64              // the sequence with which the stream was created: its files have no earlier entry
+	TrimDenied   bool                // the stream refuses Trim, because a build up to 210faf3 created it
+	OverHalfFull bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
+	Next         uint64              // the sequence of the next message; 0 if there is no stream
+	Refilling    bool                // the stream is being refilled, and is hidden from peers
+	Damage       string              // why the stream cannot be continued; "" if it can
 }
 
 // Tail returns the state of the stream, whichever log it holds. It also reads the last message, because JetStream's
@@ -42,20 +42,20 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if err := checkQuorum(info.Cluster, info.Config.Replicas); err != nil {
 		return Tail{}, err
 	}
-	tail := Tail{First: info.State.FirstSeq, Begun: max(info.Config.FirstSeq, 1), Fixed: info.Config.DenyPurge}
-	tail.Full = info.State.Bytes > uint64(max(info.Config.MaxBytes, 0))/2
-	tail.Origin, tail.Refill = originOf(l.origin.Region, info.Config.Metadata)
-	if tail.Last, err = record(s.GetLastMsgForSubject(ctx, l.server.names.log())); err != nil {
+	tail := Tail{First: info.State.FirstSeq, InitialSeq: max(info.Config.FirstSeq, 1), TrimDenied: info.Config.DenyPurge}
+	tail.OverHalfFull = info.State.Bytes > uint64(max(info.Config.MaxBytes, 0))/2
+	tail.Origin, tail.Refilling = originOf(l.origin.Region, info.Config.Metadata)
+	if tail.Last, err = toRecord(s.GetLastMsgForSubject(ctx, l.server.names.logSubject())); err != nil {
 		return Tail{}, err
 	}
 	tail.Next = max(info.State.LastSeq, tail.Last.Seq) + 1 // a message may have arrived between the two requests above
-	tail.Damage = l.damage(info.State, tail)
+	tail.Damage = l.describeDamage(info.State, tail)
 	return tail, nil
 }
 
 // replicaTimeout is how long a replica may be inactive before it counts as down. Replicas contact their leader every
 // second.
-const maxReplicaSilence = 5 * time.Second
+const replicaTimeout = 5 * time.Second
 
 // checkQuorum returns ErrNoQuorum unless the stream has a leader and a majority of live replicas. Without a quorum
 // JetStream still responds, possibly with stale state, but accepts no entries.
@@ -68,7 +68,7 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 		alive++
 	}
 	for _, r := range c.Replicas {
-		if !r.Offline && r.Active < maxReplicaSilence {
+		if !r.Offline && r.Active < replicaTimeout {
 			alive++
 		}
 	}
@@ -94,7 +94,7 @@ func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bo
 
 // toRecord converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
 // 0. Other errors, such as those of a starting cluster, are returned, because the message may exist.
-func record(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
+func toRecord(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
 	if refused := (*jetstream.APIError)(nil); errors.As(err, &refused) && refused.Code == 404 || errors.Is(err, jetstream.ErrMsgNotFound) {
 		return region.EncodedEntry{}, nil
 	}
@@ -106,7 +106,7 @@ func record(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
 
 // describeDamage returns why the stream cannot be continued, or "" if it can. It checks the directory too, because
 // JetStream keeps serving from open files after they are deleted.
-func (l *Log) damage(s jetstream.StreamState, t Tail) string {
+func (l *Log) describeDamage(s jetstream.StreamState, t Tail) string {
 	var err error
 	if l.server.streamDir != "" {
 		_, err = os.Stat(l.server.streamDir)
@@ -131,7 +131,7 @@ func (l *Log) Read(ctx context.Context, seq uint64) (region.EncodedEntry, error)
 	if err != nil {
 		return region.EncodedEntry{}, fmt.Errorf("look up the stream: %w", err)
 	}
-	return record(s.GetMsg(ctx, seq))
+	return toRecord(s.GetMsg(ctx, seq))
 }
 
 // Records yields the stream's readable records, starting at sequence from, whichever log the stream holds. It stops at
@@ -146,9 +146,9 @@ func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.Encoded
 			yield(region.EncodedEntry{}, fmt.Errorf("look up the stream: %w", err))
 			return
 		}
-		held, next := s.CachedInfo().State, jetstream.WithGetMsgSubject(l.server.names.log())
+		held, next := s.CachedInfo().State, jetstream.WithGetMsgSubject(l.server.names.logSubject())
 		for seq := max(1, from, held.FirstSeq); seq <= held.LastSeq; seq++ {
-			r, err := record(s.GetMsg(ctx, seq, next))
+			r, err := toRecord(s.GetMsg(ctx, seq, next))
 			if r.Seq == 0 && err == nil {
 				continue
 			}

@@ -12,26 +12,26 @@ import (
 // because another world may use the same names. It compares the process id in reports with the id that the peer gives
 // over HTTP. Reading another world's stream would take entries away from that world's readers.
 type verifier struct {
-	confirm func(instance string) error // nil if the peer embeds its server
-	logger  *slog.Logger
-	asked   time.Time     // when confirm last returned
-	first   chan struct{} // closed after the first report
+	confirm       func(instance string) error // nil if the peer embeds its server
+	logger        *slog.Logger
+	lastConfirmAt time.Time     // when confirm last returned
+	firstReport   chan struct{} // closed after the first report
 
-	mu        sync.Mutex
-	since     time.Time // when checkStream was first called
-	heard     bool      // at least one report has arrived
-	confirmed string    // the last process id that the peer confirmed
-	err       error     // why the last report was not confirmed; nil if it was
-	failures  int       // number of consecutive failed confirmations
+	mu           sync.Mutex
+	firstCheckAt time.Time // when checkStream was first called
+	heard        bool      // at least one report has arrived
+	confirmed    string    // the last process id that the peer confirmed
+	err          error     // why the last report was not confirmed; nil if it was
+	failures     int       // number of consecutive failed confirmations
 }
 
 // confirmInterval is the minimum time between confirmation requests. Without it, every report of a foreign process
 // would cause one.
-const askInterval = time.Second
+const confirmInterval = time.Second
 
 // acceptReport reports whether a report from the process instance comes from the peer. It must not be called
 // concurrently.
-func (v *verifier) report(instance string) bool {
+func (v *verifier) acceptReport(instance string) bool {
 	if v.confirm == nil {
 		return true
 	}
@@ -39,24 +39,24 @@ func (v *verifier) report(instance string) bool {
 	known := v.heard && v.confirmed == instance
 	v.mu.Unlock()
 	if known {
-		v.record(instance, nil)
+		v.recordResult(instance, nil)
 		return true
 	}
-	if time.Since(v.asked) < askInterval {
+	if time.Since(v.lastConfirmAt) < confirmInterval {
 		return false
 	}
 	err := v.confirm(instance)
-	v.asked = time.Now()
-	v.record(instance, err)
+	v.lastConfirmAt = time.Now()
+	v.recordResult(instance, err)
 	return err == nil
 }
 
-func (v *verifier) record(instance string, err error) {
+func (v *verifier) recordResult(instance string, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !v.heard {
 		v.heard = true
-		close(v.first)
+		close(v.firstReport)
 	}
 	if v.err = err; err == nil {
 		v.confirmed, v.failures = instance, 0
@@ -70,19 +70,19 @@ func (v *verifier) record(instance string, err error) {
 
 // checkStream returns nil if the stream belongs to the peer, or if no process has reported under its names within
 // namesFreeAfter.
-func (v *verifier) stream(ctx context.Context) error {
+func (v *verifier) checkStream(ctx context.Context) error {
 	if v.confirm == nil {
 		return nil
 	}
 	v.mu.Lock()
-	if v.since.IsZero() {
-		v.since = time.Now()
+	if v.firstCheckAt.IsZero() {
+		v.firstCheckAt = time.Now()
 	}
-	timer := time.NewTimer(freeAfter - time.Since(v.since))
+	timer := time.NewTimer(namesFreeAfter - time.Since(v.firstCheckAt))
 	v.mu.Unlock()
 	defer timer.Stop()
 	select {
-	case <-v.first:
+	case <-v.firstReport:
 	case <-timer.C:
 	case <-ctx.Done():
 		return ctx.Err()

@@ -22,7 +22,7 @@ type streamReader struct {
 // Open implements node.Peer.
 func (p *peer) Open(ctx context.Context, state stream.State, after uint64) (applier.Session, error) {
 	if after > state.Last {
-		return nil, fmt.Errorf("%w: %d, ours is %d", stream.ErrAhead, state.Last, after)
+		return nil, fmt.Errorf("%w: %d, ours is %d", stream.ErrPositionAhead, state.Last, after)
 	}
 	p.mu.Lock()
 	conn, to := p.conn, p.to
@@ -48,7 +48,7 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 		case r.Err() != nil:
 			return m, false, r.Err()
 		case h.incarnation != r.incarnation:
-			return m, false, stream.ErrDeleted
+			return m, false, stream.ErrConsumerDeleted
 		case cut == "" && len(h.from(r.next)) > 0:
 			if r.next >= r.arrived {
 				if err := r.transit(r.ctx, r.conn, r.net.nextDelay(r.link)); err != nil {
@@ -67,7 +67,7 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 		case <-r.conn.Done():
 		case <-r.ctx.Done():
 		case <-until.C:
-			if cut == blackhole && wait >= stream.Quiet {
+			if cut == blackhole && wait >= stream.IdleTimeout {
 				return m, false, stream.ErrHeartbeat
 			}
 			return m, false, nil

@@ -90,7 +90,7 @@ func (l streamLog) Tail(context.Context) (stream.Tail, error) {
 	if !h.exists {
 		return stream.Tail{Damage: "there is no stream"}, l.alive()
 	}
-	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.initialSeq, Next: h.next(), Refill: h.refilling, Full: len(h.records) > streamCapacity/2}
+	t := stream.Tail{Origin: h.origin, First: h.first, InitialSeq: h.initialSeq, Next: h.next(), Refilling: h.refilling, OverHalfFull: len(h.records) > streamCapacity/2}
 	if len(h.records) > 0 {
 		t.Last = h.records[len(h.records)-1]
 	}
@@ -145,8 +145,8 @@ func (l streamLog) Recreate(_ context.Context, first uint64) error {
 	})
 }
 
-// Offer implements node.Log.
-func (l streamLog) Offer(context.Context) error {
+// Expose implements node.Log.
+func (l streamLog) Expose(context.Context) error {
 	return l.change(func(h *streamState) error { h.refilling = false; return nil })
 }
 
