@@ -69,7 +69,7 @@ func (n *Node) openWriter() {
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.Evidence = n.cfg.Logger, n.registry, n.evidence
 	c.IgnoreDeps = guards.CausalWaitOff()
-	n.feed = feed.New(feed.Config{Log: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
+	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish
 	n.openCollector(c)
 }

@@ -64,7 +64,7 @@ func (c *call) getChanges() error {
 	if err := c.resume(w, told); err != nil {
 		return err
 	}
-	c.at(w.Began())
+	c.at(w.StartVector())
 	c.head(http.StatusOK, eventStream)
 	c.req.Response.Header.Set("X-Accel-Buffering", "no")
 	pins := c.pinsUnder(prefixes)

@@ -13,15 +13,15 @@ import (
 // eventIDs holds the ids for the events of one entry. Both parse to the same vector, which covers the entry and can
 // serve as the minimum version of a read. A watcher that has received only some of the events must not resume after the
 // entry. So every event but the last uses partial, in which the entry's sequence number has a leading 0.
-type ids struct{ partial, last string }
+type eventIDs struct{ partial, last string }
 
 // newEventIDs returns the ids for entry seq of log. v gives the positions of the other logs.
-func idsOf(v crdt.Vector, log crdt.Origin, seq uint64) ids {
+func newEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) eventIDs {
 	v = v.Clone()
 	v[log] = seq
 	last, item, digits := v.String(), crdt.Vector{log: seq}.String(), strconv.FormatUint(seq, 10)
 	marked := strings.TrimSuffix(item, digits) + "0" + digits
-	return ids{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
+	return eventIDs{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
 }
 
 // ParseID returns the vector of entries whose events were all sent up to and including the event id. Any version vector
@@ -44,61 +44,61 @@ func ParseID(id string) (crdt.Vector, error) {
 }
 
 // flushThreshold is the buffer size at which events are flushed even though more are ready.
-const sendAt = 16 << 10
+const flushThreshold = 16 << 10
 
 // eventWriter buffers and writes server-sent events. After a write error it writes nothing more.
-type events struct {
-	to    io.Writer
-	text  []byte
-	err   error
-	named bool // send heartbeats as named events: see writeHeartbeat
+type eventWriter struct {
+	w               io.Writer
+	buf             []byte
+	err             error
+	namedHeartbeats bool // send heartbeats as named events: see writeHeartbeat
 }
 
 // writeRetry writes the field that makes a browser reconnect one second after the feed ends.
-func (e *events) begin() { e.text = append(e.text, "retry: 1000\n"...) }
+func (e *eventWriter) writeRetry() { e.buf = append(e.buf, "retry: 1000\n"...) }
 
-func (e *events) start(id string, data []byte) {
-	e.text = append(append(e.text, "event: start\nid: "...), id...)
-	e.text = append(append(append(e.text, "\ndata: "...), data...), "\n\n"...)
+func (e *eventWriter) writeStart(id string, data []byte) {
+	e.buf = append(append(e.buf, "event: start\nid: "...), id...)
+	e.buf = append(append(append(e.buf, "\ndata: "...), data...), "\n\n"...)
 }
 
 // writeHeartbeat writes a heartbeat, which advances the client's last event id. Firefox and polyfills ignore the id of
 // an event without a data field, so a named heartbeat has one. The field is empty, which is how Go clients recognize a
 // heartbeat. It omits the colon, as the standard allows, because simple clients parse every line that begins with
 // "data:" as JSON.
-func (e *events) heartbeat(id string) {
-	e.text = append(append(e.text, ": heartbeat\nid: "...), id...)
-	if e.named {
-		e.text = append(e.text, "\nevent: heartbeat\ndata"...)
+func (e *eventWriter) writeHeartbeat(id string) {
+	e.buf = append(append(e.buf, ": heartbeat\nid: "...), id...)
+	if e.namedHeartbeats {
+		e.buf = append(e.buf, "\nevent: heartbeat\ndata"...)
 	}
-	e.text = append(e.text, "\n\n"...)
+	e.buf = append(e.buf, "\n\n"...)
 }
 
 // writeChanges writes one event for each record that an entry has changed.
-func (e *events) entry(changes []change, ids ids) {
+func (e *eventWriter) writeChanges(changes []change, ids eventIDs) {
 	for i, c := range changes {
 		id := ids.partial
 		if i == len(changes)-1 {
 			id = ids.last
 		}
-		e.text = append(append(append(e.text, "id: "...), id...), "\ndata: {\"class\":\""...)
-		e.text = append(append(e.text, c.Class.String()...), `","key":`...)
-		e.text, _ = jsontext.AppendQuote(e.text, c.Key) // fails only on invalid UTF-8, which AppendQuote replaces
-		if e.text = append(e.text, "}\n\n"...); len(e.text) >= sendAt {
-			_ = e.send() // the error is sticky, so the next flush returns it
+		e.buf = append(append(append(e.buf, "id: "...), id...), "\ndata: {\"class\":\""...)
+		e.buf = append(append(e.buf, c.Class.String()...), `","key":`...)
+		e.buf, _ = jsontext.AppendQuote(e.buf, c.Key) // fails only on invalid UTF-8, which AppendQuote replaces
+		if e.buf = append(e.buf, "}\n\n"...); len(e.buf) >= flushThreshold {
+			_ = e.flush() // the error is sticky, so the next flush returns it
 		}
 	}
 }
 
 // maxRetainedBuffer is the largest buffer capacity that a watcher keeps after a flush.
-const keptText = 1 << 10
+const maxRetainedBuffer = 1 << 10
 
-func (e *events) send() error {
-	if e.err == nil && len(e.text) > 0 {
-		_, e.err = e.to.Write(e.text)
+func (e *eventWriter) flush() error {
+	if e.err == nil && len(e.buf) > 0 {
+		_, e.err = e.w.Write(e.buf)
 	}
-	if e.text = e.text[:0]; cap(e.text) > keptText {
-		e.text = nil
+	if e.buf = e.buf[:0]; cap(e.buf) > maxRetainedBuffer {
+		e.buf = nil
 	}
 	return e.err
 }

@@ -18,7 +18,7 @@ const maxQueued = 1 << 17
 // Config configures a Feed. ReadLog and Positions are required.
 type Config struct {
 	// ReadLog returns about maxBytes of log's entries, starting at sequence from, or region.ErrTrimmed.
-	Log       func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	ReadLog   func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	Positions Positions
 	// Heartbeat is the longest time without a message to a watcher. Defaults to 5s.
 	Heartbeat  time.Duration
@@ -46,9 +46,9 @@ type Feed struct {
 	watchers    int
 	dispatching bool // a goroutine is running dispatchLoop
 
-	mu    sync.Mutex  // guards the fields below and the watchers' backlogs
-	at    crdt.Vector // entries dispatched to the backlogs so far; replaced, never modified in place
-	index index
+	mu         sync.Mutex  // guards the fields below and the watchers' backlogs
+	dispatched crdt.Vector // entries dispatched to the backlogs so far; replaced, never modified in place
+	index      prefixIndex
 }
 
 // commit describes one transaction of the writer: the entries that it applied, and the region's applied vector
@@ -61,7 +61,7 @@ type commit struct {
 // New returns a Feed and registers its metrics. It starts no goroutines.
 func New(cfg Config) *Feed {
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 5*time.Second)
-	return &Feed{cfg: cfg, history: newHistory(cfg.Log), metrics: newMetrics(cfg.Registerer), index: newIndex()}
+	return &Feed{cfg: cfg, history: newHistory(cfg.ReadLog), metrics: newMetrics(cfg.Registerer), index: newPrefixIndex()}
 }
 
 // Publish queues the entries that were applied since the last call, in the order of their application. The writer calls
@@ -80,12 +80,12 @@ func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 	}
 	if f.watchers > 0 && !f.dispatching {
 		f.dispatching = true
-		go f.run()
+		go f.dispatchLoop()
 	}
 }
 
 // dispatchLoop calls dispatch until the queue is empty.
-func (f *Feed) run() {
+func (f *Feed) dispatchLoop() {
 	for more := true; more; {
 		f.mu.Lock()
 		f.dispatch()
@@ -104,14 +104,14 @@ func (f *Feed) dispatch() {
 	f.queue, f.queued = nil, 0
 	f.queueMu.Unlock()
 	for _, c := range queue {
-		if c.follows(f.at) {
+		if c.follows(f.dispatched) {
 			f.deliver(c.entries)
 		} else {
-			for _, w := range f.index.all() {
-				f.end(w, skipped)
+			for _, w := range f.index.allWatchers() {
+				f.endWatcher(w, endEntriesSkipped)
 			}
 		}
-		f.at = c.applied
+		f.dispatched = c.applied
 	}
 }
 
@@ -121,39 +121,39 @@ func (c commit) follows(before crdt.Vector) bool {
 }
 
 func (f *Feed) deliver(entries []*region.Entry) {
-	at, now := f.at.Clone(), time.Now()
+	at, now := f.dispatched.Clone(), time.Now()
 	for _, e := range entries {
 		at[e.Origin] = e.Seq
-		var n *news // created when the first watcher matches
-		for ref := range changed(e) {
-			for w := range f.index.of(ref.Key) {
+		var n *notification // created when the first watcher matches
+		for ref := range changedRecords(e) {
+			for w := range f.index.watchersOf(ref.Key) {
 				if n == nil {
-					n = f.newsOf(e, at.Clone(), now)
+					n = f.newNotification(e, at.Clone(), now)
 				}
-				f.give(w, n)
+				f.enqueue(w, n)
 			}
 		}
 	}
 }
 
 // A notification holds the changed keys and event ids of one entry. All matching watchers share it.
-type news struct {
-	keys keys
-	ids  func() ids
-	at   time.Time
+type notification struct {
+	changes   changeList
+	ids       func() eventIDs
+	createdAt time.Time
 }
 
-func (f *Feed) newsOf(e *region.Entry, applied crdt.Vector, now time.Time) *news {
+func (f *Feed) newNotification(e *region.Entry, applied crdt.Vector, now time.Time) *notification {
 	log, seq := e.Origin, e.Seq
-	return &news{keys: keys(nil).with(e), at: now, ids: sync.OnceValue(func() ids {
-		return idsOf(f.cfg.Positions.Shorten(applied), log, seq)
+	return &notification{changes: changeList(nil).withEntries(e), createdAt: now, ids: sync.OnceValue(func() eventIDs {
+		return newEventIDs(f.cfg.Positions.Shorten(applied), log, seq)
 	})}
 }
 
 // addWatcherCount adds delta to the number of watchers and to its gauge.
-func (f *Feed) count(by int) {
+func (f *Feed) addWatcherCount(delta int) {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()
-	f.watchers += by
-	f.metrics.watchers.Add(float64(by))
+	f.watchers += delta
+	f.metrics.watchers.Add(float64(delta))
 }

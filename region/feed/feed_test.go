@@ -68,7 +68,7 @@ func TestFeed_HeartbeatsMoveTheVectorAndCheckTheWatcher(t *testing.T) {
 		r.mu.Unlock()
 		time.Sleep(5 * time.Second)
 		r.want("end")
-		s.wantEnded(refused, 1)
+		s.wantEnded(endRefused, 1)
 	})
 }
 
@@ -82,7 +82,7 @@ func TestFeed_EndsWhenPositionsChangeWithoutEntries(t *testing.T) {
 				s.join("us.2", 0) // a new log has no entries yet
 				s.join("eu", seq)
 				r.want("start@us=0 a@eu=1,us=0 @eu=2,us=0,us=2.0 end")
-				s.wantEnded(skipped, 1)
+				s.wantEnded(endEntriesSkipped, 1)
 			})
 		})
 	}
@@ -119,7 +119,7 @@ func TestFeed_CutsOffASlowReader(t *testing.T) {
 				fast.got()
 				s.write("us", "a3")
 				fast.want("a3@us=3")
-				s.wantEnded(slow, 1)
+				s.wantEnded(endTooSlow, 1)
 				<-r.stall
 				r.want("start@us=0 a1@us=1 end")
 				s.watch("us=1", "a").want("@us=1 a2@us=2 a3@us=3 @us=3")
@@ -164,14 +164,14 @@ func TestFeed_WatchersShareWhatIsReadAndKeepNothing(t *testing.T) {
 }
 
 func TestIndex_FindsOnlyTheWatchersOfAKey(t *testing.T) {
-	x, watchers := newIndex(), map[*Watcher]string{}
+	x, watchers := newPrefixIndex(), map[*Watcher]string{}
 	for _, prefix := range []string{"", "u", "user:1", "user:1", "user:10", "user:100", "user:2"} {
-		w := &Watcher{wanted: selectionOf([]string{prefix})}
+		w := &Watcher{filter: newKeyFilter([]string{prefix})}
 		x.add(w)
 		watchers[w] = prefix
 	}
 	found := map[string]int{}
-	for w := range x.of("user:10") {
+	for w := range x.watchersOf("user:10") {
 		found[watchers[w]]++
 	}
 	if want := map[string]int{"": 1, "u": 1, "user:1": 2, "user:10": 1}; !maps.Equal(found, want) {
@@ -197,7 +197,7 @@ func FuzzIDs(f *testing.F) {
 			if seq == 0 {
 				continue
 			}
-			ids, before := idsOf(v, log, seq), v.Clone()
+			ids, before := newEventIDs(v, log, seq), v.Clone()
 			before[log]--
 			shown, _ := crdt.ParseVector(ids.partial)
 			partial, _ := ParseID(ids.partial)

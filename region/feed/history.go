@@ -19,14 +19,14 @@ const (
 	// and need the same entries.
 	maxPages, pageLife = 32, 2 * time.Second
 	// smallPageChanges is the number of changes below which a cached page is merged with the following page.
-	smallPage = 2048
+	smallPageChanges = 2048
 )
 
 // history reads and caches pages of the logs for resuming watchers. It uses one database connection at a time, which
 // leaves the rest of the pool to clients' reads.
 type history struct {
-	log  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	turn chan struct{}
+	readLog  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	readSlot chan struct{}
 
 	mu    sync.Mutex
 	pages []*page // cached pages, oldest first
@@ -36,39 +36,39 @@ type history struct {
 type page struct {
 	log      crdt.Origin
 	from, to uint64
-	keys     keys
+	changes  changeList
 	expires  time.Time
 }
 
 func newHistory(log func(context.Context, crdt.Origin, uint64, int) ([]region.EncodedEntry, error)) *history {
-	return &history{log: log, turn: make(chan struct{}, 1)}
+	return &history{readLog: log, readSlot: make(chan struct{}, 1)}
 }
 
 // page returns a page that contains entry seq of log, or region.ErrTrimmed. The region must have applied that entry.
 func (h *history) page(ctx context.Context, log crdt.Origin, seq uint64) (*page, error) {
-	if p := h.find(log, seq); p != nil {
+	if p := h.findCached(log, seq); p != nil {
 		return p, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 	defer cancel()
 	select {
-	case h.turn <- struct{}{}:
-		defer func() { <-h.turn }()
+	case h.readSlot <- struct{}{}:
+		defer func() { <-h.readSlot }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if p := h.find(log, seq); p != nil {
+	if p := h.findCached(log, seq); p != nil {
 		return p, nil
 	}
 	entries, err := h.read(ctx, log, seq)
 	if err != nil {
 		return nil, err
 	}
-	return h.keep(entries), nil
+	return h.cachePage(entries), nil
 }
 
 // findCached returns the cached page that contains entry seq of log and extends furthest, or nil.
-func (h *history) find(log crdt.Origin, seq uint64) (found *page) {
+func (h *history) findCached(log crdt.Origin, seq uint64) (found *page) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, p := range h.pages {
@@ -82,7 +82,7 @@ func (h *history) find(log crdt.Origin, seq uint64) (found *page) {
 // read returns one or more consecutive entries of log, starting at from. It stops at a gap, which installing a snapshot
 // leaves in a log, and at an entry that this build cannot decode.
 func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entries []*region.Entry, err error) {
-	records, err := h.log(ctx, log, from, pageBytes)
+	records, err := h.readLog(ctx, log, from, pageBytes)
 	for i := 0; err == nil && i < len(records) && records[i].Seq == from+uint64(i); i++ {
 		var e *region.Entry
 		if e, err = region.Decode(records[i].Payload); err == nil {
@@ -97,14 +97,14 @@ func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entri
 
 // cachePage builds a page from entries and caches it. A small page that immediately precedes them is merged into the
 // new page.
-func (h *history) keep(entries []*region.Entry) *page {
+func (h *history) cachePage(entries []*region.Entry) *page {
 	first, last := entries[0], entries[len(entries)-1]
 	p := &page{log: first.Origin, from: first.Seq, to: last.Seq, expires: time.Now().Add(pageLife)}
-	if before := h.find(p.log, p.from-1); before != nil && len(before.keys) < smallPage {
-		p.from, p.keys, p.expires = before.from, before.keys, before.expires
+	if before := h.findCached(p.log, p.from-1); before != nil && len(before.changes) < smallPageChanges {
+		p.from, p.changes, p.expires = before.from, before.changes, before.expires
 		h.drop(before)
 	}
-	p.keys = p.keys.with(entries...)
+	p.changes = p.changes.withEntries(entries...)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pages = append(slices.Delete(h.pages, 0, max(0, len(h.pages)+1-maxPages)), p)

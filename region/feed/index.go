@@ -7,37 +7,37 @@ import (
 )
 
 // prefixIndex finds the watchers whose prefixes match a key.
-type index struct {
-	byPrefix map[string]map[*Watcher]struct{}
-	lengths  []int // element n is the number of watched prefixes of length n
+type prefixIndex struct {
+	byPrefix      map[string]map[*Watcher]struct{}
+	countByLength []int // element n is the number of watched prefixes of length n
 }
 
-func newIndex() index { return index{byPrefix: map[string]map[*Watcher]struct{}{}} }
+func newPrefixIndex() prefixIndex { return prefixIndex{byPrefix: map[string]map[*Watcher]struct{}{}} }
 
-func (x *index) add(w *Watcher) {
-	for _, prefix := range w.wanted.roots {
+func (x *prefixIndex) add(w *Watcher) {
+	for _, prefix := range w.filter.prefixes {
 		if x.byPrefix[prefix] == nil {
 			x.byPrefix[prefix] = map[*Watcher]struct{}{}
-			x.lengths = append(x.lengths, make([]int, max(0, len(prefix)+1-len(x.lengths)))...)
-			x.lengths[len(prefix)]++
+			x.countByLength = append(x.countByLength, make([]int, max(0, len(prefix)+1-len(x.countByLength)))...)
+			x.countByLength[len(prefix)]++
 		}
 		x.byPrefix[prefix][w] = struct{}{}
 	}
 }
 
 // remove removes w from the index. It is safe to call while iterating over watchersOf.
-func (x *index) remove(w *Watcher) {
-	for _, prefix := range w.wanted.roots {
+func (x *prefixIndex) remove(w *Watcher) {
+	for _, prefix := range w.filter.prefixes {
 		if delete(x.byPrefix[prefix], w); len(x.byPrefix[prefix]) == 0 {
 			delete(x.byPrefix, prefix)
-			x.lengths[len(prefix)]--
+			x.countByLength[len(prefix)]--
 		}
 	}
 }
 
-func (x *index) of(key string) iter.Seq[*Watcher] {
+func (x *prefixIndex) watchersOf(key string) iter.Seq[*Watcher] {
 	return func(yield func(*Watcher) bool) {
-		for length, n := range x.lengths[:min(len(x.lengths), len(key)+1)] {
+		for length, n := range x.countByLength[:min(len(x.countByLength), len(key)+1)] {
 			if n == 0 {
 				continue
 			}
@@ -51,7 +51,7 @@ func (x *index) of(key string) iter.Seq[*Watcher] {
 }
 
 // allWatchers returns every watcher in the index, once for each of its prefixes.
-func (x *index) all() (all []*Watcher) {
+func (x *prefixIndex) allWatchers() (all []*Watcher) {
 	for _, watchers := range x.byPrefix {
 		all = slices.AppendSeq(all, maps.Keys(watchers))
 	}

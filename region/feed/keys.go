@@ -10,7 +10,7 @@ import (
 )
 
 // changedRecords yields the records that e changes. It skips events that have no effect on reads.
-func changed(e *region.Entry) iter.Seq[region.Ref] {
+func changedRecords(e *region.Entry) iter.Seq[region.Ref] {
 	return func(yield func(region.Ref) bool) {
 		for i := range e.Events {
 			switch ev := &e.Events[i]; ev.Kind {
@@ -32,13 +32,13 @@ type change struct {
 }
 
 // A changeList holds changes from one log, sorted by key. It is immutable, because watchers share it.
-type keys []change
+type changeList []change
 
 // withEntries returns a copy of k that also has the changes made by entries.
-func (k keys) with(entries ...*region.Entry) keys {
+func (k changeList) withEntries(entries ...*region.Entry) changeList {
 	k = slices.Clone(k)
 	for _, e := range entries {
-		for ref := range changed(e) {
+		for ref := range changedRecords(e) {
 			ref.Key = strings.Clone(ref.Key) // copy the key, or it would keep the entry's values in memory
 			k = append(k, change{ref, e.Seq})
 		}
@@ -50,39 +50,39 @@ func (k keys) with(entries ...*region.Entry) keys {
 }
 
 // A keyFilter selects the records that a watcher has subscribed to.
-type selection struct {
-	roots []string // prefixes to look up; none of them is a prefix of another
-	exact []string // the prefixes as the client sent them, if folding added any that apply only to handles; otherwise nil
+type keyFilter struct {
+	prefixes         []string // prefixes to look up; none of them is a prefix of another
+	originalPrefixes []string // the prefixes as the client sent them, if folding added any that apply only to handles; otherwise nil
 }
 
 // newKeyFilter returns a filter for keys with one of prefixes, or for all keys if prefixes is empty. Handles also match
 // the normalized form of a prefix (region.Fold), as they do in list requests.
-func selectionOf(prefixes []string) (s selection) {
+func newKeyFilter(prefixes []string) (s keyFilter) {
 	if len(prefixes) == 0 {
 		prefixes = []string{""}
 	}
 	all := slices.Clone(prefixes)
 	for _, prefix := range prefixes {
 		if folded := region.Fold(prefix); folded != prefix {
-			all, s.exact = append(all, folded), prefixes
+			all, s.originalPrefixes = append(all, folded), prefixes
 		}
 	}
 	slices.Sort(all)
 	for _, prefix := range all {
-		if n := len(s.roots); n == 0 || !strings.HasPrefix(prefix, s.roots[n-1]) {
-			s.roots = append(s.roots, prefix)
+		if n := len(s.prefixes); n == 0 || !strings.HasPrefix(prefix, s.prefixes[n-1]) {
+			s.prefixes = append(s.prefixes, prefix)
 		}
 	}
 	return s
 }
 
 // matching returns the changes in k that pass the filter, sorted by key.
-func (s selection) of(k keys) (found []change) {
-	for _, root := range s.roots {
+func (s keyFilter) matching(k changeList) (found []change) {
+	for _, root := range s.prefixes {
 		i, _ := slices.BinarySearchFunc(k, root, func(c change, root string) int { return strings.Compare(c.Key, root) })
 		for ; i < len(k) && strings.HasPrefix(k[i].Key, root); i++ {
 			begins := func(prefix string) bool { return strings.HasPrefix(k[i].Key, prefix) }
-			if s.exact == nil || k[i].Class == region.Handle || slices.ContainsFunc(s.exact, begins) {
+			if s.originalPrefixes == nil || k[i].Class == region.Handle || slices.ContainsFunc(s.originalPrefixes, begins) {
 				found = append(found, k[i])
 			}
 		}

@@ -27,7 +27,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Help: "Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.",
 		}, []string{"reason"}),
 	}
-	for _, why := range []reason{left, slow, skipped, unread, refused} {
+	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endRefused} {
 		m.ended.WithLabelValues(string(why))
 	}
 	return m

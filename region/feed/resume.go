@@ -17,10 +17,10 @@ import (
 // continues while the region that has those entries is unreachable, and event ids cover only what can be read here.
 func (w *Watcher) Resume(ctx context.Context, told crdt.Vector) error {
 	told = w.feed.cfg.Positions.Lengthen(told)
-	if w.told = (crdt.Vector{}); !w.began.Covers(told) {
-		w.ahead = told
+	if w.told = (crdt.Vector{}); !w.startVector.Covers(told) {
+		w.clientVector = told
 	}
-	for log, applied := range w.began {
+	for log, applied := range w.startVector {
 		if w.told[log] = min(told[log], applied); w.told[log] == applied {
 			continue
 		}
@@ -33,21 +33,21 @@ func (w *Watcher) Resume(ctx context.Context, told crdt.Vector) error {
 
 // restartIfEntriesLost sends a new "start" event if the client has seen entries that are now permanently lost. Their
 // changes are undone, so the client must read its records again.
-func (w *Watcher) noticeLoss(reached crdt.Vector) {
+func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 	switch positions := w.feed.cfg.Positions; {
-	case reached.Covers(w.ahead):
-		w.ahead = nil
-	case !positions.WithoutLost(w.ahead).Covers(w.ahead):
+	case reached.Covers(w.clientVector):
+		w.clientVector = nil
+	case !positions.WithoutLost(w.clientVector).Covers(w.clientVector):
 		id := positions.Shorten(reached).String()
-		w.out.start(id, fmt.Appendf(nil, `{"version_vector":%q}`, id))
-		w.ahead = positions.WithoutLost(w.ahead)
+		w.out.writeStart(id, fmt.Appendf(nil, `{"version_vector":%q}`, id))
+		w.clientVector = positions.WithoutLost(w.clientVector)
 	}
 }
 
 // catchUp reads the entries between w.sent and w.startVector from the logs, one log at a time, and sends their changes.
 func (w *Watcher) catchUp(ctx context.Context) error {
-	for _, log := range w.began.Origins() {
-		for w.told[log] < w.began[log] {
+	for _, log := range w.startVector.Origins() {
+		for w.told[log] < w.startVector[log] {
 			p, err := w.feed.history.page(ctx, log, w.told[log]+1)
 			if err != nil {
 				return err
@@ -61,8 +61,8 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 }
 
 func (w *Watcher) tellPage(p *page) error {
-	after, to := w.told[p.log], min(p.to, w.began[p.log])
-	changes := slices.DeleteFunc(w.wanted.of(p.keys), func(c change) bool { return c.seq <= after || c.seq > to })
+	after, to := w.told[p.log], min(p.to, w.startVector[p.log])
+	changes := slices.DeleteFunc(w.filter.matching(p.changes), func(c change) bool { return c.seq <= after || c.seq > to })
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.seq, b.seq) })
 	w.feed.metrics.told.Add(float64(len(changes)))
 	for len(changes) > 0 {
@@ -72,21 +72,21 @@ func (w *Watcher) tellPage(p *page) error {
 			n = len(changes)
 		}
 		w.told[p.log] = seq
-		w.out.entry(changes[:n], idsOf(w.resumed(), p.log, seq))
+		w.out.writeChanges(changes[:n], newEventIDs(w.catchUpPosition(), p.log, seq))
 		changes = changes[n:]
 	}
-	if w.told[p.log] = to; time.Since(w.beaten) >= w.feed.cfg.Heartbeat {
-		return w.beat(w.resumed())
+	if w.told[p.log] = to; time.Since(w.lastHeartbeat) >= w.feed.cfg.Heartbeat {
+		return w.sendHeartbeat(w.catchUpPosition())
 	}
-	return w.out.send()
+	return w.out.flush()
 }
 
 // catchUpPosition returns the progress of catchUp as a shortened vector. It always lists the logs that are not
 // completely sent. Shortening omits a log that later entries depend on, but catchUp does not send in causal order.
-func (w *Watcher) resumed() crdt.Vector {
+func (w *Watcher) catchUpPosition() crdt.Vector {
 	short := w.feed.cfg.Positions.Shorten(w.told).Clone()
 	for log, seq := range w.told {
-		if seq < w.began[log] {
+		if seq < w.startVector[log] {
 			short[log] = seq
 		}
 	}

@@ -31,7 +31,7 @@ type stage struct {
 func play(t *testing.T, test func(*stage)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &stage{T: t, applied: crdt.Vector{origin("us"): 0}, logs: map[crdt.Origin][]region.EncodedEntry{}}
-		s.Feed = New(Config{Log: s.log, Positions: whole{}})
+		s.Feed = New(Config{ReadLog: s.log, Positions: whole{}})
 		s.Publish(s.applied, nil)
 		test(s)
 	})
@@ -93,7 +93,7 @@ func (s *stage) join(log string, seq uint64) {
 	s.commit()
 }
 
-func (s *stage) wantEnded(why reason, n float64) {
+func (s *stage) wantEnded(why endReason, n float64) {
 	s.Helper()
 	if got := testutil.ToFloat64(s.metrics.ended.WithLabelValues(string(why))); got != n {
 		s.Errorf("%v feeds have ended as %s, want %v", got, why, n)

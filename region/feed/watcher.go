@@ -17,18 +17,18 @@ const (
 )
 
 // endReason says why a watcher's feed has ended. Its values are metric labels.
-type reason string
+type endReason string
 
 const (
-	left    reason = "left"    // the client has disconnected, or the region is stopping
-	slow    reason = "slow"    // the backlog was too long
-	skipped reason = "skipped" // the applied vector changed without the entries being published
-	unread  reason = "log"     // a log could not be read
-	refused reason = "refused" // the region is not ready, the client's credentials are no longer valid, or pins have changed
+	endDisconnected   endReason = "left"    // the client has disconnected, or the region is stopping
+	endTooSlow        endReason = "slow"    // the backlog was too long
+	endEntriesSkipped endReason = "skipped" // the applied vector changed without the entries being published
+	endLogUnreadable  endReason = "log"     // a log could not be read
+	endRefused        endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or pins have changed
 )
 
 // Error implements error.
-func (r reason) Error() string { return "the feed has ended: " + string(r) }
+func (r endReason) Error() string { return "the feed has ended: " + string(r) }
 
 // Watcher is one client of the feed. Its methods are called by one goroutine.
 type Watcher struct {
@@ -36,69 +36,69 @@ type Watcher struct {
 	// calling Send.
 	NamedHeartbeats bool
 
-	feed   *Feed
-	wanted selection
-	began  crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
-	wake   chan struct{} // signalled when backlog or ended changes
+	feed        *Feed
+	filter      keyFilter
+	startVector crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
+	wake        chan struct{} // signalled when backlog or ended changes
 
-	told   crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
-	ahead  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
-	out    events
-	check  func() error
-	beaten time.Time
+	told          crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
+	clientVector  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
+	out           eventWriter
+	check         func() error
+	lastHeartbeat time.Time
 
 	// Feed.mu guards the remaining fields.
-	backlog []*news
-	keys    int         // total number of keys in backlog
-	ended   reason      // why the feed has ended; "" while the watcher is active
-	reached crdt.Vector // Feed.dispatched at the time the feed ended; nil if the backlog was dropped
+	backlog     []*notification
+	backlogKeys int         // total number of keys in backlog
+	ended       endReason   // why the feed has ended; "" while the watcher is active
+	endVector   crdt.Vector // Feed.dispatched at the time the feed ended; nil if the backlog was dropped
 }
 
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
 func (f *Feed) Watch(prefixes []string) *Watcher {
-	w := &Watcher{feed: f, wanted: selectionOf(prefixes), wake: make(chan struct{}, 1)}
-	f.count(1)
+	w := &Watcher{feed: f, filter: newKeyFilter(prefixes), wake: make(chan struct{}, 1)}
+	f.addWatcherCount(1)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dispatch() // drain the queue, so that the watcher starts after every acknowledged write
-	w.began = f.at
+	w.startVector = f.dispatched
 	f.index.add(w)
 	return w
 }
 
 // StartVector returns the region's applied vector at the time of Watch. The caller must not modify it.
-func (w *Watcher) Began() crdt.Vector { return w.began }
+func (w *Watcher) StartVector() crdt.Vector { return w.startVector }
 
 // Close releases the watcher.
 func (w *Watcher) Close() {
-	w.feed.count(-1)
-	w.stop(left)
+	w.feed.addWatcherCount(-1)
+	w.stop(endDisconnected)
 }
 
-func (w *Watcher) stop(why reason) {
+func (w *Watcher) stop(why endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
-	w.feed.end(w, why)
+	w.feed.endWatcher(w, why)
 }
 
 // enqueue appends n to w's backlog unless it is already there, or ends w's feed if w is too slow. The caller must hold
 // mu.
-func (f *Feed) give(w *Watcher, n *news) {
+func (f *Feed) enqueue(w *Watcher, n *notification) {
 	switch last := len(w.backlog) - 1; {
 	case last >= 0 && w.backlog[last] == n:
-	case last >= 0 && (w.keys > maxBacklog || n.at.Sub(w.backlog[0].at) > maxDelay):
-		f.end(w, slow)
-		w.backlog, w.reached = nil, nil
+	case last >= 0 && (w.backlogKeys > maxBacklog || n.createdAt.Sub(w.backlog[0].createdAt) > maxDelay):
+		f.endWatcher(w, endTooSlow)
+		w.backlog, w.endVector = nil, nil
 	default:
-		w.backlog, w.keys = append(w.backlog, n), w.keys+len(n.keys)
+		w.backlog, w.backlogKeys = append(w.backlog, n), w.backlogKeys+len(n.changes)
 		w.signal()
 	}
 }
 
 // endWatcher removes w from the index and records why its feed has ended. The caller must hold mu.
-func (f *Feed) end(w *Watcher, why reason) {
+func (f *Feed) endWatcher(w *Watcher, why endReason) {
 	if w.ended == "" {
-		w.ended, w.reached = why, f.at
+		w.ended, w.endVector = why, f.dispatched
 		f.index.remove(w)
 		f.metrics.ended.WithLabelValues(string(why)).Inc()
 		w.signal()
@@ -116,8 +116,8 @@ func (w *Watcher) signal() {
 // has start as its data. Send calls check before each heartbeat, and ends the feed if check fails. It returns an error
 // only if a write has failed.
 func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
-	w.out, w.check, w.beaten = events{to: to, named: w.NamedHeartbeats}, check, time.Now()
-	err := w.open(ctx, start)
+	w.out, w.check, w.lastHeartbeat = eventWriter{w: to, namedHeartbeats: w.NamedHeartbeats}, check, time.Now()
+	err := w.sendInitial(ctx, start)
 	for timer := time.NewTimer(w.feed.cfg.Heartbeat); err == nil; {
 		select {
 		case <-ctx.Done():
@@ -129,75 +129,75 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 			timer.Reset(w.feed.cfg.Heartbeat)
 		}
 	}
-	if why, ok := errors.AsType[reason](err); ok {
+	if why, ok := errors.AsType[endReason](err); ok {
 		w.stop(why)
 	}
-	return w.out.send()
+	return w.out.flush()
 }
 
 // sendInitial sends the "start" event or, to a resuming watcher, the changes that it has missed.
-func (w *Watcher) open(ctx context.Context, start []byte) error {
-	if w.out.begin(); w.told == nil {
-		w.out.start(w.feed.cfg.Positions.Shorten(w.began).String(), start)
-		return w.out.send()
+func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
+	if w.out.writeRetry(); w.told == nil {
+		w.out.writeStart(w.feed.cfg.Positions.Shorten(w.startVector).String(), start)
+		return w.out.flush()
 	}
-	w.out.heartbeat(w.resumed().String())
-	if err := w.out.send(); err != nil || w.told.Covers(w.began) {
+	w.out.writeHeartbeat(w.catchUpPosition().String())
+	if err := w.out.flush(); err != nil || w.told.Covers(w.startVector) {
 		return err
 	}
 	err := w.catchUp(ctx)
-	w.out.heartbeat(w.resumed().String())
-	if _, known := errors.AsType[reason](err); err == nil || known {
-		return errors.Join(err, w.out.send())
+	w.out.writeHeartbeat(w.catchUpPosition().String())
+	if _, known := errors.AsType[endReason](err); err == nil || known {
+		return errors.Join(err, w.out.flush())
 	}
 	if w.out.err != nil || ctx.Err() != nil {
-		return left
+		return endDisconnected
 	}
-	return unread
+	return endLogUnreadable
 }
 
 // sendBacklog sends the backlog, followed by a heartbeat if heartbeat is true or the feed has ended.
 func (w *Watcher) tell(heartbeat bool) error {
-	backlog, reached, ended := w.take()
+	backlog, reached, ended := w.takeBacklog()
 	for _, n := range backlog {
-		if time.Since(n.at) > maxDelay {
-			return slow
+		if time.Since(n.createdAt) > maxDelay {
+			return endTooSlow
 		}
-		changes := w.wanted.of(n.keys)
+		changes := w.filter.matching(n.changes)
 		w.feed.metrics.told.Add(float64(len(changes)))
-		w.out.entry(changes, n.ids())
+		w.out.writeChanges(changes, n.ids())
 	}
 	if reached != nil && (heartbeat || ended != "") {
-		w.noticeLoss(reached)
-		if err := w.beat(w.feed.cfg.Positions.Shorten(reached)); err != nil {
+		w.restartIfEntriesLost(reached)
+		if err := w.sendHeartbeat(w.feed.cfg.Positions.Shorten(reached)); err != nil {
 			return err
 		}
 	}
 	if ended != "" {
 		return ended
 	}
-	return w.out.send()
+	return w.out.flush()
 }
 
 // takeBacklog removes and returns the backlog, with the vector up to which it is complete and the reason if the feed
 // has ended.
-func (w *Watcher) take() (backlog []*news, reached crdt.Vector, ended reason) {
+func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, ended endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
-	backlog, w.backlog, w.keys = w.backlog, nil, 0
+	backlog, w.backlog, w.backlogKeys = w.backlog, nil, 0
 	if w.ended != "" {
-		return backlog, w.reached, w.ended
+		return backlog, w.endVector, w.ended
 	}
-	return backlog, w.feed.at, ""
+	return backlog, w.feed.dispatched, ""
 }
 
 // sendHeartbeat sends a heartbeat with sent as its id. This advances an idle watcher's resume position, which would
 // otherwise fall behind log retention.
-func (w *Watcher) beat(told crdt.Vector) error {
+func (w *Watcher) sendHeartbeat(told crdt.Vector) error {
 	if w.check() != nil {
-		return refused
+		return endRefused
 	}
-	w.beaten = time.Now()
-	w.out.heartbeat(told.String())
-	return w.out.send()
+	w.lastHeartbeat = time.Now()
+	w.out.writeHeartbeat(told.String())
+	return w.out.flush()
 }
