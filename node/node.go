@@ -66,7 +66,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	cfg.Logger = trace.Limited(cfg.Logger)
+	cfg.Logger = trace.RateLimited(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
 	n := &Node{cfg: cfg, here: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), loading: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)

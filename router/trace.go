@@ -31,5 +31,5 @@ func (f *flight) traceAnswer(status int) {
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
 	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
-	return trace.Route(req.Method(), r.routes[pathShape(path)])
+	return trace.RouteAttr(req.Method(), r.routes[pathShape(path)])
 }

@@ -194,7 +194,7 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 	}
 	for _, r := range records {
 		s.metrics.bytes.Add(float64(len(r.Payload)))
-		trace.Follow(s.cfg.Logger, r.Traced, region.Shipped, s.log.Origin, r.Seq)
+		trace.LogStage(s.cfg.Logger, r.Traced, region.Shipped, s.log.Origin, r.Seq)
 	}
 	s.metrics.entries.Add(float64(len(records)))
 	next += uint64(len(records))

@@ -156,7 +156,7 @@ func (b *batch) answers() {
 }
 
 func (b *batch) commit(writes []region.Write) {
-	ctx := b.trace.Into(b.api.deadlines.after(b.api.cfg.Timeout+b.cond.ackWait, time.Now()))
+	ctx := b.trace.AddToContext(b.api.deadlines.after(b.api.cfg.Timeout+b.cond.ackWait, time.Now()))
 	results, errs := b.api.Rights.SellEach(ctx, writes, time.Now().Add(b.cond.ackWait), b.api.Writer.DoAll)
 	entries, i := crdt.Vector{}, 0
 	for n := range b.lines {

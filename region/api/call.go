@@ -118,7 +118,7 @@ func (c *call) run() error {
 			return err
 		}
 	}
-	c.ctx = c.trace.Into(c.api.deadlines.after(c.api.timeout(op)+c.cond.patience(), c.start))
+	c.ctx = c.trace.AddToContext(c.api.deadlines.after(c.api.timeout(op)+c.cond.patience(), c.start))
 	err := c.perform(op)
 	if op.touch < writeBatch && !op.atOwner {
 		return c.upToDate(err)

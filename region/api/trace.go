@@ -33,4 +33,4 @@ func (c *call) endTrace() {
 }
 
 // routeAttr returns a log attribute with the method and route pattern. It omits the key, which must not be logged.
-func (c *call) routeAttr() slog.Attr { return trace.Route(c.req.Method(), c.resource.pattern) }
+func (c *call) routeAttr() slog.Attr { return trace.RouteAttr(c.req.Method(), c.resource.pattern) }

@@ -217,7 +217,7 @@ func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string)
 		out.Header["idempotency-key"] = key
 	}
 	out.Header.Set(ForwardedHeader, h.cfg.Region)
-	trace.From(ctx).PassOn(out.Header)
+	trace.FromContext(ctx).Propagate(out.Header)
 	return out, nil
 }
 

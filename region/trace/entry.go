@@ -11,30 +11,30 @@ import (
 
 // LogStage logs that entry seq of log o has reached stage: at level info if traced is true, and otherwise at level
 // debug.
-func Follow(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
+func LogStage(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
 	if !traced {
 		region.LogEntryStage(l, stage, o, seq, seq, more...)
 		return
 	}
-	l.LogAttrs(aboutEntry(), slog.LevelInfo, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)
+	l.LogAttrs(entryLogContext(), slog.LevelInfo, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)
 }
 
 // RecentEntries remembers which recent log entries are traced, because the database does not store that. It is a ring
 // of 1,024 slots indexed by sequence number. The zero value is empty, and it is safe for concurrent use.
-type Recent struct {
+type RecentEntries struct {
 	slots [1024]atomic.Pointer[region.Position]
 }
 
 // Add marks the entry at p as traced.
-func (r *Recent) Add(p region.Position) { r.slot(p).Store(&p) }
+func (r *RecentEntries) Add(p region.Position) { r.slot(p).Store(&p) }
 
 // Has reports whether the entry at p was added and has not been overwritten.
-func (r *Recent) Has(p region.Position) bool {
+func (r *RecentEntries) Has(p region.Position) bool {
 	at := r.slot(p).Load()
 	return at != nil && *at == p
 }
 
-func (r *Recent) slot(p region.Position) *atomic.Pointer[region.Position] {
+func (r *RecentEntries) slot(p region.Position) *atomic.Pointer[region.Position] {
 	return &r.slots[p.Seq%uint64(len(r.slots))]
 }
 
@@ -42,4 +42,6 @@ type entryKey struct{}
 
 // entryLogContext returns the context that marks a log line as being about a traced entry, so that RateLimited may drop
 // it.
-func aboutEntry() context.Context { return context.WithValue(context.Background(), entryKey{}, true) }
+func entryLogContext() context.Context {
+	return context.WithValue(context.Background(), entryKey{}, true)
+}

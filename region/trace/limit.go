@@ -10,18 +10,18 @@ import (
 
 // logLimiter is a rate limiter that logs message once a minute while it is dropping lines. At level debug it allows
 // everything.
-type limit struct {
+type logLimiter struct {
 	log     *slog.Logger
 	rate    *rate.Limiter
 	message string
 	telling rate.Sometimes
 }
 
-func newLimit(log *slog.Logger, perSecond rate.Limit, burst int, message string) *limit {
-	return &limit{log: log, rate: rate.NewLimiter(perSecond, burst), message: message, telling: rate.Sometimes{Interval: time.Minute}}
+func newLogLimiter(log *slog.Logger, perSecond rate.Limit, burst int, message string) *logLimiter {
+	return &logLimiter{log: log, rate: rate.NewLimiter(perSecond, burst), message: message, telling: rate.Sometimes{Interval: time.Minute}}
 }
 
-func (l *limit) allows() bool {
+func (l *logLimiter) allow() bool {
 	if l.log.Enabled(context.Background(), slog.LevelDebug) || l.rate.Allow() {
 		return true
 	}
@@ -32,27 +32,27 @@ func (l *limit) allows() bool {
 // RateLimited returns a logger that limits lines about traced entries to 100 per second, with a burst of 1,000. Other
 // lines are not limited. A region that catches up receives hours of traced entries within seconds, and a flooded system
 // journal would drop errors too.
-func Limited(log *slog.Logger) *slog.Logger {
-	return slog.New(limited{log.Handler(), newLimit(log, 100, 1000, "too many entries are traced, and some are not logged")})
+func RateLimited(log *slog.Logger) *slog.Logger {
+	return slog.New(limitedHandler{log.Handler(), newLogLimiter(log, 100, 1000, "too many entries are traced, and some are not logged")})
 }
 
 // limitedHandler is the slog.Handler behind RateLimited.
-type limited struct {
+type limitedHandler struct {
 	slog.Handler
-	limit *limit
+	limit *logLimiter
 }
 
-func (h limited) Handle(ctx context.Context, r slog.Record) error {
-	if ctx.Value(entryKey{}) != nil && !h.limit.allows() {
+func (h limitedHandler) Handle(ctx context.Context, r slog.Record) error {
+	if ctx.Value(entryKey{}) != nil && !h.limit.allow() {
 		return nil
 	}
 	return h.Handler.Handle(ctx, r)
 }
 
-func (h limited) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return limited{h.Handler.WithAttrs(attrs), h.limit}
+func (h limitedHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return limitedHandler{h.Handler.WithAttrs(attrs), h.limit}
 }
 
-func (h limited) WithGroup(name string) slog.Handler {
-	return limited{h.Handler.WithGroup(name), h.limit}
+func (h limitedHandler) WithGroup(name string) slog.Handler {
+	return limitedHandler{h.Handler.WithGroup(name), h.limit}
 }

@@ -22,35 +22,35 @@ const (
 // Tracer chooses the requests that a process logs.
 type Tracer struct {
 	log   *slog.Logger
-	limit *limit
+	limit *logLimiter
 }
 
 // New returns a tracer that logs 10 requests a second, after a burst of 100.
 func New(log *slog.Logger) *Tracer {
-	return &Tracer{log, newLimit(log, 10, 100, "too many requests are traced, and some are not logged: sample fewer")}
+	return &Tracer{log, newLogLimiter(log, 10, 100, "too many requests are traced, and some are not logged: sample fewer")}
 }
 
 // Headers gives access to the HTTP headers of a request.
-type Head interface{ PeekAll(name string) [][]byte }
+type Headers interface{ PeekAll(name string) [][]byte }
 
 // Begin returns the trace of a request, nil if it has no valid traceparent.
-func (t *Tracer) Begin(head Head) *Request {
-	parents := texts(head.PeekAll("Traceparent"))
+func (t *Tracer) Begin(head Headers) *Request {
+	parents := toStrings(head.PeekAll("Traceparent"))
 	if parents == nil {
 		return nil
 	}
-	headers, ok := traceparent.Parse(parents, texts(head.PeekAll("Tracestate")))
+	headers, ok := traceparent.Parse(parents, toStrings(head.PeekAll("Tracestate")))
 	if !ok {
 		return nil
 	}
-	r := &Request{headers: headers, begun: time.Now()}
-	if headers.Sampled() && t.log.Enabled(context.Background(), slog.LevelInfo) && t.limit.allows() {
+	r := &Request{headers: headers, startedAt: time.Now()}
+	if headers.Sampled() && t.log.Enabled(context.Background(), slog.LevelInfo) && t.limit.allow() {
 		r.log = t.log.With(r.Attr())
 	}
 	return r
 }
 
-func texts(values [][]byte) (all []string) {
+func toStrings(values [][]byte) (all []string) {
 	for _, v := range values {
 		all = append(all, string(v))
 	}
@@ -59,15 +59,15 @@ func texts(values [][]byte) (all []string) {
 
 // Request is the immutable trace state of one request. A nil *Request stands for a request without a trace.
 type Request struct {
-	headers traceparent.Headers
-	begun   time.Time
-	log     *slog.Logger // nil if the trace is propagated but not logged
+	headers   traceparent.Headers
+	startedAt time.Time
+	log       *slog.Logger // nil if the trace is propagated but not logged
 }
 
 type contextKey struct{}
 
 // AddToContext returns a child of ctx that carries r, or ctx itself if r is nil.
-func (r *Request) Into(ctx context.Context) context.Context {
+func (r *Request) AddToContext(ctx context.Context) context.Context {
 	if r == nil {
 		return ctx
 	}
@@ -75,13 +75,13 @@ func (r *Request) Into(ctx context.Context) context.Context {
 }
 
 // FromContext returns the trace that ctx carries, or nil.
-func From(ctx context.Context) *Request {
+func FromContext(ctx context.Context) *Request {
 	r, _ := ctx.Value(contextKey{}).(*Request)
 	return r
 }
 
 // Propagate adds the trace headers to header, for a request to another region.
-func (r *Request) PassOn(header map[string][]string) {
+func (r *Request) Propagate(header map[string][]string) {
 	if r != nil {
 		r.headers.Set(header)
 	}
@@ -106,18 +106,18 @@ func (r *Request) Log(message string, attrs ...slog.Attr) {
 
 // LogCommit logs that e contains a write of the request. A batch may span many entries, so the line counts towards the
 // rate limit for entries.
-func (r *Request) Committed(e *region.Entry) {
-	r.log.LogAttrs(aboutEntry(), slog.LevelInfo, region.Committed, region.EntryAttr(e.Origin, e.Seq))
+func (r *Request) LogCommit(e *region.Entry) {
+	r.log.LogAttrs(entryLogContext(), slog.LevelInfo, region.Committed, region.EntryAttr(e.Origin, e.Seq))
 }
 
 // LogResponse logs the status and duration of the finished request.
 func (r *Request) Answered(status int, more ...slog.Attr) {
-	r.Log(Answered, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.begun).Round(time.Microsecond))}, more...)...)
+	r.Log(Answered, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.startedAt).Round(time.Microsecond))}, more...)...)
 }
 
 // RouteAttr returns the log attributes for a request's method and route. They never contain text that the client has
 // chosen. pattern is the route's path template, or "" if no route matches.
-func Route(method []byte, pattern string) slog.Attr {
+func RouteAttr(method []byte, pattern string) slog.Attr {
 	name := "other"
 	switch string(method) {
 	case "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS":

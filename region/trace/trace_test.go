@@ -64,14 +64,14 @@ func TestTracer_LogsTenRequestsASecond(t *testing.T) {
 
 func TestRequest_IsPassedOnThoughItIsNotLogged(t *testing.T) {
 	l, _ := logger(slog.LevelInfo)
-	ctx := trace.New(l).Begin(head("TraceParent", notSampled, "tracestate", "a=1", "tracestate", "b=2")).Into(t.Context())
+	ctx := trace.New(l).Begin(head("TraceParent", notSampled, "tracestate", "a=1", "tracestate", "b=2")).AddToContext(t.Context())
 	out := map[string][]string{}
-	trace.From(ctx).PassOn(out)
+	trace.FromContext(ctx).Propagate(out)
 	if len(out) != 2 || out["traceparent"][0] != notSampled || out["tracestate"][0] != "a=1,b=2" {
 		t.Errorf("passed on: %v", out)
 	}
 	twice, none := trace.New(l).Begin(head("traceparent", sampled, "traceparent", sampled, "tracestate", "a=1")), http.Header{}
-	if trace.From(twice.Into(t.Context())).PassOn(none); len(none) > 0 {
+	if trace.FromContext(twice.AddToContext(t.Context())).Propagate(none); len(none) > 0 {
 		t.Errorf("passed on of two: %v", none)
 	}
 }
@@ -79,10 +79,10 @@ func TestRequest_IsPassedOnThoughItIsNotLogged(t *testing.T) {
 func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, log := logger(slog.LevelInfo)
-		l = trace.Limited(l)
+		l = trace.RateLimited(l)
 		for range 2 {
 			for seq := range uint64(2000) {
-				trace.Follow(l.With("peer", "us"), true, region.Merged, us, seq)
+				trace.LogStage(l.With("peer", "us"), true, region.Merged, us, seq)
 				l.Info("another line")
 			}
 			time.Sleep(time.Second)
@@ -94,7 +94,7 @@ func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 }
 
 func TestRecent_TellsEntriesOfOneSlotApart(t *testing.T) {
-	var r trace.Recent
+	var r trace.RecentEntries
 	r.Add(region.Position{Origin: us, Seq: 7})
 	for p, want := range map[region.Position]bool{
 		{Origin: us, Seq: 7}: true, {Origin: us, Seq: 8}: false, {Origin: us, Seq: 7 + 1024}: false, {Origin: crdt.Origin{Region: "us", Epoch: 2}, Seq: 7}: false,
@@ -109,8 +109,8 @@ func TestTracer_AllocatesNothingWithoutATrace(t *testing.T) {
 	l, _ := logger(slog.LevelInfo)
 	tracer, h, ctx := trace.New(l), head("Prefer", "wait=1"), t.Context()
 	n := testing.AllocsPerRun(100, func() {
-		traced := trace.From(tracer.Begin(h).Into(ctx)).Logged()
-		trace.Follow(l, traced, region.Received, us, 1, slog.String("peer", "us"))
+		traced := trace.FromContext(tracer.Begin(h).AddToContext(ctx)).Logged()
+		trace.LogStage(l, traced, region.Received, us, 1, slog.String("peer", "us"))
 	})
 	if n > 0 {
 		t.Errorf("%v allocations", n)

@@ -38,7 +38,7 @@ func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, err
 // DoAll makes several writes, in order. Each has its own result; they may be
 // committed in several groups.
 func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
-	r := &request{writes: ws, trace: trace.From(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
+	r := &request{writes: ws, trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
 		return r.results, r.errs
 	}

@@ -132,7 +132,7 @@ func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Cycle, *store.Com
 func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.toApply {
-		trace.Follow(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
+		trace.LogStage(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
 		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.observe(w.metrics.merge, len(a.toApply), time.Since(start))

@@ -37,7 +37,7 @@ func (w *Writer) Traced(p region.Position) bool { return w.traced.Has(p) }
 func (g *group) logCommitted(e *region.Entry) {
 	if e != nil && e.Traced {
 		for _, t := range g.traces(e) {
-			t.Committed(e)
+			t.LogCommit(e)
 		}
 	}
 }

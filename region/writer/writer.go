@@ -31,8 +31,8 @@ type Writer struct {
 	joins      chan *joining
 	tasks      chan *task
 	commits    chan region.EncodedEntry
-	groupCount atomic.Uint64 // the number of groups formed so far
-	traced     trace.Recent  // the recent entries of the own log that have a traced write
+	groupCount atomic.Uint64       // the number of groups formed so far
+	traced     trace.RecentEntries // the recent entries of the own log that have a traced write
 
 	mu            sync.Mutex
 	acceptsWrites bool          // whether writes are accepted
