@@ -11,38 +11,38 @@ import (
 	"time"
 )
 
-const skewEvery = 200 * time.Millisecond // minimum time between two reads of the skew file
+const skewReloadInterval = 200 * time.Millisecond // minimum time between two reads of the skew file
 
 // clock is the machine's clock plus a skew, for experiments. The skew is kept in a file, so that it can change at run
 // time, survives a restart, and cannot be set by API clients.
 type clock struct {
-	real  func() time.Time
-	usual time.Duration // skew that applies while the file is missing or empty
-	file  string
-	log   *slog.Logger
+	systemNow   func() time.Time
+	defaultSkew time.Duration // skew that applies while the file is missing or empty
+	file        string
+	log         *slog.Logger
 
-	skew    atomic.Int64
-	reading sync.Mutex // held during a reload; guards the fields below
-	text    string     // content of the file at the last reload
-	read    time.Time
+	skew        atomic.Int64
+	reloadMu    sync.Mutex // held during a reload; guards the fields below
+	fileContent string     // content of the file at the last reload
+	lastReload  time.Time
 }
 
 func newClock(cfg Config) *clock {
-	c := &clock{real: cfg.Machine.Now, usual: cfg.ClockSkew, file: cfg.ClockSkewFile, log: cfg.Logger}
-	c.skew.Store(int64(c.usual))
-	c.reading.Lock()
-	c.follow()
+	c := &clock{systemNow: cfg.Machine.Now, defaultSkew: cfg.ClockSkew, file: cfg.ClockSkewFile, log: cfg.Logger}
+	c.skew.Store(int64(c.defaultSkew))
+	c.reloadMu.Lock()
+	c.reloadSkew()
 	return c
 }
 
-func (c *clock) now() time.Time { return c.real().Add(c.skewed()) }
+func (c *clock) now() time.Time { return c.systemNow().Add(c.currentSkew()) }
 
-func (c *clock) skewed() time.Duration {
-	if c.file != "" && c.reading.TryLock() {
-		if time.Since(c.read) > skewEvery {
-			go c.follow() // read the file in the background, because callers may hold a lock
+func (c *clock) currentSkew() time.Duration {
+	if c.file != "" && c.reloadMu.TryLock() {
+		if time.Since(c.lastReload) > skewReloadInterval {
+			go c.reloadSkew() // read the file in the background, because callers may hold a lock
 		} else {
-			c.reading.Unlock()
+			c.reloadMu.Unlock()
 		}
 	}
 	return time.Duration(c.skew.Load())
@@ -50,19 +50,19 @@ func (c *clock) skewed() time.Duration {
 
 // reloadSkew sets the skew from the file. The caller must hold reloadMu, which reloadSkew unlocks. An unreadable or
 // invalid file changes nothing.
-func (c *clock) follow() {
-	defer c.reading.Unlock()
-	c.read = time.Now()
+func (c *clock) reloadSkew() {
+	defer c.reloadMu.Unlock()
+	c.lastReload = time.Now()
 	content, err := os.ReadFile(c.file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
 	text := strings.TrimSpace(string(content))
-	if text == c.text {
+	if text == c.fileContent {
 		return
 	}
-	c.text = text
-	skew := c.usual
+	c.fileContent = text
+	skew := c.defaultSkew
 	if text != "" {
 		if skew, err = time.ParseDuration(text); err != nil {
 			c.log.Warn("invalid clock-skew file", "file", c.file, "err", err)

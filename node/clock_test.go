@@ -20,14 +20,14 @@ func TestClock_FollowsItsFile(t *testing.T) {
 			}
 		}
 		write("1h\n")
-		cfg := Config{Machine: machine{}, ClockSkew: time.Second, ClockSkewFile: file, Logger: slog.New(slog.DiscardHandler)}
+		cfg := Config{Machine: realMachine{}, ClockSkew: time.Second, ClockSkewFile: file, Logger: slog.New(slog.DiscardHandler)}
 		c := newClock(cfg)
 		want := func(skew time.Duration) {
 			t.Helper()
 			c.now() // which has it read the file
 			synctest.Wait()
-			if got := time.Until(c.now()); got != skew || c.skewed() != skew {
-				t.Errorf("the clock is %v ahead and says %v, want %v", got, c.skewed(), skew)
+			if got := time.Until(c.now()); got != skew || c.currentSkew() != skew {
+				t.Errorf("the clock is %v ahead and says %v, want %v", got, c.currentSkew(), skew)
 			}
 		}
 		want(time.Hour)
@@ -36,17 +36,17 @@ func TestClock_FollowsItsFile(t *testing.T) {
 			want time.Duration
 		}{{"-200ms\n", -200 * time.Millisecond}, {"soon\n", -200 * time.Millisecond}, {"", time.Second}, {"0s", 0}} {
 			write(step.text)
-			time.Sleep(2 * skewEvery) // of the bubble's clock
+			time.Sleep(2 * skewReloadInterval) // of the bubble's clock
 			want(step.want)
 		}
 		if err := os.Remove(file); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(2 * skewEvery)
+		time.Sleep(2 * skewReloadInterval)
 		want(time.Second)
 		cfg.ClockSkewFile = ""
-		if c := newClock(cfg); c.skewed() != time.Second {
-			t.Errorf("without a file the skew is %v, want that of the config", c.skewed())
+		if c := newClock(cfg); c.currentSkew() != time.Second {
+			t.Errorf("without a file the skew is %v, want that of the config", c.currentSkew())
 		}
 	})
 }

@@ -29,7 +29,7 @@ type Config struct {
 	ClockSkewFile string
 
 	Writer           writer.Config // the writer's intervals and limits; New sets its other fields
-	KeepEvery        time.Duration // time between two rounds of the monitor. Defaults to 1 s
+	MonitorInterval  time.Duration // time between two rounds of the monitor. Defaults to 1 s
 	Heartbeat        time.Duration // heartbeat interval of the change feed. Defaults to 5 s
 	PartitionEntries uint64        // log entries per table partition; 0 selects the default of package store
 	Machine          Machine       // defaults to Postgres, JetStream, and the network and clock of the system
@@ -39,11 +39,11 @@ type Config struct {
 
 func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, state.HLC)
-	c.KeepEvery = cmp.Or(c.KeepEvery, time.Second)
+	c.MonitorInterval = cmp.Or(c.MonitorInterval, time.Second)
 	c.Reloads = cmp.Or(c.Reloads, &topology.Reloads{})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Machine == nil {
-		c.Machine = machine{}
+		c.Machine = realMachine{}
 	}
 	return c
 }

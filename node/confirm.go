@@ -12,11 +12,11 @@ import (
 
 // instanceConfirmer returns a function that checks, by the peer's /status, that instance is the peer's process id.
 // Older builds report no id, and are trusted.
-func (n *Node) confirm(peer string) func(ctx context.Context, instance string) error {
+func (n *Node) instanceConfirmer(peer string) func(ctx context.Context, instance string) error {
 	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // no timeout, because ctx has a deadline
 	return func(ctx context.Context, instance string) error {
 		var s region.Status
-		if err := request.GetJSON(ctx, via, "http://"+n.address(peer), "/status", &s); err != nil {
+		if err := request.GetJSON(ctx, via, "http://"+n.peerAddress(peer), "/status", &s); err != nil {
 			return fmt.Errorf("ask %s for its process: %w", peer, err)
 		}
 		if s.Instance != "" && s.Instance != instance {

@@ -16,7 +16,7 @@ import (
 
 // hasty makes a region purge entries and idempotency keys after a few seconds.
 func hasty(c *node.Config) {
-	c.KeepEvery = 100 * time.Millisecond
+	c.MonitorInterval = 100 * time.Millisecond
 	limit(c, func(r *topology.Retention) { r.LogAge, r.Idempotency = 5*time.Second, 2*time.Second })
 }
 

@@ -96,7 +96,7 @@ func TestFeed_TellsEveryChange(t *testing.T) {
 	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		c.Heartbeat = 200 * time.Millisecond
 	}})
-	router := route(t, w.Topology)
+	router := streamEndpoint(t, w.Topology)
 	t.Run("each class", func(t *testing.T) { tellEachClass(t, w) })
 	t.Run("deletions", func(t *testing.T) { tellDeletions(t, w) })
 	t.Run("pinned", func(t *testing.T) { tellPinned(t, w, router) })

@@ -22,7 +22,7 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	add("topology", view.TopologyMismatch(), "Give all regions and routers the same topology.yaml, and reload them.")
 	detail, remedy := n.pinProblem(view)
 	add("pins", detail, remedy)
-	for _, l := range n.peers() {
+	for _, l := range n.peerLinks() {
 		if l.applier != nil {
 			problems = append(problems, l.applier.Problems()...)
 		}

@@ -17,33 +17,33 @@ import (
 // applier.
 type link struct {
 	Peer
-	route   route
-	applier *applier.Applier
-	metrics *prometheus.Registry // the applier's metrics
-	stop    context.CancelFunc   // stops the applier; nil until start is called
-	removed time.Time            // when the peer was removed from topology.yaml; zero while it is listed
-	stopped chan struct{}
+	endpoint  streamEndpoint
+	applier   *applier.Applier
+	metrics   *prometheus.Registry // the applier's metrics
+	stop      context.CancelFunc   // stops the applier; nil until start is called
+	removedAt time.Time            // when the peer was removed from topology.yaml; zero while it is listed
+	stopped   chan struct{}
 }
 
 // streamEndpoint holds the address and credentials for a peer's stream.
-type route struct {
+type streamEndpoint struct {
 	name, address      string
 	world, credentials string // namespace and credentials file, if the peer uses a NATS cluster
 	clustered          bool
 }
 
-func (n *Node) routes(t *topology.Topology) (all []route) {
+func (n *Node) streamEndpoints(t *topology.Topology) (all []streamEndpoint) {
 	for _, name := range t.Peers(n.cfg.Region) {
-		all = append(all, n.routeTo(name, t))
+		all = append(all, n.streamEndpointOf(name, t))
 	}
 	if t.Witness != nil {
-		all = append(all, n.routeTo(region.Witness, t))
+		all = append(all, n.streamEndpointOf(region.Witness, t))
 	}
 	return all
 }
 
-func (n *Node) routeTo(name string, t *topology.Topology) route {
-	r := route{name: name, address: t.Address(n.cfg.Region, name, topology.NATS)}
+func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoint {
+	r := streamEndpoint{name: name, address: t.Address(n.cfg.Region, name, topology.NATS)}
 	if c, ok := t.Cluster(name); ok {
 		r.world, r.credentials, r.clustered = c.World, c.Credentials, true
 	}
@@ -51,24 +51,24 @@ func (n *Node) routeTo(name string, t *topology.Topology) route {
 }
 
 // connect creates a link to the peer at r. The connection is established in the background.
-func (n *Node) connect(r route) (*link, error) {
+func (n *Node) connect(r streamEndpoint) (*link, error) {
 	c := stream.PeerConfig{
 		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,
 		Trust: n.trust, OnReport: n.tracker.Observe, Logger: n.cfg.Logger,
 	}
 	if r.clustered {
-		c.ConfirmInstance = n.confirm(r.name)
+		c.ConfirmInstance = n.instanceConfirmer(r.name)
 	}
-	peer, err := n.cfg.Machine.Peer(c)
+	peer, err := n.cfg.Machine.DialPeer(c)
 	if err != nil {
 		return nil, err
 	}
-	l := &link{Peer: peer, route: r, metrics: prometheus.NewRegistry()}
+	l := &link{Peer: peer, endpoint: r, metrics: prometheus.NewRegistry()}
 	if r.name == region.Witness {
 		return l, nil
 	}
 	l.applier, err = applier.New(applier.Config{
-		Peer: r.name, Address: n.address, Head: positions{n.tracker}.PeerHead, Dial: n.dial(), Logger: n.cfg.Logger,
+		Peer: r.name, Address: n.peerAddress, Head: positions{n.tracker}.PeerHead, Dial: n.peerDialer(), Logger: n.cfg.Logger,
 	}, peer, n.writer, l.metrics)
 	if err != nil {
 		peer.Close()

@@ -23,10 +23,10 @@ import (
 // Machine provides a region's clock, database, streams and listener. The simulation substitutes its own implementation.
 type Machine interface {
 	Now() time.Time
-	Store(ctx context.Context, cfg store.Config) (Store, error)
-	Serve(cfg stream.Config) (Stream, error)
-	Join(cfg stream.ClusterConfig) (Stream, error)
-	Peer(cfg stream.PeerConfig) (Peer, error)
+	OpenStore(ctx context.Context, cfg store.Config) (Store, error)
+	ServeStream(cfg stream.Config) (Stream, error)
+	ConnectCluster(cfg stream.ClusterConfig) (Stream, error)
+	DialPeer(cfg stream.PeerConfig) (Peer, error)
 	Listen(address string) (net.Listener, error)
 }
 
@@ -74,11 +74,11 @@ type Peer interface {
 }
 
 // realMachine implements Machine with Postgres, JetStream, and the system's network and clock.
-type machine struct{}
+type realMachine struct{}
 
-func (machine) Now() time.Time { return time.Now() }
+func (realMachine) Now() time.Time { return time.Now() }
 
-func (machine) Store(ctx context.Context, cfg store.Config) (Store, error) {
+func (realMachine) OpenStore(ctx context.Context, cfg store.Config) (Store, error) {
 	s, err := store.Open(ctx, cfg)
 	if err != nil {
 		return nil, err
@@ -86,12 +86,14 @@ func (machine) Store(ctx context.Context, cfg store.Config) (Store, error) {
 	return writer.Postgres{Store: s}, nil
 }
 
-func (machine) Serve(cfg stream.Config) (Stream, error) { return served(stream.Serve(cfg)) }
-func (machine) Join(cfg stream.ClusterConfig) (Stream, error) {
-	return served(stream.ConnectCluster(cfg))
+func (realMachine) ServeStream(cfg stream.Config) (Stream, error) {
+	return adaptServer(stream.Serve(cfg))
+}
+func (realMachine) ConnectCluster(cfg stream.ClusterConfig) (Stream, error) {
+	return adaptServer(stream.ConnectCluster(cfg))
 }
 
-func (machine) Peer(cfg stream.PeerConfig) (Peer, error) {
+func (realMachine) DialPeer(cfg stream.PeerConfig) (Peer, error) {
 	p, err := stream.Dial(cfg)
 	if err != nil {
 		return nil, err
@@ -99,15 +101,15 @@ func (machine) Peer(cfg stream.PeerConfig) (Peer, error) {
 	return applier.Stream{Peer: p}, nil
 }
 
-func (machine) Listen(address string) (net.Listener, error) { return net.Listen("tcp", address) }
+func (realMachine) Listen(address string) (net.Listener, error) { return net.Listen("tcp", address) }
 
-type server struct{ *stream.Server }
+type streamAdapter struct{ *stream.Server }
 
-func served(s *stream.Server, err error) (Stream, error) {
+func adaptServer(s *stream.Server, err error) (Stream, error) {
 	if err != nil {
 		return nil, err
 	}
-	return server{s}, nil
+	return streamAdapter{s}, nil
 }
 
-func (s server) Log(origin crdt.Origin) Log { return s.Server.Log(origin) }
+func (s streamAdapter) Log(origin crdt.Origin) Log { return s.Server.Log(origin) }

@@ -16,12 +16,12 @@ var us, eu = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoc
 // 10 bytes.
 func measured(peers ...position.PeerState) *measurement {
 	m := &measurement{
-		own: us, stored: crdt.Vector{us: 199, eu: 100}, floors: crdt.Vector{us: 100, eu: 1},
-		logs: map[crdt.Origin]int64{us: 1000, eu: 1000}, peers: peers,
-		held: map[string]int64{}, gain: map[string]float64{},
+		ownLog: us, stored: crdt.Vector{us: 199, eu: 100}, floors: crdt.Vector{us: 100, eu: 1},
+		logBytes: map[crdt.Origin]int64{us: 1000, eu: 1000}, peers: peers,
+		heldBytes: map[string]int64{}, heldGrowth: map[string]float64{},
 	}
 	for _, p := range peers {
-		m.held[p.Region] = m.kept(p.Applied)
+		m.heldBytes[p.Region] = m.retainedBytes(p.Applied)
 	}
 	return m
 }
@@ -45,7 +45,7 @@ func TestMeasurement_KeptIsWhatAPeerLacks(t *testing.T) {
 		ofUs, ofEu uint64
 		want       int64
 	}{{199, 100, 0}, {198, 100, 10}, {199, 40, 600}, {149, 90, 600}, {50, 100, 1000}, {300, 100, 0}} {
-		if got := measured(at("ap", c.ofUs, c.ofEu)).held["ap"]; got != c.want {
+		if got := measured(at("ap", c.ofUs, c.ofEu)).heldBytes["ap"]; got != c.want {
 			t.Errorf("%d bytes are kept for a peer at us=%d,eu=%d, want %d", got, c.ofUs, c.ofEu, c.want)
 		}
 	}
@@ -68,7 +68,7 @@ func TestMeasurement_NamesThePeerThatMostIsKeptFor(t *testing.T) {
 		{[]position.PeerState{at("eu", 190, 100), at("ap", 195, 0), out}, ""},
 		{[]position.PeerState{at("eu", 189, 100), at("ap", 195, 0), out}, "eu"},
 	} {
-		if got := measured(c.peers...).blocker(then, own); got != c.want {
+		if got := measured(c.peers...).blockingPeer(then, own); got != c.want {
 			t.Errorf("%q holds the outbox back, want %q: %+v", got, c.want, c.peers)
 		}
 	}
@@ -90,11 +90,11 @@ func TestMeasurement_ForecastsTheFirstLimit(t *testing.T) {
 		{silent(at("ap", 149, 90), 2*time.Hour), 2, 0},
 	} {
 		m := measured(at("eu", 199, 100), c.peer)
-		m.gain["ap"] = c.gain
-		if got := m.left(limits, "ap"); math.Abs(got-c.want) > 0.1 {
+		m.heldGrowth["ap"] = c.gain
+		if got := m.secondsUntilDeregistered(limits, "ap"); math.Abs(got-c.want) > 0.1 {
 			t.Errorf("%.1f s are left, want %.1f: %+v at %v bytes/s", got, c.want, c.peer, c.gain)
 		}
-		if got := m.left(limits, ""); got != -1 {
+		if got := m.secondsUntilDeregistered(limits, ""); got != -1 {
 			t.Errorf("%.1f s are left with nobody behind", got)
 		}
 	}

@@ -8,27 +8,27 @@ import (
 )
 
 // metricsCollector exports the state of the tracker, the monitor and the garbage collector to Prometheus.
-type collector struct{ node *Node }
+type metricsCollector struct{ node *Node }
 
 // Describe implements prometheus.Collector.
-func (c collector) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, ch) }
+func (c metricsCollector) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, ch) }
 
 // Collect implements prometheus.Collector.
-func (c collector) Collect(ch chan<- prometheus.Metric) {
+func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(name, help string, value float64, labels prometheus.Labels) {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_"+name, help, nil, labels), prometheus.GaugeValue, value)
 	}
-	c.region(gauge)
-	c.peers(gauge)
-	c.logs(gauge)
-	c.space(gauge)
+	c.collectRegion(gauge)
+	c.collectPeers(gauge)
+	c.collectLogs(gauge)
+	c.collectSpace(gauge)
 	for _, job := range c.node.gc.Status() {
 		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
-		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", number(job.WaitsFor != ""), task)
+		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", boolToFloat(job.WaitsFor != ""), task)
 	}
-	if written := c.node.keeper.space.Load().written; written > 0 {
+	if written := c.node.keeper.space.Load().walBytesWritten; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",
 			"What the database has written to its write-ahead log, since its cluster was made.", nil, nil), prometheus.CounterValue, float64(written))
 	}
@@ -36,29 +36,29 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 
 type gaugeFunc func(name, help string, value float64, labels prometheus.Labels)
 
-func (c collector) region(gauge gaugeFunc) {
+func (c metricsCollector) collectRegion(gauge gaugeFunc) {
 	n := c.node
 	ready, _ := n.tracker.Ready()
-	gauge("ready", "1 if the region serves clients.", number(ready), nil)
+	gauge("ready", "1 if the region serves clients.", boolToFloat(ready), nil)
 	view := n.tracker.View()
-	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", number(view.WhyStalled() != ""), nil)
-	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", number(view.TopologyMismatch() != ""), nil)
+	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", boolToFloat(view.WhyStalled() != ""), nil)
+	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", boolToFloat(view.TopologyMismatch() != ""), nil)
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
-	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", number(n.undecided() == ""), nil)
+	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", boolToFloat(n.undecided() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 
-func (c collector) peers(gauge gaugeFunc) {
+func (c metricsCollector) collectPeers(gauge gaugeFunc) {
 	for _, p := range c.node.tracker.View().Peers() {
 		peer := prometheus.Labels{"peer": p.Region}
-		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", number(p.Registered), peer)
-		gauge("peer_reachable", "1 if the peer has reported within 5 s.", number(p.Reachable), peer)
+		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", boolToFloat(p.Registered), peer)
+		gauge("peer_reachable", "1 if the peer has reported within 5 s.", boolToFloat(p.Reachable), peer)
 		gauge("peer_silent_seconds", "Time since the peer's last report.", p.Silent.Seconds(), peer)
 		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.View().ClockOffset(p.Region).Seconds(), peer)
 	}
 }
 
-func (c collector) logs(gauge gaugeFunc) {
+func (c metricsCollector) collectLogs(gauge gaugeFunc) {
 	for log, lag := range c.node.tracker.View().Lag() {
 		origin := prometheus.Labels{"origin": log.String()}
 		gauge("lag_entries", "Entries of another log that are not applied here.", float64(lag.Entries), origin)
@@ -82,9 +82,9 @@ func (c collector) logs(gauge gaugeFunc) {
 	}
 }
 
-func (c collector) space(gauge gaugeFunc) {
+func (c metricsCollector) collectSpace(gauge gaugeFunc) {
 	space := c.node.keeper.space.Load()
-	for peer, bytes := range space.held {
+	for peer, bytes := range space.heldBytes {
 		gauge("peer_held_bytes", "Bytes of the logs that are retained because the peer has not applied them.", float64(bytes), prometheus.Labels{"peer": peer})
 	}
 	for _, s := range space.stores {
@@ -100,8 +100,8 @@ func (c collector) space(gauge gaugeFunc) {
 		} else {
 			gauge("space_bytes", "Size of a store in bytes.", float64(s.Size), store)
 		}
-		for peer := range space.held {
-			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", number(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
+		for peer := range space.heldBytes {
+			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", boolToFloat(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
 		}
 		left := s.RunsOutSeconds
 		if left < 0 {
@@ -111,7 +111,7 @@ func (c collector) space(gauge gaugeFunc) {
 	}
 }
 
-func number(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -29,34 +29,34 @@ import (
 
 // Node is one region. Create it with New, then call Run once.
 type Node struct {
-	cfg      Config
-	here     topology.Region // this region's entry in the topology, with its listen addresses
-	started  time.Time
-	instance string // unique id of this process
-	clock    *clock
-	registry *prometheus.Registry
-	topology atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
-	links    atomic.Pointer[[]*link]
-	parting  []*link // links to removed regions whose logs are still being read; accessed only by runLinks
-	trust    *trust.Trust
-	store    Store
-	tracker  *position.Tracker
-	election *election.Election
-	writer   *writer.Writer
-	feed     *feed.Feed
-	stream   Stream
-	relay    *applier.Relay
-	seeder   *bootstrap.Seeder
-	shipper  *shipper.Shipper
-	keeper   *keeper
-	gc       *gc.Collector
-	handles  *handles.Handles
-	eraser   *eraser.Eraser
-	listener net.Listener
-	api      *api.API
+	cfg         Config
+	localRegion topology.Region // this region's entry in the topology, with its listen addresses
+	started     time.Time
+	instance    string // unique id of this process
+	clock       *clock
+	registry    *prometheus.Registry
+	topology    atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
+	links       atomic.Pointer[[]*link]
+	parting     []*link // links to removed regions whose logs are still being read; accessed only by runLinks
+	trust       *trust.Trust
+	store       Store
+	tracker     *position.Tracker
+	election    *election.Election
+	writer      *writer.Writer
+	feed        *feed.Feed
+	stream      Stream
+	relay       *applier.Relay
+	seeder      *bootstrap.Seeder
+	shipper     *shipper.Shipper
+	keeper      *keeper
+	gc          *gc.Collector
+	handles     *handles.Handles
+	eraser      *eraser.Eraser
+	listener    net.Listener
+	api         *api.API
 
-	loading chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
-	loaded  bool
+	peerLoadLock chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
+	peersLoaded  bool
 }
 
 // New opens the region's parts and binds its addresses. It waits neither for the database nor for a
@@ -68,7 +68,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	cfg.Logger = trace.RateLimited(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
-	n := &Node{cfg: cfg, here: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), loading: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg, localRegion: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	defer func() {
@@ -84,12 +84,12 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.keeper = newKeeper(n)
 	n.openWriter()
-	for _, open := range []func() error{n.openStream, func() error { return n.takeUp(cfg.Topology) }, n.openRelay, n.openAPI} {
+	for _, open := range []func() error{n.openStream, func() error { return n.applyTopology(cfg.Topology) }, n.openCatchUp, n.openAPI} {
 		if err := open(); err != nil {
 			return nil, err
 		}
 	}
-	n.registry.MustRegister(collector{n})
+	n.registry.MustRegister(metricsCollector{n})
 	return n, nil
 }
 
@@ -101,11 +101,11 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	loops := []func(context.Context) error{
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
-		n.writer.Run, n.ship, n.relay.Run, n.seeder.Run,
+		n.writer.Run, n.runShipper, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
-		n.keeper.run, n.retain,
+		n.keeper.run, n.runRetention,
 		n.election.Run,
-		n.follow,
+		n.runLinks,
 		n.trust.Watch,
 	}
 	var g run.Group
@@ -127,21 +127,21 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 		return false
 	}
 	select {
-	case n.loading <- struct{}{}:
-		defer func() { <-n.loading }()
+	case n.peerLoadLock <- struct{}{}:
+		defer func() { <-n.peerLoadLock }()
 	case <-ctx.Done():
 		return false
 	}
-	for !n.loaded {
+	for !n.peersLoaded {
 		peers, err := n.store.Peers(ctx, n.topology.Load().Peers(n.cfg.Region))
 		for _, p := range peers {
 			n.tracker.RestorePeer(p.Region, p.Registered, p.Reported, p.Stored, p.Applied)
 		}
-		if n.loaded = err == nil; n.loaded {
+		if n.peersLoaded = err == nil; n.peersLoaded {
 			break
 		}
 		n.cfg.Logger.Warn("the table peer cannot be read; nothing is shipped or cleaned up until it can", "err", err)
-		if !pause(ctx, n.cfg.KeepEvery) {
+		if !sleep(ctx, n.cfg.MonitorInterval) {
 			return false
 		}
 	}
@@ -154,7 +154,7 @@ func (n *Node) Close() {
 	if n.listener != nil {
 		_ = n.listener.Close()
 	}
-	for _, l := range n.peers() {
+	for _, l := range n.peerLinks() {
 		l.Close()
 	}
 	if n.handles != nil {

@@ -39,7 +39,7 @@ func (n *Node) openTrust() (err error) {
 
 // peerDialer returns the dial function for other regions' HTTP interfaces. If it is nil, each component uses its own
 // default.
-func (n *Node) dial() trust.Dial {
+func (n *Node) peerDialer() trust.Dial {
 	base := n.cfg.Dial
 	if base == nil && n.trust.Secures() {
 		base = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
@@ -48,7 +48,7 @@ func (n *Node) dial() trust.Dial {
 }
 
 func (n *Node) openStore(ctx context.Context) (err error) {
-	n.store, err = n.cfg.Machine.Store(ctx, store.Config{
+	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.PartitionEntries,
 		PartitionBytes: max(n.cfg.Topology.Retention.PeerBytes/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
 	})
@@ -71,11 +71,11 @@ func (n *Node) openWriter() {
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish
-	n.openCollector(c)
+	n.openWriterAndGC(c)
 }
 
 // openWriterAndGC creates the writer, and the garbage collector that runs while the writer has a database session.
-func (n *Node) openCollector(c writer.Config) {
+func (n *Node) openWriterAndGC(c writer.Config) {
 	c.OnCommit = func(rows *state.Rows) { n.gc.Committed(rows) }
 	c.Background = func(ctx context.Context) {
 		if n.waitOpen(ctx) {
@@ -88,9 +88,9 @@ func (n *Node) openCollector(c writer.Config) {
 
 // runRetention deletes old log entries and rows. It runs even while the writer has no database session, because a full
 // disk may be the cause.
-func (n *Node) retain(ctx context.Context) error {
+func (n *Node) runRetention(ctx context.Context) error {
 	if n.waitOpen(ctx) {
-		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})
+		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.MonitorInterval, Deletable: n.keeper.deletable})
 	}
 	return nil
 }
@@ -99,13 +99,13 @@ func (n *Node) retain(ctx context.Context) error {
 func (n *Node) openStream() (err error) {
 	streamBytes := n.cfg.Topology.Retention.StreamBytes
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
-		n.stream, err = n.cfg.Machine.Join(stream.ClusterConfig{
+		n.stream, err = n.cfg.Machine.ConnectCluster(stream.ClusterConfig{
 			Region: n.cfg.Region, World: c.World, Instance: n.instance, URL: c.URL(), Credentials: c.Credentials,
 			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
-		n.stream, err = n.cfg.Machine.Serve(stream.Config{
-			Region: n.cfg.Region, Listen: n.here.NATS, Monitor: n.here.Monitor, StoreDir: n.cfg.StoreDir,
+		n.stream, err = n.cfg.Machine.ServeStream(stream.Config{
+			Region: n.cfg.Region, Listen: n.localRegion.NATS, Monitor: n.localRegion.Monitor, StoreDir: n.cfg.StoreDir,
 			StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	}
@@ -119,8 +119,8 @@ func (n *Node) openStream() (err error) {
 }
 
 // openCatchUp creates the relay and the bootstrapper, which fetch the data that the peers' streams cannot deliver.
-func (n *Node) openRelay() (err error) {
-	c := applier.RelayConfig{Address: n.address, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.dial(), Logger: n.cfg.Logger}
+func (n *Node) openCatchUp() (err error) {
+	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
 		c.After = relay.After
 	}
@@ -128,19 +128,19 @@ func (n *Node) openRelay() (err error) {
 		return err
 	}
 	n.seeder, err = bootstrap.New(bootstrap.Config{
-		Region: n.cfg.Region, Address: n.address, Dial: n.dial(), Registerer: n.registry, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, Address: n.peerAddress, Dial: n.peerDialer(), Registerer: n.registry, Logger: n.cfg.Logger,
 	}, n.tracker, n.writer)
 	return err
 }
 
 // peerAddress returns the address at which this region reaches the HTTP interface of the region name.
-func (n *Node) address(name string) string {
+func (n *Node) peerAddress(name string) string {
 	return n.topology.Load().Address(n.cfg.Region, name, topology.HTTP)
 }
 
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
-		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.dial(), Registerer: n.registry},
+		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.peerDialer(), Registerer: n.registry},
 		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
@@ -151,12 +151,12 @@ func (n *Node) openAPI() (err error) {
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.Check,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
-		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, Count: n.eraser.Count,
-		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freeze,
+		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.readLog, Feed: n.feed,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, Count: n.eraser.Count,
+		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
 		Stall: func() string { return n.tracker.View().WhyStalled() },
 	})
-	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {
+	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
 	}
 	return nil

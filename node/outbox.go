@@ -13,7 +13,7 @@ import (
 // readLog reads entries of log from the database. For the region's current log it returns only entries that the writer
 // knows to be durable. The database can show an entry earlier, while its write may still be reported to the client as
 // failed (I1).
-func (n *Node) log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+func (n *Node) readLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := n.store.Log(ctx, log, from, maxBytes)
 	local := n.tracker.Local()
 	switch {
@@ -34,7 +34,7 @@ type outbox struct {
 }
 
 func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
-	records, err := o.node.log(ctx, o.origin, seq+1, maxBytes)
+	records, err := o.node.readLog(ctx, o.origin, seq+1, maxBytes)
 	for i, r := range records {
 		records[i].Traced = o.node.writer.Traced(region.Position{Origin: o.origin, Seq: r.Seq})
 	}

@@ -13,7 +13,7 @@ import (
 
 // updateRegistrations de-registers peers that exceed a retention limit, and registers peers again that can resume from
 // the retained log.
-func (k *keeper) register(m *measurement) {
+func (k *keeper) updateRegistrations(m *measurement) {
 	for _, p := range m.peers {
 		registered, why := m.judge(k.node.cfg.Topology.Retention, p)
 		if registered == p.Registered {
@@ -32,26 +32,28 @@ func (k *keeper) register(m *measurement) {
 // peer must be below half of the byte limit to return, because its backlog also shrinks when the entries that it needs
 // are deleted.
 func (m *measurement) judge(limits topology.Retention, p position.PeerState) (registered bool, why string) {
-	held := m.held[p.Region]
+	held := m.heldBytes[p.Region]
 	switch {
-	case away(p) > limits.PeerAge:
-		return false, fmt.Sprintf("it was away for %s", away(p).Round(time.Second))
+	case timeSinceReport(p) > limits.PeerAge:
+		return false, fmt.Sprintf("it was away for %s", timeSinceReport(p).Round(time.Second))
 	case held > limits.PeerBytes:
 		return false, fmt.Sprintf("%s of the logs were kept for it", humanize.IBytes(uint64(held)))
 	case p.Registered:
 		return true, ""
 	}
-	readsOn := p.Stored[m.own]+1 >= m.floors[m.own] // this region's log still has the next entry that the peer needs
+	readsOn := p.Stored[m.ownLog]+1 >= m.floors[m.ownLog] // this region's log still has the next entry that the peer needs
 	return p.Heard && p.Reachable && held <= limits.PeerBytes/2 && readsOn, ""
 }
 
 // timeSinceReport returns the time since p's last report, but at most the time since this process started.
-func away(p position.PeerState) time.Duration { return min(time.Since(p.Reported), p.Silent) }
+func timeSinceReport(p position.PeerState) time.Duration {
+	return min(time.Since(p.Reported), p.Silent)
+}
 
 // retainedBytes estimates the size of the stored log entries that applied does not cover. It assumes that all entries
 // of a log have the same size.
-func (m *measurement) kept(applied crdt.Vector) (bytes int64) {
-	for log, total := range m.logs {
+func (m *measurement) retainedBytes(applied crdt.Vector) (bytes int64) {
+	for log, total := range m.logBytes {
 		first, last := m.floors[log], m.stored[log]
 		missing := last - min(last, max(applied[log], first-1))
 		if missing > 0 {

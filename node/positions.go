@@ -21,8 +21,8 @@ func (p positions) RoutesTo(name string) []string          { return p.View().Rou
 func (p positions) PeersWithout(f region.Feature) []string { return p.View().PeersWithout(f) }
 func (p positions) NumRegistered() int                     { return p.View().NumRegistered() }
 func (p positions) WorldClock() time.Time                  { return p.View().WorldClock() }
-func (p positions) Alone() bool                            { return p.View().Isolated() }
-func (p positions) Disagreement() string                   { return p.View().TopologyMismatch() }
+func (p positions) Isolated() bool                         { return p.View().Isolated() }
+func (p positions) TopologyMismatch() string               { return p.View().TopologyMismatch() }
 func (p positions) PeerHead(name string) region.Position   { return p.View().PeerHead(name) }
 func (p positions) Departed(name string) bool              { return p.View().Departed(name) }
 func (p positions) CanSettle() bool                        { return p.View().CanSettle() }

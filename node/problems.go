@@ -27,7 +27,7 @@ func (n *Node) clockProblems() []region.Problem {
 		direction = "behind"
 	}
 	remedy := "Check NTP on the machines of all regions with `timedatectl`. No restart is needed."
-	if n.clock.skewed() != 0 {
+	if n.clock.currentSkew() != 0 {
 		remedy = "Remove the skew that was set by --clock-skew, clock.skew in topology.yaml, or `pangea chaos`."
 	}
 	detail := fmt.Sprintf("the clock of %s is %.0f s %s the other regions", n.cfg.Region, lead.Abs().Seconds(), direction)
@@ -35,13 +35,13 @@ func (n *Node) clockProblems() []region.Problem {
 }
 
 // logClockProblem logs when clockProblems starts or stops reporting a problem.
-func (k *keeper) logClock() {
+func (k *keeper) logClockProblem() {
 	problems := k.node.clockProblems()
 	switch {
-	case problems != nil && !k.clockOff:
+	case problems != nil && !k.clockWarned:
 		k.node.cfg.Logger.Warn(problems[0].Detail, "remedy", problems[0].Remedy)
-	case problems == nil && k.clockOff:
+	case problems == nil && k.clockWarned:
 		k.node.cfg.Logger.Info("the clock agrees with those of the other regions again")
 	}
-	k.clockOff = problems != nil
+	k.clockWarned = problems != nil
 }

@@ -14,9 +14,9 @@ import (
 )
 
 var (
-	errUnreadable = errors.New("the stream cannot be read")
+	errStreamUnreadable = errors.New("the stream cannot be read")
 	// errGapUnreachable means that entries of the stream follow a gap that no reachable peer can fill.
-	errOutOfReach = errors.New("no reachable region has the entries before it")
+	errGapUnreachable = errors.New("no reachable region has the entries before it")
 )
 
 const (
@@ -29,11 +29,11 @@ const (
 // ctx ends. Meanwhile peers read the current log from /log, and the region serves no clients (I13), unless
 // serveIfReplayBlocked allows it.
 func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
-	s := &salvage{node: n, log: n.stream.Log(own), own: own}
+	s := &salvage{node: n, log: n.stream.Log(own), currentLog: own}
 	wait, since := salvagePause, time.Now()
 	for logged := false; ctx.Err() == nil; logged = true {
-		found := s.found
-		err := s.read(ctx)
+		found := s.numRecovered
+		err := s.replayRemaining(ctx)
 		if err == nil {
 			n.tracker.Salvaged(own, true)
 			break
@@ -42,49 +42,49 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 		if !logged && ctx.Err() == nil {
 			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
 		}
-		if s.found > found {
+		if s.numRecovered > found {
 			wait = salvagePause
 		}
-		pause(ctx, wait)
+		sleep(ctx, wait)
 		wait = min(2*wait, salvageMaxPause)
 	}
-	if s.found > 0 {
-		n.cfg.Logger.Info("stored entries that only the previous stream had", region.LogAttr(own), "entries", s.found)
+	if s.numRecovered > 0 {
+		n.cfg.Logger.Info("stored entries that only the previous stream had", region.LogAttr(own), "entries", s.numRecovered)
 	}
 }
 
 // serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) excuse(own crdt.Origin, since time.Time, err error) {
-	if errors.Is(err, errUnreadable) && time.Since(since) > evidencePatience || errors.Is(err, errOutOfReach) {
+	if errors.Is(err, errStreamUnreadable) && time.Since(since) > evidencePatience || errors.Is(err, errGapUnreachable) {
 		n.tracker.Salvaged(own, false)
 	}
 }
 
 type salvage struct {
-	node  *Node
-	log   Log
-	own   crdt.Origin // the region's current log, whose entries are not replayed
-	found int
+	node         *Node
+	log          Log
+	currentLog   crdt.Origin // the region's current log, whose entries are not replayed
+	numRecovered int
 }
 
 // replayRemaining delivers the stream's entries that the database does not store yet.
-func (s *salvage) read(ctx context.Context) error {
-	tail, err := s.node.tail(ctx, s.own)
-	if err != nil || tail.Origin == s.own {
+func (s *salvage) replayRemaining(ctx context.Context) error {
+	tail, err := s.node.streamTail(ctx, s.currentLog)
+	if err != nil || tail.Origin == s.currentLog {
 		return err
 	}
 	stored, _ := s.node.writer.Stored(tail.Origin)
 	var run []*region.Entry
 	for r, err := range s.log.Records(ctx, stored+1) {
 		if err != nil {
-			return fmt.Errorf("%w: %w", errUnreadable, err)
+			return fmt.Errorf("%w: %w", errStreamUnreadable, err)
 		}
 		e, err := region.Decode(r.Payload)
-		if err != nil || e.Origin == s.own {
+		if err != nil || e.Origin == s.currentLog {
 			continue // skip a damaged entry; the writer detects the resulting gap
 		}
-		if len(run) == salvageEntries || !continues(run, e) {
+		if len(run) == salvageEntries || !continuesRun(run, e) {
 			if err := s.deliver(ctx, run); err != nil {
 				return err
 			}
@@ -96,7 +96,7 @@ func (s *salvage) read(ctx context.Context) error {
 }
 
 // continuesRun reports whether run is empty, or e directly follows its last entry in the same log and checksum chain.
-func continues(run []*region.Entry, e *region.Entry) bool {
+func continuesRun(run []*region.Entry, e *region.Entry) bool {
 	if len(run) == 0 {
 		return true
 	}
@@ -117,11 +117,11 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
 		return p.Reachable && (!p.Heard || p.Stored[log] > before) // this peer may have the missing entries
 	}) {
-		err = fmt.Errorf("%w: %w", errOutOfReach, err)
+		err = fmt.Errorf("%w: %w", errGapUnreachable, err)
 	}
 	awaited := slices.ContainsFunc(peers, func(p position.PeerState) bool { return p.Registered && !p.Reachable })
 	switch {
-	case errors.Is(err, region.ErrFork), errors.Is(err, errOutOfReach) && !awaited:
+	case errors.Is(err, region.ErrFork), errors.Is(err, errGapUnreachable) && !awaited:
 		s.node.cfg.Logger.Error("entries of the previous stream cannot be stored",
 			region.LogAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
 		return nil
@@ -129,12 +129,12 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 		return err
 	}
 	after, _ := s.node.writer.Stored(log)
-	s.found += int(after - before) //nolint:gosec // a run's length
+	s.numRecovered += int(after - before) //nolint:gosec // a run's length
 	return nil
 }
 
 // sleep waits for d. It returns false if ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
+func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
 		return true

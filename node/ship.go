@@ -14,7 +14,7 @@ import (
 
 // runShipper ships the region's log, one epoch after another. Before each epoch it replays any entries of an earlier
 // epoch that the stream still holds.
-func (n *Node) ship(ctx context.Context) error {
+func (n *Node) runShipper(ctx context.Context) error {
 	if !n.waitOpen(ctx) {
 		return nil
 	}
@@ -23,16 +23,16 @@ func (n *Node) ship(ctx context.Context) error {
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
 		if !local.Log.Permits(recovery.Ship) { // wait for the rollback check: a stream rebuilt from the database would always match it (I18)
-			pause(ctx, examinePause)
+			sleep(ctx, streamCheckPollInterval)
 			continue
 		}
 		if local.Head.Seq == 0 {
 			unused = local.Origin
 		}
-		tail, err := n.tail(ctx, local.Origin)
+		tail, err := n.streamTail(ctx, local.Origin)
 		if err != nil {
 			n.excuse(local.Origin, since, err)
-			pause(ctx, salvagePause)
+			sleep(ctx, salvagePause)
 			continue
 		}
 		if why := contradiction(tail, local.Origin, local.Head); why != "" {
@@ -58,19 +58,19 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
-		Origin: origin, Outbox: outbox{n, origin}, Stream: guarded{n.stream.Log(origin), n}, New: unused,
+		Origin: origin, Outbox: outbox{n, origin}, Stream: guardedLog{n.stream.Log(origin), n}, New: unused,
 	})
 }
 
 // guardedLog refuses to recreate a stream that shows that the database was rolled back under the running process,
 // because the stream may have the only copy of the lost entries. The writer will also detect the rollback, and start a
 // new epoch.
-type guarded struct {
+type guardedLog struct {
 	Log
 	node *Node
 }
 
-func (g guarded) Recreate(ctx context.Context, first uint64) error {
+func (g guardedLog) Recreate(ctx context.Context, first uint64) error {
 	tail, err := g.Tail(ctx)
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (g guarded) Recreate(ctx context.Context, first uint64) error {
 const evidencePatience = 3 * time.Second
 
 // streamCheckPollInterval is how often runShipper polls whether the writer has called checkStream.
-const examinePause = 20 * time.Millisecond
+const streamCheckPollInterval = 20 * time.Millisecond
 
 // checkStream compares the stream that the previous process left with the database, whose log origin ends at head, to
 // detect a rollback (I14). If the stream cannot be read in time it assumes a rollback, so the region starts a new epoch
@@ -98,7 +98,7 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 	ctx, cancel := context.WithTimeout(ctx, evidencePatience)
 	defer cancel()
 	for {
-		tail, err := n.tail(ctx, origin)
+		tail, err := n.streamTail(ctx, origin)
 		if err == nil {
 			why := contradiction(tail, origin, head)
 			// A stream that is being refilled may end long before the log did, so it cannot rule out a rollback (I18).
@@ -106,7 +106,7 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}
-		if !pause(ctx, salvagePause) {
+		if !sleep(ctx, salvagePause) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",
 				region.EntryAttr(origin, head.Seq), "err", err)
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}
@@ -116,7 +116,7 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 
 // freezeStock makes the region treat its database as rolled back, so that it opens a new escrow account. It returns the
 // previous account, whose units are now frozen.
-func (n *Node) freeze(ctx context.Context) (crdt.Origin, error) {
+func (n *Node) freezeStock(ctx context.Context) (crdt.Origin, error) {
 	for till := n.tracker.Local().Till; ; {
 		local := n.tracker.Local()
 		if local.Till != till {
@@ -129,10 +129,10 @@ func (n *Node) freeze(ctx context.Context) (crdt.Origin, error) {
 	}
 }
 
-func (n *Node) tail(ctx context.Context, origin crdt.Origin) (stream.Tail, error) {
+func (n *Node) streamTail(ctx context.Context, origin crdt.Origin) (stream.Tail, error) {
 	tail, err := n.stream.Log(origin).Tail(ctx)
 	if err != nil {
-		err = fmt.Errorf("%w: %w", errUnreadable, err)
+		err = fmt.Errorf("%w: %w", errStreamUnreadable, err)
 	}
 	return tail, err
 }

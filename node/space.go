@@ -20,46 +20,46 @@ import (
 
 // A measurement holds the region's storage sizes and the peers' progress at one point in time.
 type measurement struct {
-	own    crdt.Origin
-	stored crdt.Vector
-	floors crdt.Vector
-	logs   map[crdt.Origin]int64 // size of each log in bytes
-	rows   store.Counts
-	sizes  store.Sizes
-	peers  []position.PeerState
-	held   map[string]int64   // log bytes retained for each peer
-	gain   map[string]float64 // growth of heldBytes per second, by peer
+	ownLog     crdt.Origin
+	stored     crdt.Vector
+	floors     crdt.Vector
+	logBytes   map[crdt.Origin]int64 // size of each log in bytes
+	rows       store.Counts
+	sizes      store.Sizes
+	peers      []position.PeerState
+	heldBytes  map[string]int64   // log bytes retained for each peer
+	heldGrowth map[string]float64 // growth of heldBytes per second, by peer
 }
 
 // measure measures storage, updates the peers' registrations, and publishes the result for /status and the metrics.
 func (k *keeper) measure(ctx context.Context) error {
-	m, err := k.read(ctx)
+	m, err := k.takeMeasurement(ctx)
 	if err != nil {
 		return err
 	}
-	k.space.Store(&space{k.space.Load().stores, m.held, m.sizes.Written}) // publish the retained bytes before they cause a de-registration
-	k.register(m)
+	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.Written}) // publish the retained bytes before they cause a de-registration
+	k.updateRegistrations(m)
 	m.peers = k.node.tracker.View().Peers()
-	stores, err := k.describe(m)
+	stores, err := k.describeStores(m)
 	if err != nil {
 		return err
 	}
-	k.then = k.node.tracker.Local().Applied
-	k.space.Store(&space{stores, m.held, m.sizes.Written})
+	k.lastMeasuredApplied = k.node.tracker.Local().Applied
+	k.space.Store(&spaceUsage{stores, m.heldBytes, m.sizes.Written})
 	return nil
 }
 
-func (k *keeper) read(ctx context.Context) (_ *measurement, err error) {
+func (k *keeper) takeMeasurement(ctx context.Context) (_ *measurement, err error) {
 	local := k.node.tracker.Local()
 	m := &measurement{
-		own: local.Origin, stored: local.Stored, logs: map[crdt.Origin]int64{},
-		peers: k.node.tracker.View().Peers(), held: map[string]int64{}, gain: map[string]float64{},
+		ownLog: local.Origin, stored: local.Stored, logBytes: map[crdt.Origin]int64{},
+		peers: k.node.tracker.View().Peers(), heldBytes: map[string]int64{}, heldGrowth: map[string]float64{},
 	}
 	if m.floors, err = k.node.store.Floors(ctx); err != nil {
 		return nil, err
 	}
 	for log := range local.Stored {
-		if m.logs[log], err = k.node.store.LogSize(ctx, log); err != nil {
+		if m.logBytes[log], err = k.node.store.LogSize(ctx, log); err != nil {
 			return nil, err
 		}
 	}
@@ -70,24 +70,24 @@ func (k *keeper) read(ctx context.Context) (_ *measurement, err error) {
 		return nil, err
 	}
 	for _, p := range m.peers {
-		m.held[p.Region] = m.kept(p.Applied)
-		behind := k.behind[p.Region]
-		m.gain[p.Region] = behind.add(time.Now(), m.held[p.Region])
-		k.behind[p.Region] = behind
+		m.heldBytes[p.Region] = m.retainedBytes(p.Applied)
+		behind := k.peerBacklogs[p.Region]
+		m.heldGrowth[p.Region] = behind.add(time.Now(), m.heldBytes[p.Region])
+		k.peerBacklogs[p.Region] = behind
 	}
 	return m, nil
 }
 
 // describeStores returns the size, limit and forecast of each growing store. Only the logs, which are retained for
 // peers, and the disk can run out of space.
-func (k *keeper) describe(m *measurement) ([]region.Space, error) {
+func (k *keeper) describeStores(m *measurement) ([]region.Space, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
-	if m.rows.Tombstones > 0 && k.then != nil {
-		unsettled = k.node.tracker.View().PeerDelaying(k.then)
+	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
+		unsettled = k.node.tracker.View().PeerDelaying(k.lastMeasuredApplied)
 	}
 	stores := []region.Space{
-		k.logs(m, "outbox", func(log crdt.Origin) bool { return log == m.own }),
-		k.logs(m, "inbox", func(log crdt.Origin) bool { return log != m.own }),
+		k.describeLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),
+		k.describeLogs(m, "inbox", func(log crdt.Origin) bool { return log != m.ownLog }),
 		{
 			Name: "stream", Size: k.node.stream.Size(), Unit: "bytes", Limit: limits.StreamBytes,
 			BoundedBy: "purging its oldest entries, which the outbox keeps",
@@ -110,7 +110,7 @@ func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 		},
 	}
 	if dir := k.node.stream.Dir(); dir != "" {
-		disk, err := diskOf(dir)
+		disk, err := diskUsage(dir)
 		if err != nil {
 			return nil, err
 		}
@@ -128,7 +128,7 @@ func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 	return stores, nil
 }
 
-func diskOf(dir string) (region.Space, error) {
+func diskUsage(dir string) (region.Space, error) {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(dir, &s); err != nil {
 		return region.Space{}, fmt.Errorf("measure the disk of %s: %w", dir, err)
@@ -142,14 +142,14 @@ func diskOf(dir string) (region.Space, error) {
 }
 
 // describeLogs returns the space used by the store name, which consists of the logs for which belongs returns true.
-func (k *keeper) logs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
+func (k *keeper) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
 	limits := k.node.cfg.Topology.Retention
 	s := region.Space{
-		Name: name, Unit: "bytes", Limit: limits.PeerBytes, BlockedBy: m.blocker(k.then, belongs),
+		Name: name, Unit: "bytes", Limit: limits.PeerBytes, BlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
 		BoundedBy: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
 			humanize.IBytes(uint64(limits.PeerBytes)), limits.PeerAge),
 	}
-	for log, bytes := range m.logs {
+	for log, bytes := range m.logBytes {
 		if belongs(log) {
 			s.Size += bytes
 		}
@@ -159,16 +159,16 @@ func (k *keeper) logs(m *measurement, name string, belongs func(crdt.Origin) boo
 
 // blockingPeer returns the registered peer with the most retained bytes among those that are behind applied in a log
 // selected by belongs. It returns "" if no peer is behind.
-func (m *measurement) blocker(then crdt.Vector, belongs func(crdt.Origin) bool) string {
-	logs := slices.Collect(maps.Keys(then))
+func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
+	logs := slices.Collect(maps.Keys(applied))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {
-		return !p.Registered || !slices.ContainsFunc(logs, func(log crdt.Origin) bool { return belongs(log) && p.Applied[log] < then[log] })
+		return !p.Registered || !slices.ContainsFunc(logs, func(log crdt.Origin) bool { return belongs(log) && p.Applied[log] < applied[log] })
 	})
 	if len(behind) == 0 {
 		return ""
 	}
 	return slices.MaxFunc(behind, func(a, b position.PeerState) int {
-		return cmp.Or(cmp.Compare(m.held[a.Region], m.held[b.Region]), cmp.Compare(a.Silent, b.Silent))
+		return cmp.Or(cmp.Compare(m.heldBytes[a.Region], m.heldBytes[b.Region]), cmp.Compare(a.Silent, b.Silent))
 	}).Region
 }
 
@@ -179,22 +179,22 @@ func (k *keeper) forecast(s *region.Space, m *measurement) {
 	k.growth[s.Name] = growth
 	switch s.Name {
 	case "outbox", "inbox":
-		s.RunsOutSeconds = m.left(k.node.cfg.Topology.Retention, s.BlockedBy)
+		s.RunsOutSeconds = m.secondsUntilDeregistered(k.node.cfg.Topology.Retention, s.BlockedBy)
 	case "disk":
-		s.RunsOutSeconds = runsOut(s.Limit-s.Size, s.GrowthPerSecond)
+		s.RunsOutSeconds = secondsUntilFull(s.Limit-s.Size, s.GrowthPerSecond)
 	}
 }
 
 // secondsUntilDeregistered estimates when peer will exceed the byte limit or the age limit of retention. It returns -1
 // if neither is expected.
-func (m *measurement) left(limits topology.Retention, peer string) float64 {
+func (m *measurement) secondsUntilDeregistered(limits topology.Retention, peer string) float64 {
 	i := slices.IndexFunc(m.peers, func(p position.PeerState) bool { return p.Region == peer })
 	if i < 0 {
 		return -1
 	}
-	left := runsOut(limits.PeerBytes-m.held[peer], m.gain[peer])
+	left := secondsUntilFull(limits.PeerBytes-m.heldBytes[peer], m.heldGrowth[peer])
 	if p := m.peers[i]; !p.Reachable {
-		age := max(0, limits.PeerAge-away(p)).Seconds()
+		age := max(0, limits.PeerAge-timeSinceReport(p)).Seconds()
 		if left < 0 || age < left {
 			left = age
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// space is what a region says of one store; the zero Space before it has measured.
-func space(t *testing.T, w *regiontest.World, name, store string) region.Space {
+// spaceUsage is what a region says of one store; the zero Space before it has measured.
+func spaceUsage(t *testing.T, w *regiontest.World, name, store string) region.Space {
 	t.Helper()
 	for _, s := range w.Status(t, name).Space {
 		if s.Name == store {
@@ -30,7 +30,7 @@ func space(t *testing.T, w *regiontest.World, name, store string) region.Space {
 // is empty, or whose forecast or metrics do not go with that.
 func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runsOut bool) string {
 	t.Helper()
-	s := space(t, w, name, store)
+	s := spaceUsage(t, w, name, store)
 	if s.BoundedBy == "" || s.BlockedBy != peer || (s.RunsOutSeconds >= 0) != runsOut {
 		return fmt.Sprintf("%s at %s is not blocked by %q: %+v", store, name, peer, s)
 	}
@@ -50,7 +50,7 @@ func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runs
 // a peer.
 func growing(t *testing.T, w *regiontest.World, name, store string) string {
 	t.Helper()
-	if s := space(t, w, name, store); s.Size == 0 || s.GrowthPerSecond <= 0 || s.Limit != 8<<30 || s.Unit != "bytes" {
+	if s := spaceUsage(t, w, name, store); s.Size == 0 || s.GrowthPerSecond <= 0 || s.Limit != 8<<30 || s.Unit != "bytes" {
 		return fmt.Sprintf("%s at %s does not grow: %+v", store, name, s)
 	}
 	return ""
@@ -93,7 +93,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 	t.Parallel()
 	const limited = 4 << 20
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
-		c.KeepEvery = 100 * time.Millisecond
+		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.PeerBytes = limited })
 	}})
 	value := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
@@ -101,7 +101,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value, "X-Ack", "peer", "Prefer", "wait=30")
 	}
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		outbox, inbox := space(t, w, "us", "outbox"), space(t, w, "eu", "inbox")
+		outbox, inbox := spaceUsage(t, w, "us", "outbox"), spaceUsage(t, w, "eu", "inbox")
 		if outbox.Size == 0 || outbox.Size > limited || inbox.Size == 0 || inbox.Size > limited {
 			return fmt.Sprintf("us keeps %+v, eu %+v", outbox, inbox)
 		}
@@ -115,7 +115,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	t.Parallel()
 	pace := time.Hour // from the start on
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		c.KeepEvery = 100 * time.Millisecond
+		c.MonitorInterval = 100 * time.Millisecond
 		if c.Region == "ap" {
 			c.Writer.MergePace = pace
 		} else {
@@ -169,7 +169,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	t.Parallel()
 	const keep, races = 10, 30
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
-		c.KeepEvery = 100 * time.Millisecond
+		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.Conflicts = keep })
 	}})
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
@@ -182,7 +182,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	w.HealAll(t)
 	w.WaitConverged(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if s := space(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
+		if s := spaceUsage(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "conflicts", "", false)
@@ -202,19 +202,19 @@ func TestSpace_IdempotencyKeysAreForgotten(t *testing.T) {
 	t.Parallel()
 	const life = 4 * time.Second
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
-		c.KeepEvery = 100 * time.Millisecond
+		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.Idempotency = life })
 	}})
 	begin := time.Now()
 	w.OK(t, "us", "POST", "/counter/a/incr", "", "Idempotency-Key", "once")
 	regiontest.Eventually(t, life, func() string {
-		if s := space(t, w, "us", "idempotency"); s.Size != 1 || s.Unit != "rows" {
+		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 1 || s.Unit != "rows" {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "idempotency", "", false)
 	})
 	regiontest.Eventually(t, 3*life, func() string {
-		if s := space(t, w, "us", "idempotency"); s.Size != 0 {
+		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 0 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return ""
@@ -227,7 +227,7 @@ func TestSpace_IdempotencyKeysAreForgotten(t *testing.T) {
 // A tombstone names the peer that may not have it, registered or not.
 func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.KeepEvery = 100 * time.Millisecond }})
+	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.MonitorInterval = 100 * time.Millisecond }})
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)
 	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":1}`)
 	w.WaitConverged(t)
@@ -236,7 +236,7 @@ func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":null}`) // remains, since q has no other
 	kept := func(n int64, peer string) func() string {
 		return func() string {
-			if s := space(t, w, "us", "tombstones"); s.Size != n || s.Unit != "rows" {
+			if s := spaceUsage(t, w, "us", "tombstones"); s.Size != n || s.Unit != "rows" {
 				return fmt.Sprintf("us says %+v", s)
 			}
 			return blockedBy(t, w, "us", "tombstones", peer, false)
@@ -252,7 +252,7 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 	t.Parallel()
 	const bytes = 4 << 20
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
-		c.KeepEvery = 100 * time.Millisecond
+		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.StreamBytes = bytes })
 	}})
 	w.Stop(t, "eu")
@@ -261,12 +261,12 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value)
 	}
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if s := space(t, w, "us", "stream"); s.Size < bytes/2 || s.Size > bytes || s.Limit != bytes {
+		if s := spaceUsage(t, w, "us", "stream"); s.Size < bytes/2 || s.Size > bytes || s.Limit != bytes {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "stream", "", false)
 	})
-	if s := space(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.BoundedBy == "" {
+	if s := spaceUsage(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.BoundedBy == "" {
 		t.Errorf("the disk: %+v", s)
 	}
 	w.Start(t, "eu")

@@ -24,7 +24,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		Region: n.cfg.Region, Ready: r.Ready, Reason: r.Reason, Isolated: r.Ready && r.Isolated, Since: n.started, Instance: n.instance,
 		Recovery: region.RecoveryStatus{Log: string(r.Log), Data: string(r.Data), Permits: permitted.Names()},
 		Clock: region.Clock{
-			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.skewed().Seconds(), LeadSeconds: view.ClockLead().Seconds(),
+			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), LeadSeconds: view.ClockLead().Seconds(),
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{}, // never null in JSON
@@ -48,17 +48,17 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	space := n.keeper.space.Load()
 	s.Space = append(s.Space, space.stores...)
 	for _, p := range view.Peers() {
-		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.held[p.Region]))
+		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.heldBytes[p.Region]))
 	}
 	slices.SortFunc(s.Peers, func(a, b region.PeerStatus) int { return cmp.Compare(a.Region, b.Region) })
-	for _, p := range n.peers() {
+	for _, p := range n.peerLinks() {
 		s.Links = append(s.Links, region.LinkStatus{Region: p.Name(), Up: p.Connected()})
 	}
 	return s, nil
 }
 
 // WorldStatus returns the response to GET /world. It does not use the database.
-func (n *Node) World() region.WorldStatus {
+func (n *Node) WorldStatus() region.WorldStatus {
 	world := n.tracker.View().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
@@ -72,7 +72,7 @@ func (n *Node) World() region.WorldStatus {
 }
 
 // DatabaseAddress returns the address of the region's database, without a password.
-func (n *Node) Database() string { return n.store.Address() }
+func (n *Node) DatabaseAddress() string { return n.store.Address() }
 
 func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerStatus {
 	s := region.PeerStatus{

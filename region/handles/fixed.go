@@ -14,7 +14,7 @@ type fixedOwners struct{ *Handles }
 
 func (f fixedOwners) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
 
-func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.Disagreement() }
+func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.TopologyMismatch() }
 
 func (f fixedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // read before the ownership check, so that the writer detects a reload in between
@@ -41,7 +41,7 @@ func (f fixedOwners) decide(ctx context.Context, w region.Write, peers AckOption
 // checkConfirmable refuses a write that would change a handle while no peer is reachable to store it, because the loss
 // of this region would undo the change (I10). A write that leaves the handle unchanged is allowed.
 func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error {
-	if !f.parts.Positions.Alone() {
+	if !f.parts.Positions.Isolated() {
 		return nil
 	}
 	held, err := f.Peek(ctx, w.Key)

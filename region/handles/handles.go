@@ -61,10 +61,10 @@ type Positions interface {
 	WhyUndecided() string
 	// PeersWithout lists the regions whose build lacks a feature.
 	PeersWithout(than region.Feature) []string
-	// Alone reports whether no peer is reachable that could store a decision.
-	Alone() bool
-	// Disagreement describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
-	Disagreement() string
+	// Isolated reports whether no peer is reachable that could store a decision.
+	Isolated() bool
+	// TopologyMismatch describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
+	TopologyMismatch() string
 }
 
 // Config configures Handles. Region and Topology are required.

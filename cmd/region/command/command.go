@@ -89,7 +89,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		n.Close()
 		return err
 	}
-	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.Database())
+	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.DatabaseAddress())
 	program.NotifySystemd(log)
 	return run(ctx, n)
 }

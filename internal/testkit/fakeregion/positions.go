@@ -88,11 +88,11 @@ func (r *Region) PeersWithout(region.Feature) []string {
 // WhyUndecided always returns "": the fake region can always lead its handles.
 func (r *Region) WhyUndecided() string { return "" }
 
-// Alone always returns false.
-func (r *Region) Alone() bool { return false }
+// Isolated always returns false.
+func (r *Region) Isolated() bool { return false }
 
-// Disagreement always returns "".
-func (r *Region) Disagreement() string { return "" }
+// TopologyMismatch always returns "".
+func (r *Region) TopologyMismatch() string { return "" }
 
 // NumRegistered returns Faults.Registered.
 func (r *Region) NumRegistered() int {

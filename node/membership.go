@@ -11,7 +11,7 @@ import (
 )
 
 // peerLinks returns the current links to the other regions and to the witness.
-func (n *Node) peers() []*link {
+func (n *Node) peerLinks() []*link {
 	if links := n.links.Load(); links != nil {
 		return *links
 	}
@@ -20,10 +20,10 @@ func (n *Node) peers() []*link {
 
 // runLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
 // region has been decommissioned.
-func (n *Node) follow(ctx context.Context) error {
+func (n *Node) runLinks(ctx context.Context) error {
 	defer func() { n.closeLinks(n.parting) }()
 	for {
-		for _, l := range n.peers() {
+		for _, l := range n.peerLinks() {
 			l.start(ctx)
 		}
 		var look <-chan time.Time
@@ -34,12 +34,12 @@ func (n *Node) follow(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-look:
-			n.part(func(l *link) bool { return !l.Connected() || time.Since(l.removed) > partWithin })
+			n.closeDecommissioned(func(l *link) bool { return !l.Connected() || time.Since(l.removedAt) > decommissionTimeout })
 		case next := <-n.cfg.Reloads.Files:
 			if _, err := next.Region(n.cfg.Region); err != nil {
-				return n.leave(ctx, next)
+				return n.decommission(ctx, next)
 			}
-			if err := n.takeUp(next); err != nil {
+			if err := n.applyTopology(next); err != nil {
 				n.cfg.Reloads.Refuse(n.cfg.Logger, err)
 				continue
 			}
@@ -50,11 +50,11 @@ func (n *Node) follow(ctx context.Context) error {
 
 // applyTopology makes next the current topology, and connects to peers that are new or have moved. On error nothing has
 // changed.
-func (n *Node) takeUp(next *topology.Topology) error {
-	was := n.peers()
+func (n *Node) applyTopology(next *topology.Topology) error {
+	was := n.peerLinks()
 	var links, added []*link
-	for _, r := range n.routes(next) {
-		if i := slices.IndexFunc(was, func(l *link) bool { return l.route == r }); i >= 0 {
+	for _, r := range n.streamEndpoints(next) {
+		if i := slices.IndexFunc(was, func(l *link) bool { return l.endpoint == r }); i >= 0 {
 			links = append(links, was[i])
 			continue
 		}
@@ -69,7 +69,7 @@ func (n *Node) takeUp(next *topology.Topology) error {
 	n.tracker.SetUnpin(next.Unpin)
 	n.tracker.SetMembership(next.World()) // update the tracker before any request can look up a handle's owner in next
 	n.topology.Store(next)
-	n.drop(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
+	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {
 		n.registry.MustRegister(l.metrics) // only now are the metrics of the replaced link unregistered
 	}
@@ -80,28 +80,28 @@ func (n *Node) takeUp(next *topology.Topology) error {
 }
 
 // decommissionTimeout bounds how long this region keeps reading the log of a removed region.
-const partWithin = 10 * time.Minute
+const decommissionTimeout = 10 * time.Minute
 
 // retireLinks closes the links that next replaces. A link to a removed region remains open until it goes down, because
 // that region exits only after its peers have read its whole log.
-func (n *Node) drop(links []*link, next *topology.Topology) {
-	n.part(func(l *link) bool { return slices.Contains(next.Names(), l.route.name) })
+func (n *Node) retireLinks(links []*link, next *topology.Topology) {
+	n.closeDecommissioned(func(l *link) bool { return slices.Contains(next.Names(), l.endpoint.name) })
 	for _, l := range links {
-		if slices.Contains(next.Names(), l.route.name) || l.route.name == region.Witness {
+		if slices.Contains(next.Names(), l.endpoint.name) || l.endpoint.name == region.Witness {
 			n.closeLinks([]*link{l})
 			continue
 		}
-		l.removed = time.Now()
+		l.removedAt = time.Now()
 		n.parting = append(n.parting, l)
 	}
 }
 
 // closeDecommissioned closes each link to a removed region for which shouldClose returns true.
-func (n *Node) part(over func(*link) bool) {
+func (n *Node) closeDecommissioned(shouldClose func(*link) bool) {
 	n.parting = slices.DeleteFunc(n.parting, func(l *link) bool {
-		if over(l) {
+		if shouldClose(l) {
 			n.closeLinks([]*link{l})
-			n.tracker.Parted(l.route.name)
+			n.tracker.Parted(l.endpoint.name)
 			return true
 		}
 		return false
@@ -117,7 +117,7 @@ func (n *Node) closeLinks(links []*link) {
 
 // decommission removes this region from the world. It hands over the handles, stops accepting writes, and returns once
 // the remaining regions store every entry that this region stores. A further reload may change which regions remain.
-func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
+func (n *Node) decommission(ctx context.Context, next *topology.Topology) error {
 	n.cfg.Logger.Info("the region is not in topology.yaml: it hands its handles over, and leaves")
 	for ctx.Err() == nil {
 		n.meet(next)
@@ -167,7 +167,7 @@ func (n *Node) meet(next *topology.Topology) {
 		return
 	}
 	known.Regions = slices.Concat(known.Regions, next.Regions)
-	if err := n.takeUp(&known); err != nil {
+	if err := n.applyTopology(&known); err != nil {
 		n.cfg.Logger.Error("this region cannot reach the remaining regions, and waits for them", "why", err)
 	}
 }

@@ -18,50 +18,50 @@ import (
 // The monitor is the region's periodic maintenance loop. It measures storage, de-registers peers for which too much log
 // is retained, saves the peers' progress, and aborts abandoned handle reservations.
 type keeper struct {
-	node    *Node
-	growth  map[string]growth  // recent sizes, by store name
-	behind  map[string]backlog // growth of the retained log bytes, by peer name
-	then    crdt.Vector        // this region's applied vector at the last measurement
-	space   atomic.Pointer[space]
-	applied atomic.Pointer[crdt.Vector] // entries that all registered peers had applied when the peers were last saved
+	node                *Node
+	growth              map[string]growthWindow  // recent sizes, by store name
+	peerBacklogs        map[string]backlogGrowth // growth of the retained log bytes, by peer name
+	lastMeasuredApplied crdt.Vector              // this region's applied vector at the last measurement
+	space               atomic.Pointer[spaceUsage]
+	appliedByAll        atomic.Pointer[crdt.Vector] // entries that all registered peers had applied when the peers were last saved
 
-	saved   []store.Peer    // the peers' state at the last save
-	local   *position.Local // this region's committed state at the last save
-	savedAt time.Time
+	savedPeers []store.Peer    // the peers' state at the last save
+	savedLocal *position.Local // this region's committed state at the last save
+	savedAt    time.Time
 
-	clockOff bool   // a warning about the clock was logged, and still applies
-	failed   bool   // the last round has failed
-	differ   string // the last logged difference between this region's topology.yaml and its peers'
-	found    string // the difference seen in the last round; it is logged only if it persists, because regions reload at different times
+	clockWarned     bool   // a warning about the clock was logged, and still applies
+	lastRoundFailed bool   // the last round has failed
+	loggedMismatch  string // the last logged difference between this region's topology.yaml and its peers'
+	lastMismatch    string // the difference seen in the last round; it is logged only if it persists, because regions reload at different times
 }
 
 // spaceUsage is the result of a storage measurement, as shown in /status and the metrics.
-type space struct {
-	stores  []region.Space
-	held    map[string]int64 // log bytes retained for each peer
-	written int64            // total bytes written to the database's write-ahead log
+type spaceUsage struct {
+	stores          []region.Space
+	heldBytes       map[string]int64 // log bytes retained for each peer
+	walBytesWritten int64            // total bytes written to the database's write-ahead log
 }
 
 func newKeeper(n *Node) *keeper {
-	k := &keeper{node: n, growth: map[string]growth{}, behind: map[string]backlog{}}
-	k.space.Store(&space{})
-	k.applied.Store(&crdt.Vector{})
+	k := &keeper{node: n, growth: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
+	k.space.Store(&spaceUsage{})
+	k.appliedByAll.Store(&crdt.Vector{})
 	return k
 }
 
 // roundsPerMeasurement is the number of monitor rounds between two storage measurements.
-const sweepEvery = 10
+const roundsPerMeasurement = 10
 
 func (k *keeper) run(ctx context.Context) error {
 	if !k.node.waitOpen(ctx) {
 		return nil
 	}
-	ticker := time.NewTicker(k.node.cfg.KeepEvery)
+	ticker := time.NewTicker(k.node.cfg.MonitorInterval)
 	defer ticker.Stop()
 	for round := 0; ; round++ {
-		k.logFailure(ctx, k.round(ctx, round%sweepEvery == 0))
-		k.compareTopologies()
-		k.logClock()
+		k.logFailure(ctx, k.runRound(ctx, round%roundsPerMeasurement == 0))
+		k.logTopologyMismatch()
+		k.logClockProblem()
 		select {
 		case <-ctx.Done():
 			return nil
@@ -72,21 +72,21 @@ func (k *keeper) run(ctx context.Context) error {
 
 // logFailure logs the first of consecutive failed rounds, and the first successful round after them.
 func (k *keeper) logFailure(ctx context.Context, err error) {
-	if err != nil && !k.failed && ctx.Err() == nil {
+	if err != nil && !k.lastRoundFailed && ctx.Err() == nil {
 		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
 	}
-	if err == nil && k.failed {
+	if err == nil && k.lastRoundFailed {
 		k.node.cfg.Logger.Info("stores are measured and peers are saved again")
 	}
-	k.failed = err != nil
+	k.lastRoundFailed = err != nil
 }
 
 // logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
-func (k *keeper) compareTopologies() {
-	was, now := k.found, k.node.tracker.View().TopologyMismatch()
-	k.found = now
+func (k *keeper) logTopologyMismatch() {
+	was, now := k.lastMismatch, k.node.tracker.View().TopologyMismatch()
+	k.lastMismatch = now
 	switch {
-	case now == k.differ || now != was:
+	case now == k.loggedMismatch || now != was:
 		return
 	case now == "":
 		k.node.cfg.Logger.Info("all reachable regions have the same topology.yaml again")
@@ -94,23 +94,23 @@ func (k *keeper) compareTopologies() {
 		k.node.cfg.Logger.Error("topology.yaml differs between regions; handles stay with their owners, and in a world of two nobody can claim one. "+
 			"Give all regions the same file, and send SIGHUP to those that run with another", "why", now)
 	}
-	k.differ = now
+	k.loggedMismatch = now
 }
 
 // runRound saves the completeness times and, if it has changed, the peers' progress. If full is true, it also measures
 // storage and aborts abandoned reservations. It continues after an error, and returns all errors.
-func (k *keeper) round(ctx context.Context, sweep bool) error {
+func (k *keeper) runRound(ctx context.Context, full bool) error {
 	errs := []error{k.saveCompleteness(ctx)}
-	if sweep {
+	if full {
 		errs = append(errs, k.measure(ctx))
 	}
 	applied := k.node.tracker.View().AppliedByAll()
-	if k.moved() {
-		errs = append(errs, k.node.store.SavePeers(ctx, k.saved))
+	if k.preparePeerSave() {
+		errs = append(errs, k.node.store.SavePeers(ctx, k.savedPeers))
 	}
-	k.applied.Store(&applied) // even if saving failed, because on a full disk only deleting logs frees space
-	if sweep {
-		errs = append(errs, k.unreserve(ctx))
+	k.appliedByAll.Store(&applied) // even if saving failed, because on a full disk only deleting logs frees space
+	if full {
+		errs = append(errs, k.abortAbandonedReservations(ctx))
 	}
 	return errors.Join(errs...)
 }
@@ -123,7 +123,7 @@ func (k *keeper) deletable() (entries crdt.Vector, full bool) {
 			size, limit = size+store.Size, store.Limit
 		}
 	}
-	return *k.applied.Load(), size > limit
+	return *k.appliedByAll.Load(), size > limit
 }
 
 // saveCompleteness records, for the SQL view report.complete, the time up to which each region's writes are applied. It
@@ -138,12 +138,12 @@ func (k *keeper) saveCompleteness(ctx context.Context) error {
 
 // preparePeerSave reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
 // when a log has grown, when a peer has reported progress, after a failure, and at least once a minute.
-func (k *keeper) moved() bool {
+func (k *keeper) preparePeerSave() bool {
 	peers, local := k.peers(), k.node.tracker.Local()
-	if !k.failed && local == k.local && slices.EqualFunc(peers, k.saved, samePosition) && time.Since(k.savedAt) < time.Minute {
+	if !k.lastRoundFailed && local == k.savedLocal && slices.EqualFunc(peers, k.savedPeers, samePosition) && time.Since(k.savedAt) < time.Minute {
 		return false
 	}
-	k.saved, k.local, k.savedAt = peers, local, time.Now()
+	k.savedPeers, k.savedLocal, k.savedAt = peers, local, time.Now()
 	return true
 }
 
@@ -165,7 +165,7 @@ func samePosition(now, saved store.Peer) bool {
 // abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It does nothing
 // unless all registered peers are reachable: if this region was restored from a backup, a peer may have the batch's
 // commit.
-func (k *keeper) unreserve(ctx context.Context) error {
+func (k *keeper) abortAbandonedReservations(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
 		return nil
