@@ -36,13 +36,13 @@ type Applier struct {
 	sink    Sink
 	pager   pager
 	metrics *metrics
-	stop    atomic.Pointer[stopError] // the error that has stopped replication of this log, or nil
+	stopErr atomic.Pointer[stopError] // the error that has stopped replication of this log, or nil
 
 	// The remaining fields are accessed only by Run's goroutine.
 
-	pause  time.Duration // delay before the next session
-	fault  fault
-	logged slog.Level // highest level logged since the stream last delivered an entry; debug if nothing was logged
+	backoff     time.Duration // delay before the next session
+	fault       streamFault
+	loggedLevel slog.Level // highest level logged since the stream last delivered an entry; debug if nothing was logged
 }
 
 // New returns an applier that is not running. The caller closes peer.
@@ -51,18 +51,18 @@ func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier,
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), pause: cfg.RetryMin, logged: slog.LevelDebug}
+	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), backoff: cfg.RetryMin, loggedLevel: slog.LevelDebug}
 	a.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: cfg.BatchEvents, deliver: a.deliver}
 	return a, nil
 }
 
 // Problems returns a problem while the next entry of the log is unusable.
 func (a *Applier) Problems() []region.Problem {
-	stop := a.stop.Load()
-	if stop == nil || time.Since(stop.at) > a.cfg.RetryStopped+a.cfg.RetryMax { // the error is stale, or a retry would have renewed it
+	stop := a.stopErr.Load()
+	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.RetryStopped+a.cfg.RetryMax { // the error is stale, or a retry would have renewed it
 		return nil
 	}
-	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.cure()}}
+	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.remedy()}}
 }
 
 // Run reads and delivers the peer's log, reconnecting after errors, until ctx is cancelled.
@@ -70,12 +70,12 @@ func (a *Applier) Run(ctx context.Context) error {
 	defer a.pager.client.CloseIdleConnections()
 	for {
 		begin := time.Now()
-		err := a.read(ctx)
+		err := a.readOnce(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
 		if time.Since(begin) > a.cfg.RetryMax {
-			a.pause = a.cfg.RetryMin
+			a.backoff = a.cfg.RetryMin
 		}
 		up := a.peer.Up()
 		select {
@@ -86,14 +86,14 @@ func (a *Applier) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case <-up:
-		case <-time.After(a.ended(err)):
+		case <-time.After(a.handleSessionError(err)):
 		}
 	}
 }
 
 // readOnce waits until the link is up and the sink accepts entries, and runs one session. If the stream turns out to be
 // unusable, it falls back to the peer's /log.
-func (a *Applier) read(ctx context.Context) error {
+func (a *Applier) readOnce(ctx context.Context) error {
 	if err := a.sink.WaitAccepting(ctx); err != nil {
 		return err
 	}
@@ -102,9 +102,9 @@ func (a *Applier) read(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	err := a.session(ctx)
+	err := a.runSession(ctx)
 	if needsFallback(causeOf(err)) {
-		err = cmp.Or(a.fallback(ctx), err)
+		err = cmp.Or(a.readFallback(ctx), err)
 	}
 	return err
 }
@@ -117,61 +117,61 @@ func (a *Applier) deliver(ctx context.Context, _ string, b *batch) error {
 	if err := b.deliver(ctx, a.sink, a.cfg.Logger, a.cfg.Peer); err != nil {
 		return err
 	}
-	a.metrics.delivered(b)
-	a.stop.Store(nil)
-	a.pause = a.cfg.RetryMin
+	a.metrics.recordDelivery(b)
+	a.stopErr.Store(nil)
+	a.backoff = a.cfg.RetryMin
 	return nil
 }
 
-func stored(sink Sink, log crdt.Origin) tail {
+func storedTail(sink Sink, log crdt.Origin) logTail {
 	seq, sum := sink.Stored(log)
-	return tail{seq, sum}
+	return logTail{seq, sum}
 }
 
 // handleSessionError counts and logs the error that ended a session, and returns the delay before the next session.
-func (a *Applier) ended(err error) time.Duration {
+func (a *Applier) handleSessionError(err error) time.Duration {
 	cause := causeOf(err)
 	a.metrics.resets.WithLabelValues(cause).Inc()
 	if stop := (*stopError)(nil); errors.As(err, &stop) {
 		a.metrics.stopped.WithLabelValues(cause).Set(1)
-		stop.at = time.Now()
-		a.stop.Store(stop)
-		a.log(slog.LevelError, "a log has stopped", "err", err, "cure", stop.cure())
+		stop.stoppedAt = time.Now()
+		a.stopErr.Store(stop)
+		a.logProblem(slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
 		return a.cfg.RetryStopped
 	}
-	if cause == linkLost { // no backoff: package stream has logged the loss, and readOnce waits for the link
+	if cause == causeLinkLost { // no backoff: package stream has logged the loss, and readOnce waits for the link
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
 		return a.cfg.RetryMin
 	}
 	longest := a.cfg.RetryMax
 	switch {
 	case needsFallback(cause):
-		longest = min(longest, fallbackPause)
-	case cause == overtaken:
+		longest = min(longest, maxFallbackBackoff)
+	case cause == causeOvertaken:
 		longest = a.cfg.RetryMin
 	}
-	pause := min(a.pause, longest)
-	a.pause = 2 * pause
-	a.log(slog.LevelInfo, "reconnecting to a peer's log", "cause", cause, "err", err, "in", pause)
+	pause := min(a.backoff, longest)
+	a.backoff = 2 * pause
+	a.logProblem(slog.LevelInfo, "reconnecting to a peer's log", "cause", cause, "err", err, "in", pause)
 	return pause
 }
 
 // logProblem logs a problem with the peer's log. Until the stream delivers again, further problems of the same or a
 // lower level are logged at debug level.
-func (a *Applier) log(level slog.Level, msg string, args ...any) {
-	if level <= a.logged {
+func (a *Applier) logProblem(level slog.Level, msg string, args ...any) {
+	if level <= a.loggedLevel {
 		level = slog.LevelDebug
 	}
-	a.logged = max(a.logged, level)
+	a.loggedLevel = max(a.loggedLevel, level)
 	log := a.cfg.Head(a.cfg.Peer).Origin
 	a.cfg.Logger.Log(context.Background(), level, msg,
-		append([]any{"peer", a.cfg.Peer, region.EntryAttr(log, stored(a.sink, log).seq)}, args...)...)
+		append([]any{"peer", a.cfg.Peer, region.EntryAttr(log, storedTail(a.sink, log).seq)}, args...)...)
 }
 
 // markRecovered records that the stream delivers entries again, and logs that if a problem was logged before.
-func (a *Applier) recovered(log crdt.Origin, seq uint64) {
-	if a.logged > slog.LevelDebug {
+func (a *Applier) markRecovered(log crdt.Origin, seq uint64) {
+	if a.loggedLevel > slog.LevelDebug {
 		a.cfg.Logger.Info("reading a peer's log has resumed", "peer", a.cfg.Peer, region.EntryAttr(log, seq))
 	}
-	a.logged = slog.LevelDebug
+	a.loggedLevel = slog.LevelDebug
 }

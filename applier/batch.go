@@ -12,14 +12,14 @@ import (
 )
 
 var (
-	errGap     = errors.New("entries are missing")
-	errForeign = errors.New("the entry is of another log")
+	errGap      = errors.New("entries are missing")
+	errWrongLog = errors.New("the entry is of another log")
 )
 
 // batch is a run of consecutive entries that are delivered together.
 type batch struct {
 	origin     crdt.Origin
-	end        tail // the end of the log once entries are stored
+	end        logTail // the end of the log once entries are stored
 	entries    []*region.Entry
 	events     int
 	bytes      int
@@ -48,19 +48,19 @@ func (b *batch) add(r region.EncodedEntry) error {
 	}
 	e.Unawaited, e.Traced = r.Unawaited, r.Traced
 	if e.Origin != b.origin {
-		return fmt.Errorf("%w: got one of %s in the log of %s", errForeign, e.Origin, b.origin)
+		return fmt.Errorf("%w: got one of %s in the log of %s", errWrongLog, e.Origin, b.origin)
 	}
 	switch b.end.judge(e) {
-	case duplicate:
+	case entryDuplicate:
 		b.duplicates++
-	case gap:
+	case entryAfterGap:
 		return fmt.Errorf("%w: got %d of %s after %d", errGap, e.Seq, b.origin, b.end.seq)
-	case fork:
+	case entryForked:
 		return fmt.Errorf("%w: entry %d of %s does not continue what is stored up to %d with checksum %s",
-			region.ErrFork, e.Seq, b.origin, b.end.seq, b.end.sum)
-	case accept:
+			region.ErrFork, e.Seq, b.origin, b.end.seq, b.end.checksum)
+	case entryNext:
 		b.entries = append(b.entries, e)
-		b.end = tail{e.Seq, e.Checksum}
+		b.end = logTail{e.Seq, e.Checksum}
 		b.events += len(e.Events)
 		b.bytes += len(r.Payload)
 	}

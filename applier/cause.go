@@ -10,45 +10,45 @@ import (
 
 // Causes for the end of a session or a page read. The values are metric labels.
 const (
-	linkLost    = "link_lost"
-	noHeartbeat = "no_heartbeat"
-	deleted     = "consumer_deleted"
-	noLog       = "no_log"
-	ahead       = "ahead"
-	behind      = "behind"
-	stalled     = "stalled"
-	overtaken   = "overtaken"
-	gapped      = "gap"
-	forked      = "fork"
-	undecodable = "undecodable"
-	foreign     = "foreign"
-	refused     = "deliver"
-	trimmed     = "trimmed"
-	unread      = "log_read"
-	other       = "other"
+	causeLinkLost        = "link_lost"
+	causeNoHeartbeat     = "no_heartbeat"
+	causeConsumerDeleted = "consumer_deleted"
+	causeNoLog           = "no_log"
+	causePositionAhead   = "ahead"
+	causeStreamBehind    = "behind"
+	causeStalled         = "stalled"
+	causeOvertaken       = "overtaken"
+	causeGap             = "gap"
+	causeFork            = "fork"
+	causeUndecodable     = "undecodable"
+	causeWrongLog        = "foreign"
+	causeDeliverFailed   = "deliver"
+	causeTrimmed         = "trimmed"
+	causeLogReadFailed   = "log_read"
+	causeOther           = "other"
 )
 
 var (
-	errDeliver   = errors.New("deliver entries")
-	errLogRead   = errors.New("read the log")
-	errStalled   = errors.New("the stream does not send what it has")
-	errBehind    = errors.New("the stream ends before the log does")
-	errOvertaken = errors.New("a snapshot or the relay has brought more than the session")
-	errQuiet     = errors.New("nothing has come for a while") // does not end the session
+	errDeliver      = errors.New("deliver entries")
+	errLogRead      = errors.New("read the log")
+	errStalled      = errors.New("the stream does not send what it has")
+	errStreamBehind = errors.New("the stream ends before the log does")
+	errOvertaken    = errors.New("a snapshot or the relay has brought more than the session")
+	errStreamIdle   = errors.New("nothing has come for a while") // does not end the session
 )
 
 // A stopError stops the replication of a log, because the next entry in the database of the region holder is corrupt,
 // forked or in a newer format.
 type stopError struct {
 	error
-	holder string
-	at     time.Time // when the applier recorded the error
+	holder    string
+	stoppedAt time.Time // when the applier recorded the error
 }
 
 func (e *stopError) Unwrap() error { return e.error }
 
 // remedy returns what an operator must do to resume replication.
-func (e *stopError) cure() string {
+func (e *stopError) remedy() string {
 	switch {
 	case errors.Is(e, region.ErrFork):
 		return "one of the two databases was restored or copied: destroy the region that is wrong and start it empty"
@@ -60,7 +60,7 @@ func (e *stopError) cure() string {
 }
 
 // isBadEntry reports whether err means that an entry is forked, corrupt, or in a format that this build cannot read.
-func unusable(err error) bool {
+func isBadEntry(err error) bool {
 	return errors.Is(err, region.ErrFork) || errors.Is(err, region.ErrCorrupt) || errors.Is(err, region.ErrNewerFormat)
 }
 
@@ -69,26 +69,26 @@ func causeOf(err error) string {
 		err   error
 		cause string
 	}{
-		{stream.ErrLinkLost, linkLost},
-		{stream.ErrHeartbeat, noHeartbeat},
-		{stream.ErrConsumerDeleted, deleted},
-		{stream.ErrNoLog, noLog},
-		{stream.ErrPositionAhead, ahead},
-		{errBehind, behind},
-		{errStalled, stalled},
-		{errOvertaken, overtaken},
-		{errGap, gapped},
-		{region.ErrFork, forked},
-		{region.ErrCorrupt, undecodable},
-		{region.ErrNewerFormat, undecodable},
-		{errForeign, foreign},
-		{errDeliver, refused},
-		{region.ErrTrimmed, trimmed},
-		{errLogRead, unread},
+		{stream.ErrLinkLost, causeLinkLost},
+		{stream.ErrHeartbeat, causeNoHeartbeat},
+		{stream.ErrConsumerDeleted, causeConsumerDeleted},
+		{stream.ErrNoLog, causeNoLog},
+		{stream.ErrPositionAhead, causePositionAhead},
+		{errStreamBehind, causeStreamBehind},
+		{errStalled, causeStalled},
+		{errOvertaken, causeOvertaken},
+		{errGap, causeGap},
+		{region.ErrFork, causeFork},
+		{region.ErrCorrupt, causeUndecodable},
+		{region.ErrNewerFormat, causeUndecodable},
+		{errWrongLog, causeWrongLog},
+		{errDeliver, causeDeliverFailed},
+		{region.ErrTrimmed, causeTrimmed},
+		{errLogRead, causeLogReadFailed},
 	} {
 		if errors.Is(err, c.err) {
 			return c.cause
 		}
 	}
-	return other
+	return causeOther
 }

@@ -46,17 +46,17 @@ func (c Config) validate() error {
 
 // RelayConfig describes a Relay.
 type RelayConfig struct {
-	Address      func(region string) string // returns the address of another region's HTTP interface
-	Peers        []string                   // regions whose metric series are created at startup
-	After        time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
-	Every        time.Duration              // time between two checks for logs to relay. Defaults to 500 ms
-	RetryStopped time.Duration              // retry delay after an unusable entry has stopped a log. Defaults to 30 s
-	Dial         Dial                       // opens connections for GET /log. Defaults to a TCP dialer
-	Logger       *slog.Logger
+	Address          func(region string) string // returns the address of another region's HTTP interface
+	Peers            []string                   // regions whose metric series are created at startup
+	UnreachableAfter time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
+	PollInterval     time.Duration              // time between two checks for logs to relay. Defaults to 500 ms
+	RetryStopped     time.Duration              // retry delay after an unusable entry has stopped a log. Defaults to 30 s
+	Dial             Dial                       // opens connections for GET /log. Defaults to a TCP dialer
+	Logger           *slog.Logger
 }
 
 func (c RelayConfig) withDefaults() RelayConfig {
-	c.Every = cmp.Or(c.Every, 500*time.Millisecond)
+	c.PollInterval = cmp.Or(c.PollInterval, 500*time.Millisecond)
 	c.RetryStopped = cmp.Or(c.RetryStopped, 30*time.Second)
 	return c
 }

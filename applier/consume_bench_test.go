@@ -89,7 +89,7 @@ func newReader(b *testing.B, address string, sink applier.Sink) *applier.Applier
 	tracker := position.New("eu", "eu", time.Now)
 	a, err := applier.New(applier.Config{
 		Peer: "us", Logger: quiet, Head: func(name string) region.Position { return tracker.View().PeerHead(name) }, Address: func(string) string { return "127.0.0.1:1" },
-	}, applier.Stream{Peer: peer}, sink, prometheus.NewRegistry())
+	}, applier.StreamPeer{Peer: peer}, sink, prometheus.NewRegistry())
 	if err != nil {
 		b.Fatal(err)
 	}

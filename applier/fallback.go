@@ -9,14 +9,14 @@ import (
 )
 
 // maxFallbackBackoff is the maximum delay between sessions while the peer's /log is read instead of its stream.
-const fallbackPause = 500 * time.Millisecond
+const maxFallbackBackoff = 500 * time.Millisecond
 
 // needsFallback reports whether a session ended because its stream is unusable, not because of the
 // link, an entry or this region's database. That includes unknown errors: JetStream has many for a
 // full disk.
 func needsFallback(cause string) bool {
 	switch cause {
-	case deleted, noLog, ahead, behind, other:
+	case causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeOther:
 		return true
 	default:
 		return false
@@ -25,17 +25,17 @@ func needsFallback(cause string) bool {
 
 // readFallback reads the peer's /log up to the head that the peer has reported. This is not left to the relay, which
 // could detect a broken stream only by a timeout, and would fetch entries twice whenever the local database is slow.
-func (a *Applier) fallback(ctx context.Context) error {
+func (a *Applier) readFallback(ctx context.Context) error {
 	head := a.cfg.Head(a.cfg.Peer)
-	_, err := a.readLog(ctx, stored(a.sink, head.Origin), head, false)
+	_, err := a.readLog(ctx, storedTail(a.sink, head.Origin), head, false)
 	return err
 }
 
 // readLog reads the peer's /log from position at up to position to, delivers the entries, and returns the new position.
 // If gap is true, the peer also checks its stream for the missing entry.
-func (a *Applier) readLog(ctx context.Context, at tail, to region.Position, gap bool) (tail, error) {
+func (a *Applier) readLog(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
 	for at.seq < to.Seq {
-		next, err := a.pager.read(ctx, a.cfg.Peer, to.Origin, at, gap)
+		next, err := a.pager.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)
 		a.metrics.logReads.Add(float64(next.seq - at.seq))
 		if err != nil {
 			return next, err

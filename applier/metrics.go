@@ -48,24 +48,24 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 		return 0
 	})
 	for _, cause := range []string{
-		linkLost, noHeartbeat, deleted, noLog, ahead, behind, stalled, gapped, forked, undecodable, foreign, refused, trimmed, unread, other,
+		causeLinkLost, causeNoHeartbeat, causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeStalled, causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther,
 	} {
 		m.resets.WithLabelValues(cause)
 	}
-	m.running()
+	m.clearStopped()
 	return m
 }
 
 // recordDelivery counts a delivered batch, and clears the gauges that mark the log as stopped.
-func (m *metrics) delivered(b *batch) {
+func (m *metrics) recordDelivery(b *batch) {
 	m.entries.Add(float64(len(b.entries)))
 	m.events.Add(float64(b.events))
-	m.running()
+	m.clearStopped()
 }
 
-func (m *metrics) running() {
-	m.stopped.WithLabelValues(forked).Set(0)
-	m.stopped.WithLabelValues(undecodable).Set(0)
+func (m *metrics) clearStopped() {
+	m.stopped.WithLabelValues(causeFork).Set(0)
+	m.stopped.WithLabelValues(causeUndecodable).Set(0)
 }
 
 type relayMetrics struct {
@@ -90,17 +90,17 @@ func newRelayMetrics(reg prometheus.Registerer, peers []string) *relayMetrics {
 	for _, peer := range peers {
 		m.entries.WithLabelValues(peer)
 	}
-	for _, cause := range []string{gapped, forked, undecodable, foreign, refused, trimmed, unread, other} {
+	for _, cause := range []string{causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther} {
 		m.failures.WithLabelValues(cause)
 	}
 	return m
 }
 
-func (m *relayMetrics) stop(log crdt.Origin, cause string) {
-	m.recovered(log)
+func (m *relayMetrics) setStopped(log crdt.Origin, cause string) {
+	m.clearStopped(log)
 	m.stopped.WithLabelValues(log.String(), cause).Set(1)
 }
 
-func (m *relayMetrics) recovered(log crdt.Origin) {
+func (m *relayMetrics) clearStopped(log crdt.Origin) {
 	m.stopped.DeletePartialMatch(prometheus.Labels{"origin": log.String()})
 }

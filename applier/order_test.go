@@ -26,7 +26,7 @@ func history(salt string, n int) []*region.Entry {
 	return entries
 }
 
-func at(e *region.Entry) tail { return tail{e.Seq, e.Checksum} }
+func at(e *region.Entry) logTail { return logTail{e.Seq, e.Checksum} }
 
 func TestJudge(t *testing.T) {
 	ours, theirs := history("ours", 5), history("theirs", 5)
@@ -35,19 +35,19 @@ func TestJudge(t *testing.T) {
 	damaged.Payload[5] ^= 1
 	for _, c := range []struct {
 		name string
-		at   tail
+		at   logTail
 		e    *region.Entry
-		want verdict
+		want entryOrder
 	}{
-		{"the first of a log", tail{}, ours[0], accept},
-		{"the next", at(ours[1]), ours[2], accept},
-		{"the last one again", at(ours[1]), ours[1], duplicate},
-		{"an old one again", at(ours[3]), ours[0], duplicate},
-		{"one too far", at(ours[1]), ours[3], gap},
-		{"not the first of a log", tail{}, ours[1], gap},
-		{"the next of another history", at(ours[1]), theirs[2], fork},
-		{"the last one of another history", at(ours[1]), theirs[1], fork},
-		{"the next, damaged", at(ours[1]), &damaged, fork},
+		{"the first of a log", logTail{}, ours[0], entryNext},
+		{"the next", at(ours[1]), ours[2], entryNext},
+		{"the last one again", at(ours[1]), ours[1], entryDuplicate},
+		{"an old one again", at(ours[3]), ours[0], entryDuplicate},
+		{"one too far", at(ours[1]), ours[3], entryAfterGap},
+		{"not the first of a log", logTail{}, ours[1], entryAfterGap},
+		{"the next of another history", at(ours[1]), theirs[2], entryForked},
+		{"the last one of another history", at(ours[1]), theirs[1], entryForked},
+		{"the next, damaged", at(ours[1]), &damaged, entryForked},
 	} {
 		if got := c.at.judge(c.e); got != c.want {
 			t.Errorf("%s: got %d, want %d", c.name, got, c.want)

@@ -40,7 +40,7 @@ func newClient(connect Dial) *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := connect(ctx, network, address)
-			return timedConn{conn}, err
+			return readTimeoutConn{conn}, err
 		},
 		MaxIdleConnsPerHost: relayWorkers,
 	}}
@@ -48,9 +48,9 @@ func newClient(connect Dial) *http.Client {
 
 // readTimeoutConn applies readTimeout to each Read. http.Client.Timeout is unsuitable, because it would include the
 // time spent storing entries.
-type timedConn struct{ net.Conn }
+type readTimeoutConn struct{ net.Conn }
 
-func (c timedConn) Read(b []byte) (int, error) {
+func (c readTimeoutConn) Read(b []byte) (int, error) {
 	if err := c.SetReadDeadline(time.Now().Add(readTimeout)); err != nil {
 		return 0, err
 	}
@@ -61,8 +61,8 @@ func (c timedConn) Read(b []byte) (int, error) {
 // The position is unchanged if holder has no more entries. gap notifies the log's origin that its stream has skipped
 // the entry. The error wraps region.ErrTrimmed if holder has trimmed the entry, and is a *stopError if the entry is
 // unusable.
-func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tail, gap bool) (tail, error) {
-	page, err := p.open(ctx, holder, log, at.seq+1, gap)
+func (p *pager) readPage(ctx context.Context, holder string, log crdt.Origin, at logTail, gap bool) (logTail, error) {
+	page, err := p.requestPage(ctx, holder, log, at.seq+1, gap)
 	if err != nil {
 		return at, fmt.Errorf("%w of %s at %s: %w", errLogRead, log, holder, err)
 	}
@@ -81,7 +81,7 @@ func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tai
 		switch at = b.end; {
 		case failed == io.EOF:
 			return at, nil
-		case unusable(failed):
+		case isBadEntry(failed):
 			return at, &stopError{error: fmt.Errorf("the log at %s: %w", holder, failed), holder: holder}
 		case failed != nil:
 			return at, fmt.Errorf("%w of %s at %s: %w", errLogRead, log, holder, failed)
@@ -90,7 +90,7 @@ func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tai
 }
 
 // requestPage requests the entries of log from holder, starting at seq, and returns the response body.
-func (p *pager) open(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
+func (p *pager) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
 	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
 	if gap {
 		url += "&gap=1"

@@ -40,7 +40,7 @@ func TestPager_SlowLink(t *testing.T) {
 			deliver: func(context.Context, string, *batch) error { return nil },
 		}
 		defer p.client.CloseIdleConnections()
-		if end, err := p.read(t.Context(), "ap", us, tail{}, false); err != nil || end != at(entry) {
+		if end, err := p.readPage(t.Context(), "ap", us, logTail{}, false); err != nil || end != at(entry) {
 			t.Errorf("read up to %d: %v", end.seq, err)
 		}
 	})

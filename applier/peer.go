@@ -24,10 +24,10 @@ type Session interface {
 }
 
 // StreamPeer adapts a *stream.Peer to the Peer interface.
-type Stream struct{ *stream.Peer }
+type StreamPeer struct{ *stream.Peer }
 
 // Open implements Peer.
-func (p Stream) Open(ctx context.Context, state stream.State, after uint64) (Session, error) {
+func (p StreamPeer) Open(ctx context.Context, state stream.State, after uint64) (Session, error) {
 	s, err := p.Peer.Open(ctx, state, after)
 	if err != nil {
 		return nil, err

@@ -26,9 +26,9 @@ type Relay struct {
 	pager   pager
 	metrics *relayMetrics
 
-	mu     sync.Mutex
-	turns  turns
-	failed map[crdt.Origin][]string // for each log, the regions whose failure was already logged; "" stands for all regions
+	mu             sync.Mutex
+	schedule       relaySchedule
+	loggedFailures map[crdt.Origin][]string // for each log, the regions whose failure was already logged; "" stands for all regions
 }
 
 // NewRelay returns a relay that is not running.
@@ -37,7 +37,7 @@ func NewRelay(cfg RelayConfig, sink Sink, tracker *position.Tracker, reg prometh
 	if cfg.Address == nil {
 		return nil, errors.New("relay: Address must be set")
 	}
-	r := &Relay{cfg: cfg, sink: sink, tracker: tracker, metrics: newRelayMetrics(reg, cfg.Peers), turns: turns{}, failed: map[crdt.Origin][]string{}}
+	r := &Relay{cfg: cfg, sink: sink, tracker: tracker, metrics: newRelayMetrics(reg, cfg.Peers), schedule: relaySchedule{}, loggedFailures: map[crdt.Origin][]string{}}
 	r.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: maxEvents, deliver: r.deliver}
 	return r, nil
 }
@@ -46,19 +46,19 @@ func NewRelay(cfg RelayConfig, sink Sink, tracker *position.Tracker, reg prometh
 func (r *Relay) Run(ctx context.Context) error {
 	defer r.pager.client.CloseIdleConnections()
 	var workers sync.WaitGroup
-	look := time.NewTicker(r.cfg.Every)
+	look := time.NewTicker(r.cfg.PollInterval)
 	defer look.Stop()
 	for range relayWorkers {
-		workers.Go(func() { r.work(ctx, look.C) })
+		workers.Go(func() { r.runWorker(ctx, look.C) })
 	}
 	workers.Wait()
 	return nil
 }
 
 // runWorker relays pages as long as one is due, and then waits for a tick. Each tick wakes one idle worker.
-func (r *Relay) work(ctx context.Context, look <-chan time.Time) {
+func (r *Relay) runWorker(ctx context.Context, look <-chan time.Time) {
 	for {
-		for r.sink.WaitAccepting(ctx) == nil && r.page(ctx) {
+		for r.sink.WaitAccepting(ctx) == nil && r.relayPage(ctx) {
 		}
 		select {
 		case <-ctx.Done():
@@ -69,46 +69,46 @@ func (r *Relay) work(ctx context.Context, look <-chan time.Time) {
 }
 
 // relayPage relays one page of the next scheduled log. It returns false if no log is due or ctx has ended.
-func (r *Relay) page(ctx context.Context) bool {
-	w, ok := r.next()
+func (r *Relay) relayPage(ctx context.Context) bool {
+	w, ok := r.nextLog()
 	if !ok {
 		return false
 	}
-	before := stored(r.sink, w.Origin)
-	err := r.read(ctx, w)
-	pause := r.cfg.Every
+	before := storedTail(r.sink, w.Origin)
+	err := r.readFromHolders(ctx, w)
+	pause := r.cfg.PollInterval
 	switch {
 	case ctx.Err() != nil:
 		return false
 	case err != nil:
-		pause = r.allFailed(w.Origin, err)
-	case stored(r.sink, w.Origin) != before:
+		pause = r.handleAllFailed(w.Origin, err)
+	case storedTail(r.sink, w.Origin) != before:
 		pause = 0
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.turns.end(w.Origin, time.Now().Add(pause))
+	r.schedule.endTurn(w.Origin, time.Now().Add(pause))
 	return true
 }
 
 // nextLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
-func (r *Relay) next() (w position.RelayRequest, ok bool) {
-	wanted, now := r.tracker.View().LogsToRelay(r.cfg.After), time.Now()
+func (r *Relay) nextLog() (w position.RelayRequest, ok bool) {
+	wanted, now := r.tracker.View().LogsToRelay(r.cfg.UnreachableAfter), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, log := range r.turns.forget(wanted, now) {
-		r.recovered(log)
+	for _, log := range r.schedule.forget(wanted, now) {
+		r.markRecovered(log)
 	}
-	return r.turns.take(wanted, now)
+	return r.schedule.beginTurn(wanted, now)
 }
 
 // readFromHolders reads one page from the first region in w.Holders that can serve it.
-func (r *Relay) read(ctx context.Context, w position.RelayRequest) (err error) {
+func (r *Relay) readFromHolders(ctx context.Context, w position.RelayRequest) (err error) {
 	for _, holder := range w.Holders {
-		if _, err = r.pager.read(ctx, holder, w.Origin, stored(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
+		if _, err = r.pager.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
 			return err
 		}
-		r.holderFailed(w.Origin, holder, err)
+		r.recordHolderFailure(w.Origin, holder, err)
 	}
 	return err
 }
@@ -123,49 +123,49 @@ func (r *Relay) deliver(ctx context.Context, holder string, b *batch) error {
 	r.metrics.entries.WithLabelValues(holder).Add(float64(len(b.entries)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.recovered(b.origin)
+	r.markRecovered(b.origin)
 	return nil
 }
 
 // markRecovered clears the failures of a log that is advancing again or is complete. The caller must hold mu.
-func (r *Relay) recovered(log crdt.Origin) {
-	r.metrics.recovered(log)
-	if r.failed[log] != nil {
+func (r *Relay) markRecovered(log crdt.Origin) {
+	r.metrics.clearStopped(log)
+	if r.loggedFailures[log] != nil {
 		r.cfg.Logger.Info("relaying the log has resumed", region.LogAttr(log))
 	}
-	delete(r.failed, log)
+	delete(r.loggedFailures, log)
 }
 
 // logFailure logs that holder cannot serve log. Repeated failures are logged at debug level until the log advances.
-func (r *Relay) fail(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
+func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if slices.Contains(r.failed[log], holder) {
+	if slices.Contains(r.loggedFailures[log], holder) {
 		level = slog.LevelDebug
 	} else {
-		r.failed[log] = append(r.failed[log], holder)
+		r.loggedFailures[log] = append(r.loggedFailures[log], holder)
 	}
-	at := region.EntryAttr(log, stored(r.sink, log).seq)
+	at := region.EntryAttr(log, storedTail(r.sink, log).seq)
 	r.cfg.Logger.Log(context.Background(), level, msg, append([]any{at}, args...)...)
 }
 
-func (r *Relay) holderFailed(log crdt.Origin, holder string, err error) {
+func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
 	cause := causeOf(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
 	if errors.Is(err, region.ErrTrimmed) { // the holder's next report will show that it has trimmed the entries
 		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.LogAttr(log))
 		return
 	}
-	r.fail(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)
+	r.logFailure(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)
 }
 
 // handleAllFailed handles a log that no holder could serve, and returns the delay before the next attempt.
-func (r *Relay) allFailed(log crdt.Origin, err error) time.Duration {
+func (r *Relay) handleAllFailed(log crdt.Origin, err error) time.Duration {
 	stop := (*stopError)(nil)
 	if !errors.As(err, &stop) {
-		return r.cfg.Every
+		return r.cfg.PollInterval
 	}
-	r.metrics.stop(log, causeOf(err))
-	r.fail(log, "", slog.LevelError, "a log has stopped", "err", err, "cure", stop.cure())
+	r.metrics.setStopped(log, causeOf(err))
+	r.logFailure(log, "", slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
 	return r.cfg.RetryStopped
 }

@@ -13,22 +13,22 @@ import (
 
 // batchLinger is how long a batch waits for the next message when the stream is known to have more. Otherwise a batch
 // takes only the messages that have already arrived.
-const linger = time.Millisecond
+const batchLinger = time.Millisecond
 
 // A streamFault records an entry that the stream has skipped, or has delivered in unusable form.
-type fault struct {
+type streamFault struct {
 	seq   uint64
-	times int // number of consecutive failures at seq
+	count int // number of consecutive failures at seq
 	err   error
 }
 
 // runSession reads the peer's stream from the stored position until an error occurs. It never returns nil.
-func (a *Applier) session(ctx context.Context) error {
+func (a *Applier) runSession(ctx context.Context) error {
 	state, err := a.peer.State(ctx)
 	if err != nil {
 		return err
 	}
-	at, err := a.start(ctx, state)
+	at, err := a.startPosition(ctx, state)
 	if err != nil {
 		return err
 	}
@@ -38,11 +38,11 @@ func (a *Applier) session(ctx context.Context) error {
 	}
 	defer s.Close()
 	a.metrics.pending.Set(float64(state.Last - at.seq))
-	for promised := state.Last; ; {
-		at, err = a.step(ctx, s, batch{origin: state.Origin, end: at})
-		switch now := stored(a.sink, state.Origin); {
-		case errors.Is(err, errQuiet):
-			promised, err = a.recheck(ctx, at, promised)
+	for knownLast := state.Last; ; {
+		at, err = a.deliverNextBatch(ctx, s, batch{origin: state.Origin, end: at})
+		switch now := storedTail(a.sink, state.Origin); {
+		case errors.Is(err, errStreamIdle):
+			knownLast, err = a.checkIdleStream(ctx, at, knownLast)
 		case err == nil && now.seq > at.seq:
 			err = fmt.Errorf("%w: entry %d after %d", errOvertaken, now.seq, at.seq)
 		}
@@ -57,17 +57,17 @@ func (a *Applier) session(ctx context.Context) error {
 // session has not reached knownLast, another reader took the entries or JetStream lost track, and the error is
 // errStalled. If the peer has reported entries that neither this region nor the stream has, the error is
 // errStreamBehind.
-func (a *Applier) recheck(ctx context.Context, at tail, promised uint64) (uint64, error) {
-	if at.seq < promised {
-		return promised, fmt.Errorf("%w: it had %d, and sent up to %d", errStalled, promised, at.seq)
+func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uint64) (uint64, error) {
+	if at.seq < knownLast {
+		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStalled, knownLast, at.seq)
 	}
 	head := a.cfg.Head(a.cfg.Peer) // read before State, so that entries written in between do not count as missing
-	if stored(a.sink, head.Origin).seq >= head.Seq {
-		return promised, nil
+	if storedTail(a.sink, head.Origin).seq >= head.Seq {
+		return knownLast, nil
 	}
 	state, err := a.peer.State(ctx)
-	if err == nil && state.Last <= at.seq && stored(a.sink, head.Origin).seq < head.Seq {
-		err = fmt.Errorf("%w: it has up to %d, the log up to %d of %s", errBehind, state.Last, head.Seq, head.Origin)
+	if err == nil && state.Last <= at.seq && storedTail(a.sink, head.Origin).seq < head.Seq {
+		err = fmt.Errorf("%w: it has up to %d, the log up to %d of %s", errStreamBehind, state.Last, head.Seq, head.Origin)
 	}
 	return state.Last, err
 }
@@ -75,19 +75,19 @@ func (a *Applier) recheck(ctx context.Context, at tail, promised uint64) (uint64
 // startPosition returns the position after which to read the stream. It first fetches from the peer's /log any entries
 // that the stream has purged, or an entry that the stream has twice failed to deliver. If that fails and the stream
 // holds an earlier epoch, it returns errStreamBehind, so that the current log is read from /log.
-func (a *Applier) start(ctx context.Context, state stream.State) (tail, error) {
-	at := stored(a.sink, state.Origin)
-	wrong := a.fault.seq == at.seq+1 && a.fault.times > 1
+func (a *Applier) startPosition(ctx context.Context, state stream.State) (logTail, error) {
+	at := storedTail(a.sink, state.Origin)
+	wrong := a.fault.seq == at.seq+1 && a.fault.count > 1
 	if !wrong && at.seq+1 >= state.First {
 		return at, nil
 	}
-	a.fault.times = 0 // if /log fails too, try the stream again
+	a.fault.count = 0 // if /log fails too, try the stream again
 	to := region.Position{Origin: state.Origin, Seq: max(at.seq+1, state.First-1)}
 	at, err := a.readLog(ctx, at, to, true)
 	if now := a.cfg.Head(a.cfg.Peer).Origin; err != nil && now.Epoch > state.Origin.Epoch {
-		return at, fmt.Errorf("%w: it holds %s from entry %d on, the log is %s now (%w)", errBehind, state.Origin, state.First, now, err)
+		return at, fmt.Errorf("%w: it holds %s from entry %d on, the log is %s now (%w)", errStreamBehind, state.Origin, state.First, now, err)
 	}
-	if err != nil && wrong && unusable(a.fault.err) && !errors.Is(err, region.ErrTrimmed) {
+	if err != nil && wrong && isBadEntry(a.fault.err) && !errors.Is(err, region.ErrTrimmed) {
 		return at, &stopError{error: fmt.Errorf("%w (%w)", a.fault.err, err), holder: a.cfg.Peer}
 	}
 	return at, err
@@ -95,16 +95,16 @@ func (a *Applier) start(ctx context.Context, state stream.State) (tail, error) {
 
 // deliverNextBatch fills b from the session, delivers it, and returns the position after it. Entries that were read
 // before an error are still delivered.
-func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
+func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (logTail, error) {
 	start := b.end
 	var last stream.Message
 	received := func() {}
 	defer func() { received() }()
 	failed := b.fill(a.cfg.BatchEvents, func() (region.EncodedEntry, error) {
-		wait, end := linger, io.EOF
+		wait, end := batchLinger, io.EOF
 		switch last.Seq {
 		case 0:
-			wait, end = stream.IdleTimeout, errQuiet
+			wait, end = stream.IdleTimeout, errStreamIdle
 		case last.Last:
 			wait = 0
 		}
@@ -130,7 +130,7 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 	if failed != nil && failed != io.EOF {
 		return b.end, failed
 	}
-	a.recovered(b.origin, last.Seq)
+	a.markRecovered(b.origin, last.Seq)
 	a.metrics.pending.Set(float64(last.Last - last.Seq))
 	return b.end, nil
 }
@@ -139,18 +139,18 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 // in a row at the same entry are blamed on the stream.
 func (a *Applier) countFault(seq uint64, err error) {
 	switch causeOf(err) {
-	case gapped:
+	case causeGap:
 		a.metrics.gaps.Inc()
-	case forked:
+	case causeFork:
 		a.metrics.forks.Inc()
-	case undecodable:
+	case causeUndecodable:
 		a.metrics.undecodable.Inc()
-	case stalled:
+	case causeStalled:
 	default:
 		return
 	}
 	if a.fault.seq != seq {
-		a.fault.times = 0
+		a.fault.count = 0
 	}
-	a.fault = fault{seq: seq, times: a.fault.times + 1, err: err}
+	a.fault = streamFault{seq: seq, count: a.fault.count + 1, err: err}
 }

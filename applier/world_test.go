@@ -144,7 +144,7 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 	if change != nil {
 		change(&cfg)
 	}
-	a, err := applier.New(cfg, applier.Stream{Peer: peer}, w.sink, w.reg)
+	a, err := applier.New(cfg, applier.StreamPeer{Peer: peer}, w.sink, w.reg)
 	if err != nil {
 		t.Fatal(err)
 	}

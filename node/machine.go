@@ -98,7 +98,7 @@ func (realMachine) DialPeer(cfg stream.PeerConfig) (Peer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return applier.Stream{Peer: p}, nil
+	return applier.StreamPeer{Peer: p}, nil
 }
 
 func (realMachine) Listen(address string) (net.Listener, error) { return net.Listen("tcp", address) }

@@ -122,7 +122,7 @@ func (n *Node) openStream() (err error) {
 func (n *Node) openCatchUp() (err error) {
 	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
-		c.After = relay.After
+		c.UnreachableAfter = relay.After
 	}
 	if n.relay, err = applier.NewRelay(c, n.writer, n.tracker, n.registry); err != nil {
 		return err

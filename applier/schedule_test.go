@@ -19,18 +19,18 @@ func wanted(names ...string) (all []position.RelayRequest) {
 // Each log gets a page in turn, however much there is of one, and none gets two at a
 // time.
 func TestTurns_GoRound(t *testing.T) {
-	all, now, logs := wanted("a", "b", "c"), time.Now(), turns{}
+	all, now, logs := wanted("a", "b", "c"), time.Now(), relaySchedule{}
 	var taken []string
 	for range 7 {
 		now = now.Add(time.Second)
-		first, ok := logs.take(all, now)
-		second, ok2 := logs.take(all, now.Add(time.Millisecond))
+		first, ok := logs.beginTurn(all, now)
+		second, ok2 := logs.beginTurn(all, now.Add(time.Millisecond))
 		if !ok || !ok2 {
 			t.Fatal("nothing is due")
 		}
 		taken = append(taken, first.Origin.Region, second.Origin.Region)
-		logs.end(first.Origin, now)
-		logs.end(second.Origin, now)
+		logs.endTurn(first.Origin, now)
+		logs.endTurn(second.Origin, now)
 	}
 	want := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c", "a", "b", "c", "a", "b"}
 	if !slices.Equal(taken, want) {
@@ -40,24 +40,24 @@ func TestTurns_GoRound(t *testing.T) {
 
 // A log that is being read, or that is backing off, is not due.
 func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
-	a, now, logs := wanted("a"), time.Now(), turns{}
+	a, now, logs := wanted("a"), time.Now(), relaySchedule{}
 	due := now.Add(time.Second)
 	take := func(at time.Time, want bool) {
 		t.Helper()
-		if _, ok := logs.take(a, at); ok != want {
+		if _, ok := logs.beginTurn(a, at); ok != want {
 			t.Errorf("due: %t, want %t", ok, want)
 		}
 	}
 	take(now, true)
 	take(now, false)
-	logs.end(a[0].Origin, due)
+	logs.endTurn(a[0].Origin, due)
 	take(due.Add(-1), false)
 	take(due, true)
 }
 
 // What is no longer wanted is pruned, but not while it is read, or is backing off.
 func TestTurns_Forget(t *testing.T) {
-	a, now, logs := wanted("a"), time.Now(), turns{}
+	a, now, logs := wanted("a"), time.Now(), relaySchedule{}
 	due := now.Add(time.Second)
 	forget := func(wanted []position.RelayRequest, at time.Time, want int) {
 		t.Helper()
@@ -65,9 +65,9 @@ func TestTurns_Forget(t *testing.T) {
 			t.Errorf("pruned: %v, want %d", got, want)
 		}
 	}
-	logs.take(a, now)
+	logs.beginTurn(a, now)
 	forget(nil, now, 0)
-	logs.end(a[0].Origin, due)
+	logs.endTurn(a[0].Origin, due)
 	forget(nil, due.Add(-1), 0)
 	forget(a, due, 0)
 	forget(nil, due, 1)
