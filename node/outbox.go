@@ -33,7 +33,7 @@ type outbox struct {
 	origin crdt.Origin
 }
 
-func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
+func (o outbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := o.node.readLog(ctx, o.origin, seq+1, maxBytes)
 	for i, r := range records {
 		records[i].Traced = o.node.writer.Traced(region.Position{Origin: o.origin, Seq: r.Seq})
@@ -41,16 +41,16 @@ func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.E
 	return records, err
 }
 
-func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
+func (o outbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
 	floors, err := o.node.store.Floors(ctx)
 	if err != nil {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Needs{Kept: max(floors[o.origin], 1), Head: head.Seq, Checksum: head.Checksum}
-	n.Floor = max(n.Kept, o.node.tracker.View().StoredByAll()+1)
+	n = shipper.Bounds{FirstRetained: max(floors[o.origin], 1), Head: head.Seq, Checksum: head.Checksum}
+	n.FirstNeeded = max(n.FirstRetained, o.node.tracker.View().StoredByAll()+1)
 	for _, p := range o.node.tracker.View().Peers() {
-		n.Wanted = append(n.Wanted, p.Stored[o.origin]+1)
+		n.NextByPeer = append(n.NextByPeer, p.Stored[o.origin]+1)
 	}
 	return n, nil
 }

@@ -20,18 +20,18 @@ type Log struct {
 type Outbox interface {
 	// ReadAfter returns about maxBytes of consecutive entries after seq, and at least one if any exists. It returns
 	// region.ErrTrimmed if entry seq+1 was deleted.
-	After(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error)
+	ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error)
 	// Bounds returns the range of entries that the stream should hold.
-	Needs(ctx context.Context) (Needs, error)
+	Bounds(ctx context.Context) (Bounds, error)
 }
 
 // Bounds describes which entries the outbox holds, and which of them the peers still need.
-type Needs struct {
-	Floor    uint64          // first entry that a registered peer may need; Head+1 if there is none
-	Kept     uint64          // first entry in the outbox; Head+1 if the outbox is empty
-	Head     uint64          // last entry of the log
-	Checksum region.Checksum // checksum of entry Head, which may already be deleted from the outbox
-	Wanted   []uint64        // for each peer, the first entry that the peer has not stored
+type Bounds struct {
+	FirstNeeded   uint64          // first entry that a registered peer may need; Head+1 if there is none
+	FirstRetained uint64          // first entry in the outbox; Head+1 if the outbox is empty
+	Head          uint64          // last entry of the log
+	Checksum      region.Checksum // checksum of entry Head, which may already be deleted from the outbox
+	NextByPeer    []uint64        // for each peer, the first entry that the peer has not stored
 }
 
 // Stream is the cache of the log that peers read. It is implemented by stream.Log.

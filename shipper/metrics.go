@@ -6,20 +6,20 @@ import (
 )
 
 type metrics struct {
-	entries, bytes, readBack, errors prometheus.Counter
+	entries, bytes, outboxReads, errors prometheus.Counter
 
-	next     prometheus.Gauge
+	nextSeq  prometheus.Gauge
 	rebuilds *prometheus.CounterVec
 }
 
 // Causes of a stream rebuild. The values are metric labels.
 const (
-	absent       = "absent"       // there is no stream
-	emptied      = "emptied"      // the stream is empty, but should hold entries
-	rolledBack   = "rolled_back"  // the stream ends before an entry that a peer has read
-	damaged      = "damaged"      // entries are missing or unreadable
-	contradicted = "contradicted" // the stream differs from the outbox
-	stuck        = "stuck"        // the stream accepts no entries
+	causeAbsent     = "absent"       // there is no stream
+	causeEmptied    = "emptied"      // the stream is empty, but should hold entries
+	causeRolledBack = "rolled_back"  // the stream ends before an entry that a peer has read
+	causeDamaged    = "damaged"      // entries are missing or unreadable
+	contradicted    = "contradicted" // the stream differs from the outbox
+	causeStuck      = "stuck"        // the stream accepts no entries
 )
 
 func newMetrics(reg prometheus.Registerer) *metrics {
@@ -28,18 +28,18 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		return f.NewCounter(prometheus.CounterOpts{Name: "pangea_shipper_" + name, Help: help})
 	}
 	m := &metrics{
-		entries:  counter("entries_total", "Entries published to the stream."),
-		bytes:    counter("published_bytes_total", "Bytes of entries published to the stream."),
-		readBack: counter("read_back_entries_total", "Entries that had to be read from the outbox; in steady state the writer hands them over."),
-		errors:   counter("errors_total", "Times the outbox or the stream failed and the shipper started over from the stream's end."),
-		next: f.NewGauge(prometheus.GaugeOpts{
+		entries:     counter("entries_total", "Entries published to the stream."),
+		bytes:       counter("published_bytes_total", "Bytes of entries published to the stream."),
+		outboxReads: counter("read_back_entries_total", "Entries that had to be read from the outbox; in steady state the writer hands them over."),
+		errors:      counter("errors_total", "Times the outbox or the stream failed and the shipper started over from the stream's end."),
+		nextSeq: f.NewGauge(prometheus.GaugeOpts{
 			Name: "pangea_shipper_next_seq", Help: "Seq of the entry that the stream waits for.",
 		}),
 		rebuilds: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_shipper_rebuilds_total", Help: "Times the stream was made anew from the outbox, by cause.",
 		}, []string{"cause"}),
 	}
-	for _, cause := range []string{absent, emptied, rolledBack, damaged, contradicted, stuck} {
+	for _, cause := range []string{causeAbsent, causeEmptied, causeRolledBack, causeDamaged, contradicted, causeStuck} {
 		m.rebuilds.WithLabelValues(cause)
 	}
 	return m

@@ -82,7 +82,7 @@ func (o *outbox) records(first, last uint64) (out []region.EncodedEntry) {
 	return out
 }
 
-func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
+func (o *outbox) ReadAfter(_ context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if seq+1 < o.floor {
@@ -95,10 +95,10 @@ func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []regio
 	return out, nil
 }
 
-func (o *outbox) Needs(context.Context) (shipper.Needs, error) {
+func (o *outbox) Bounds(context.Context) (shipper.Bounds, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := shipper.Needs{Floor: max(o.floor, o.stored+1), Kept: o.floor, Head: uint64(len(o.entries)), Wanted: o.wanted}
+	n := shipper.Bounds{FirstNeeded: max(o.floor, o.stored+1), FirstRetained: o.floor, Head: uint64(len(o.entries)), NextByPeer: o.wanted}
 	if n.Head > 0 {
 		n.Checksum = o.entries[n.Head-1].Checksum
 	}
@@ -165,13 +165,13 @@ type faultyOutbox struct {
 	faults *faults
 }
 
-func (o *faultyOutbox) After(ctx context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
-	err = o.faults.around(func() error { out, err = o.Outbox.After(ctx, seq, maxBytes); return err })
+func (o *faultyOutbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
+	err = o.faults.around(func() error { out, err = o.Outbox.ReadAfter(ctx, seq, maxBytes); return err })
 	return out, err
 }
 
-func (o *faultyOutbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
-	err = o.faults.around(func() error { n, err = o.Outbox.Needs(ctx); return err })
+func (o *faultyOutbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
+	err = o.faults.around(func() error { n, err = o.Outbox.Bounds(ctx); return err })
 	return n, err
 }
 

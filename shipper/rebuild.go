@@ -12,57 +12,57 @@ import (
 
 // skipTrimmed rebuilds the stream when its next entry was already deleted from the outbox, and returns the new next
 // sequence. It fails if a registered peer may still need that entry.
-func (s *Shipper) skip(ctx context.Context, next uint64) (uint64, error) {
-	needs, err := s.log.Outbox.Needs(ctx)
+func (s *Shipper) skipTrimmed(ctx context.Context, next uint64) (uint64, error) {
+	bounds, err := s.log.Outbox.Bounds(ctx)
 	if err != nil {
 		return next, err
 	}
-	if needs.Floor <= next {
-		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, needs.Floor)
+	if bounds.FirstNeeded <= next {
+		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, bounds.FirstNeeded)
 	}
-	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, needs.Kept)
-	return s.rebuild(ctx, needs.Kept, needs.Head, &flaw{contradicted, why})
+	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, bounds.FirstRetained)
+	return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{contradicted, why})
 }
 
 // mayRenew reports whether Config.RenewEvery has passed since the last rebuild, so that a healthy stream may be
 // replaced. Without this limit, a series of erasures would leave the stream incomplete most of the time.
-func (s *Shipper) mayRenew() bool { return time.Since(s.renewed) >= s.cfg.RenewEvery }
+func (s *Shipper) mayRenew() bool { return time.Since(s.lastRebuild) >= s.cfg.RenewEvery }
 
 // rebuildStart returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
-func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
+func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
 	switch {
 	case f == nil && tail.OverHalfFull: // JetStream would evict the earlier entries again
-		return max(needs.Kept, tail.First)
+		return max(bounds.FirstRetained, tail.First)
 	case f != nil && tail.Refilling && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
 		half := (tail.Last.Seq - tail.First) / 2
-		s.fitsFrom = max(needs.Kept, needs.Head-min(half, needs.Head))
-		return s.fitsFrom
+		s.oldestFittingSeq = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
+		return s.oldestFittingSeq
 	}
-	return needs.Kept
+	return bounds.FirstRetained
 }
 
 // rebuild replaces the stream with one that begins at first, and returns the next sequence to publish. head is the last
 // entry of the log. f is the defect of the old stream, or nil if that is healthy.
-func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *flaw) (uint64, error) {
-	if s.flaw == nil { // keep the original defect, not one that a failed rebuild has caused
-		s.flaw = f
+func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
+	if s.defect == nil { // keep the original defect, not one that a failed rebuild has caused
+		s.defect = f
 	}
 	if err := s.checkHead(ctx, head); err != nil {
 		return 0, err
 	}
 	// Read the first entries now, because retention may delete them from the outbox while the stream is being created.
-	records, err := s.log.Outbox.After(ctx, first-1, batchBytes)
+	records, err := s.log.Outbox.ReadAfter(ctx, first-1, batchBytes)
 	if err != nil {
 		return 0, fmt.Errorf("read the outbox from %d: %w", first, err)
 	}
 	if err := s.log.Stream.Recreate(ctx, first); err != nil {
 		return 0, err
 	}
-	s.refusals, s.next, s.renewed = 0, first, time.Now()
-	s.files.begin(s.log.Origin, first)
-	s.rebuilt(first, head)
-	s.metrics.readBack.Add(float64(len(records)))
+	s.refusals, s.nextSeq, s.lastRebuild = 0, first, time.Now()
+	s.expunge.setOldest(s.log.Origin, first)
+	s.logRebuild(first, head)
+	s.metrics.outboxReads.Add(float64(len(records)))
 	return s.publish(ctx, first, records)
 }
 
@@ -72,7 +72,7 @@ func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 	if head == 0 {
 		return nil
 	}
-	records, err := s.log.Outbox.After(ctx, head-1, 1)
+	records, err := s.log.Outbox.ReadAfter(ctx, head-1, 1)
 	switch {
 	case errors.Is(err, region.ErrTrimmed):
 		return nil
@@ -84,9 +84,9 @@ func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 
 // logRebuild counts, logs and clears the defect that caused a rebuild, if there is one. Creating the first stream of a
 // new log does not count.
-func (s *Shipper) rebuilt(first, head uint64) {
-	f := s.flaw
-	if s.flaw = nil; f == nil || f.cause == absent && s.log.New {
+func (s *Shipper) logRebuild(first, head uint64) {
+	f := s.defect
+	if s.defect = nil; f == nil || f.cause == causeAbsent && s.log.New {
 		return
 	}
 	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()

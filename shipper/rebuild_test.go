@@ -28,7 +28,7 @@ func shipped(t *testing.T, n int) (*stream.Log, *outbox) {
 func expunge(t *testing.T, s *running, seq uint64) {
 	t.Helper()
 	eventually(t, "the stream is replaced", func() bool {
-		s.Check(0)
+		s.CheckEntry(0)
 		return s.Expunge(region.Position{Origin: us, Seq: seq})
 	})
 }
@@ -119,7 +119,7 @@ func TestRebuild_ErasuresShareOne(t *testing.T) {
 	s.Expunge(second)
 	o.trim(21)
 	eventually(t, "the stream is trimmed", func() bool {
-		s.Check(0)
+		s.CheckEntry(0)
 		tail, err := l.Tail(context.Background())
 		return err == nil && tail.First == 21
 	})
@@ -134,11 +134,11 @@ type restoredOutbox struct {
 	last uint64
 }
 
-func (o restoredOutbox) After(ctx context.Context, seq uint64, _ int) ([]region.EncodedEntry, error) {
+func (o restoredOutbox) ReadAfter(ctx context.Context, seq uint64, _ int) ([]region.EncodedEntry, error) {
 	if seq >= o.last {
 		return nil, nil
 	}
-	return o.outbox.After(ctx, seq, 1)
+	return o.outbox.ReadAfter(ctx, seq, 1)
 }
 
 func TestRebuild_WaitsWhileTheStreamHasMoreThanTheDatabase(t *testing.T) {

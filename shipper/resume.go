@@ -10,7 +10,7 @@ import (
 )
 
 // A streamDefect explains why a stream must be rebuilt: cause is the metric label, and why is the text for the log.
-type flaw struct{ cause, why string }
+type streamDefect struct{ cause, why string }
 
 // resume checks the stream, rebuilds it if necessary, and returns the next sequence to publish. suspect is an
 // additional entry to check, or 0.
@@ -19,54 +19,54 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	needs, err := s.log.Outbox.Needs(ctx)
+	bounds, err := s.log.Outbox.Bounds(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if s.outlived(tail, needs) && s.mayRenew() {
-		return s.rebuild(ctx, s.firstEntry(tail, needs, nil), needs.Head, nil)
+	if s.needsRebuildToDelete(tail, bounds) && s.mayRenew() {
+		return s.rebuild(ctx, s.rebuildStart(tail, bounds, nil), bounds.Head, nil)
 	}
-	if tail, err = s.trim(ctx, tail, needs); err != nil {
+	if tail, err = s.trim(ctx, tail, bounds); err != nil {
 		return 0, err
 	}
-	f, err := s.inspect(ctx, tail, needs, suspect)
+	f, err := s.findDefect(ctx, tail, bounds, suspect)
 	if err != nil {
 		return 0, err
 	}
 	// After its disk was full, JetStream looks healthy but never accepts another entry, even once space is freed. Wait
 	// for a second failure, because a single one may be a timeout on a busy machine.
-	if f == nil && s.refused == tail.Next && s.refusals > 1 {
-		f = &flaw{stuck, "it accepts no entries; its disk may be full"}
+	if f == nil && s.refusedSeq == tail.Next && s.refusals > 1 {
+		f = &streamDefect{causeStuck, "it accepts no entries; its disk may be full"}
 	}
 	if f != nil {
-		return s.rebuild(ctx, s.firstEntry(tail, needs, f), needs.Head, f)
+		return s.rebuild(ctx, s.rebuildStart(tail, bounds, f), bounds.Head, f)
 	}
-	if beginsLate(tail, needs) && needs.Kept >= s.fitsFrom && s.mayRenew() {
-		return s.rebuild(ctx, needs.Kept, needs.Head, nil)
+	if lacksOldestEntries(tail, bounds) && bounds.FirstRetained >= s.oldestFittingSeq && s.mayRenew() {
+		return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, nil)
 	}
-	s.files.begin(s.log.Origin, tail.InitialSeq)
-	s.rebuilt(tail.Next, needs.Head) // an earlier rebuild may have succeeded although its response was lost
+	s.expunge.setOldest(s.log.Origin, tail.InitialSeq)
+	s.logRebuild(tail.Next, bounds.Head) // an earlier rebuild may have succeeded although its response was lost
 	return tail.Next, nil
 }
 
 // findDefect returns the first defect found in the stream, or nil. It reads only the last entry, the entry that each
 // peer needs next, and suspect.
-func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, suspect uint64) (*flaw, error) {
+func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
 	switch {
 	case tail.Next == 0:
-		return &flaw{absent, tail.Damage}, nil
+		return &streamDefect{causeAbsent, tail.Damage}, nil
 	case tail.Damage != "":
-		return &flaw{damaged, tail.Damage}, nil
+		return &streamDefect{causeDamaged, tail.Damage}, nil
 	case tail.Last.Seq == 0:
-		return checkEmpty(tail, needs), nil
+		return checkEmpty(tail, bounds), nil
 	}
-	if f, err := s.compare(ctx, tail, needs, tail.Last); f != nil || err != nil {
+	if f, err := s.compareWithOutbox(ctx, tail, bounds, tail.Last); f != nil || err != nil {
 		return f, err
 	}
-	if f := checkLength(tail, needs, s.next); f != nil {
+	if f := checkTruncated(tail, bounds, s.nextSeq); f != nil {
 		return f, nil
 	}
-	for _, seq := range append(needs.Wanted, suspect) {
+	for _, seq := range append(bounds.NextByPeer, suspect) {
 		if seq < tail.First || seq >= tail.Next {
 			continue
 		}
@@ -75,9 +75,9 @@ func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, su
 			return nil, err
 		}
 		if r.Seq != seq {
-			return &flaw{damaged, fmt.Sprintf("its entry %d cannot be read", seq)}, nil
+			return &streamDefect{causeDamaged, fmt.Sprintf("its entry %d cannot be read", seq)}, nil
 		}
-		if f, err := s.compare(ctx, tail, needs, r); f != nil || err != nil {
+		if f, err := s.compareWithOutbox(ctx, tail, bounds, r); f != nil || err != nil {
 			return f, err
 		}
 	}
@@ -86,34 +86,34 @@ func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, su
 
 // lacksOldestEntries reports whether a healthy stream lacks the first entries of the outbox although they would fit,
 // for example after a purge. Peers can read those entries from /log, but a restored database would find a gap.
-func beginsLate(tail stream.Tail, needs Needs) bool {
+func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
 	if tail.Last.Seq == 0 {
-		return tail.Next > needs.Kept
+		return tail.Next > bounds.FirstRetained
 	}
-	return tail.First > needs.Kept && !tail.OverHalfFull
+	return tail.First > bounds.FirstRetained && !tail.OverHalfFull
 }
 
 // checkEmpty returns the defect of an empty stream, or nil if the stream is new or no peer needs the entries that it
 // held.
-func checkEmpty(tail stream.Tail, needs Needs) *flaw {
-	within := needs.Floor <= tail.Next && tail.Next <= needs.Head+1
-	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refilling && within {
+func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
+	within := bounds.FirstNeeded <= tail.Next && tail.Next <= bounds.Head+1
+	if tail.Next == 1 || bounds.FirstRetained <= tail.Next && tail.Next <= bounds.FirstNeeded || tail.Refilling && within {
 		return nil
 	}
-	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Kept, needs.Head)}
+	return &streamDefect{causeEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, bounds.FirstRetained, bounds.Head)}
 }
 
 // checkTruncated returns a defect if a peer has stored entries beyond the end of the stream. Entries from next on do
 // not count, because this process has not published them, so the peer read them from /log. If next is 0 (unknown), all
 // entries count.
-func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
-	held := needs.Head
+func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect {
+	held := bounds.Head
 	if next > 0 {
 		held = min(held, next-1)
 	}
-	for _, seq := range needs.Wanted {
+	for _, seq := range bounds.NextByPeer {
 		if read := min(seq-1, held); read >= tail.Next && !tail.Refilling {
-			return &flaw{rolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.Last.Seq, read)}
+			return &streamDefect{causeRolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.Last.Seq, read)}
 		}
 	}
 	return nil
@@ -121,29 +121,29 @@ func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
 
 // compareWithOutbox returns a defect if the stream's record r differs from the outbox. Only the stream's last entry
 // must be known to the outbox. Earlier entries may have been deleted after every peer applied them.
-func (s *Shipper) compare(ctx context.Context, tail stream.Tail, needs Needs, r region.EncodedEntry) (*flaw, error) {
+func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bounds Bounds, r region.EncodedEntry) (*streamDefect, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {
-		return &flaw{contradicted, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
+		return &streamDefect{contradicted, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
 	}
-	sum, known, err := s.checksum(ctx, needs, r.Seq)
+	sum, known, err := s.outboxChecksum(ctx, bounds, r.Seq)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read entry %d of the outbox: %w", r.Seq, err)
 	case !known && r.Seq == tail.Last.Seq:
-		return &flaw{contradicted, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
+		return &streamDefect{contradicted, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
 	case !known || sum == e.Checksum:
 		return nil, nil
 	}
-	return &flaw{contradicted, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
+	return &streamDefect{contradicted, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
 }
 
 // outboxChecksum returns the checksum of entry seq. known is false if the outbox does not have it.
-func (s *Shipper) checksum(ctx context.Context, needs Needs, seq uint64) (sum region.Checksum, known bool, err error) {
-	if seq == needs.Head {
-		return needs.Checksum, true, nil
+func (s *Shipper) outboxChecksum(ctx context.Context, bounds Bounds, seq uint64) (sum region.Checksum, known bool, err error) {
+	if seq == bounds.Head {
+		return bounds.Checksum, true, nil
 	}
-	records, err := s.log.Outbox.After(ctx, seq-1, 1)
+	records, err := s.log.Outbox.ReadAfter(ctx, seq-1, 1)
 	if errors.Is(err, region.ErrTrimmed) || err == nil && len(records) == 0 {
 		return sum, false, nil
 	}

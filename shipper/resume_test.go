@@ -101,7 +101,7 @@ func TestShipper_RebuildsFromTheFloor(t *testing.T) {
 	}
 	o.trim(101) // every peer has everything
 	check(t, l.Recreate(t.Context(), 1))
-	s.Check(1)
+	s.CheckEntry(1)
 	s.commits <- o.commit(1)[0]
 	awaitStream(t, l, o, 101, 101)
 	s.stop()
@@ -133,7 +133,7 @@ func TestShipper_CheckFindsABadEntry(t *testing.T) {
 		}
 	}
 	s = start(t, o, l, us)
-	s.Check(bad)
+	s.CheckEntry(bad)
 	eventually(t, "the stream was rebuilt", func() bool {
 		r, err := l.Read(context.Background(), bad)
 		return err == nil && r.Seq == bad

@@ -14,26 +14,26 @@ import (
 
 // Shipper publishes a region's log to its stream.
 type Shipper struct {
-	cfg      Config
-	commits  <-chan region.EncodedEntry
-	suspects chan uint64
-	metrics  *metrics
-	files    files
+	cfg           Config
+	commits       <-chan region.EncodedEntry
+	checkRequests chan uint64
+	metrics       *metrics
+	expunge       expungeState
 
 	// The remaining fields are accessed only by Run's goroutine.
 
-	log      Log
-	next     uint64 // next sequence to publish; 0 if unknown
-	furthest uint64 // highest value of nextSeq so far
-	flaw     *flaw  // reason for the rebuild in progress, or nil
-	refused  uint64 // first entry of the last publish that failed
-	refusals int    // number of consecutive failed publishes at refusedSeq
-	failures int    // number of consecutive errors of any kind
-	pause    time.Duration
+	log        Log
+	nextSeq    uint64        // next sequence to publish; 0 if unknown
+	maxNextSeq uint64        // highest value of nextSeq so far
+	defect     *streamDefect // reason for the rebuild in progress, or nil
+	refusedSeq uint64        // first entry of the last publish that failed
+	refusals   int           // number of consecutive failed publishes at refusedSeq
+	failures   int           // number of consecutive errors of any kind
+	backoff    time.Duration
 
-	untrimmed bool      // the last attempt to delete old entries has failed
-	fitsFrom  uint64    // oldest entry that fitted on the disk when a refill last ran out of space
-	renewed   time.Time // when the stream was last replaced
+	trimFailed       bool      // the last attempt to delete old entries has failed
+	oldestFittingSeq uint64    // oldest entry that fitted on the disk when a refill last ran out of space
+	lastRebuild      time.Time // when the stream was last replaced
 }
 
 // New returns a shipper that is not running. The writer sends each committed entry to commits, or
@@ -42,14 +42,14 @@ func New(cfg Config, commits <-chan region.EncodedEntry, reg prometheus.Register
 	if cap(commits) == 0 {
 		return nil, errors.New("shipper: the channel of commits must have a buffer")
 	}
-	return &Shipper{cfg: cfg.withDefaults(), commits: commits, suspects: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
+	return &Shipper{cfg: cfg.withDefaults(), commits: commits, checkRequests: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
 }
 
 // CheckEntry asks the shipper to check entry seq, which a peer did not receive from the stream. It never blocks, and
 // drops the request if another is pending.
-func (s *Shipper) Check(seq uint64) {
+func (s *Shipper) CheckEntry(seq uint64) {
 	select {
-	case s.suspects <- seq:
+	case s.checkRequests <- seq:
 	default:
 	}
 }
@@ -59,14 +59,14 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 	if log.Origin.Region == "" || log.Origin.Epoch == 0 {
 		return errors.New("shipper: Origin must be set")
 	}
-	s.log, s.next, s.furthest, s.refusals, s.failures, s.pause = log, 0, 0, 0, 0, s.cfg.RetryMin
+	s.log, s.nextSeq, s.maxNextSeq, s.refusals, s.failures, s.backoff = log, 0, 0, 0, 0, s.cfg.RetryMin
 	for len(s.commits) > 0 { // discard queued commits, which may belong to the previous epoch; current ones are in the outbox
 		<-s.commits
 	}
 	for suspect := uint64(0); ctx.Err() == nil; {
 		var err error
 		if suspect, err = s.ship(ctx, suspect); err != nil && ctx.Err() == nil {
-			s.failed(ctx, err)
+			s.backOff(ctx, err)
 		}
 	}
 	return nil
@@ -74,26 +74,26 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 
 // failuresBeforeWarning is the number of consecutive errors at which a warning is logged. A slow publish causes a few
 // harmless errors, because its entries arrive while they are being published again.
-const minLogged = 4
+const failuresBeforeWarning = 4
 
 // backOff counts err, warns if errors persist, and sleeps for the current backoff.
-func (s *Shipper) failed(ctx context.Context, err error) {
+func (s *Shipper) backOff(ctx context.Context, err error) {
 	s.metrics.errors.Inc()
-	if s.failures++; s.failures == minLogged {
+	if s.failures++; s.failures == failuresBeforeWarning {
 		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.LogAttr(s.log.Origin), "err", err)
 	}
 	select {
-	case <-time.After(s.pause):
+	case <-time.After(s.backoff):
 	case <-ctx.Done():
 	}
-	s.pause = min(2*s.pause, s.cfg.RetryMax)
+	s.backoff = min(2*s.backoff, s.cfg.RetryMax)
 }
 
-func (s *Shipper) recovered() {
-	if s.failures >= minLogged {
+func (s *Shipper) resetBackoff() {
+	if s.failures >= failuresBeforeWarning {
 		s.cfg.Logger.Info("shipping the log again", region.LogAttr(s.log.Origin))
 	}
-	s.failures, s.pause = 0, s.cfg.RetryMin
+	s.failures, s.backoff = 0, s.cfg.RetryMin
 }
 
 // ship publishes the outbox's unpublished entries, and then each new commit. It returns when the stream must be checked
@@ -104,23 +104,23 @@ func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 		return suspect, err
 	}
 	s.log.New = false
-	s.setNext(next) // the last publish may have succeeded in spite of its error
+	s.setNextSeq(next) // the last publish may have succeeded in spite of its error
 	if next, err = s.catchUp(ctx, next); err != nil {
 		return 0, err
 	}
 	if err := s.log.Stream.Expose(ctx); err != nil {
 		return 0, err
 	}
-	s.recovered()
-	return s.follow(ctx, next)
+	s.resetBackoff()
+	return s.publishCommits(ctx, next)
 }
 
 // catchUp publishes the entries of the outbox from next on.
 func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 	for {
-		records, err := s.log.Outbox.After(ctx, next-1, batchBytes)
+		records, err := s.log.Outbox.ReadAfter(ctx, next-1, batchBytes)
 		if errors.Is(err, region.ErrTrimmed) {
-			if next, err = s.skip(ctx, next); err != nil {
+			if next, err = s.skipTrimmed(ctx, next); err != nil {
 				return next, err
 			}
 			continue
@@ -131,7 +131,7 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 		if len(records) == 0 {
 			return next, nil
 		}
-		s.metrics.readBack.Add(float64(len(records)))
+		s.metrics.outboxReads.Add(float64(len(records)))
 		if next, err = s.publish(ctx, next, records); err != nil {
 			return next, err
 		}
@@ -140,7 +140,7 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 
 // publishCommits publishes commits as they arrive. It returns without an error after a missed commit, after a call of
 // CheckEntry, and after Config.CheckEvery.
-func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err error) {
+func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint64, err error) {
 	check := time.NewTimer(s.cfg.CheckEvery)
 	defer check.Stop()
 	for {
@@ -149,10 +149,10 @@ func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err 
 			return 0, ctx.Err()
 		case <-check.C:
 			return 0, nil
-		case suspect := <-s.suspects:
+		case suspect := <-s.checkRequests:
 			return suspect, nil
 		case r := <-s.commits:
-			batch, missed := s.gather(next, r)
+			batch, missed := s.collectBatch(next, r)
 			if next, err = s.publish(ctx, next, batch); err != nil || missed {
 				return 0, err
 			}
@@ -163,7 +163,7 @@ func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err 
 // collectBatch returns r and the queued commits as a consecutive batch that starts at next, skipping entries that are
 // already published. missed means that the outbox must be read, because there is a gap, or because the channel was full
 // and the writer may have dropped a commit.
-func (s *Shipper) gather(next uint64, r region.EncodedEntry) (batch []region.EncodedEntry, missed bool) {
+func (s *Shipper) collectBatch(next uint64, r region.EncodedEntry) (batch []region.EncodedEntry, missed bool) {
 	for size := 0; ; r = <-s.commits {
 		missed = missed || len(s.commits) >= cap(s.commits)-1
 		switch {
@@ -186,8 +186,8 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 		return next, nil
 	}
 	if err := s.log.Stream.Publish(ctx, records); err != nil {
-		if s.refused != next {
-			s.refused, s.refusals = next, 0
+		if s.refusedSeq != next {
+			s.refusedSeq, s.refusals = next, 0
 		}
 		s.refusals++
 		return next, err
@@ -198,16 +198,16 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 	}
 	s.metrics.entries.Add(float64(len(records)))
 	next += uint64(len(records))
-	s.setNext(next)
+	s.setNextSeq(next)
 	return next, nil
 }
 
 // setNextSeq records the next sequence to publish. It resets the backoff only on new progress, not while a rebuilt
 // stream is being refilled.
-func (s *Shipper) setNext(next uint64) {
-	s.next = next
-	if next > s.furthest {
-		s.furthest, s.pause = next, s.cfg.RetryMin
+func (s *Shipper) setNextSeq(next uint64) {
+	s.nextSeq = next
+	if next > s.maxNextSeq {
+		s.maxNextSeq, s.backoff = next, s.cfg.RetryMin
 	}
-	s.metrics.next.Set(float64(next))
+	s.metrics.nextSeq.Set(float64(next))
 }
