@@ -44,7 +44,7 @@ type Store interface {
 	SavePeers(ctx context.Context, peers []store.Peer) error
 	SaveCompleteness(ctx context.Context, c region.Completeness) error
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
-	Counts(ctx context.Context) (store.Counts, error)
+	RowCounts(ctx context.Context) (store.RowCounts, error)
 	Sizes(ctx context.Context) (store.Sizes, error)
 	Problems() []region.Problem
 	Address() string

@@ -42,7 +42,7 @@ func (o outbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]regi
 }
 
 func (o outbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
-	floors, err := o.node.store.Floors(ctx)
+	floors, err := o.node.store.FirstRetained(ctx)
 	if err != nil {
 		return n, err
 	}

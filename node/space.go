@@ -24,7 +24,7 @@ type measurement struct {
 	stored     crdt.Vector
 	floors     crdt.Vector
 	logBytes   map[crdt.Origin]int64 // size of each log in bytes
-	rows       store.Counts
+	rows       store.RowCounts
 	sizes      store.Sizes
 	peers      []position.PeerState
 	heldBytes  map[string]int64   // log bytes retained for each peer
@@ -37,7 +37,7 @@ func (k *keeper) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.Written}) // publish the retained bytes before they cause a de-registration
+	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.WALWritten}) // publish the retained bytes before they cause a de-registration
 	k.updateRegistrations(m)
 	m.peers = k.node.tracker.View().Peers()
 	stores, err := k.describeStores(m)
@@ -45,7 +45,7 @@ func (k *keeper) measure(ctx context.Context) error {
 		return err
 	}
 	k.lastMeasuredApplied = k.node.tracker.Local().Applied
-	k.space.Store(&spaceUsage{stores, m.heldBytes, m.sizes.Written})
+	k.space.Store(&spaceUsage{stores, m.heldBytes, m.sizes.WALWritten})
 	return nil
 }
 
@@ -55,7 +55,7 @@ func (k *keeper) takeMeasurement(ctx context.Context) (_ *measurement, err error
 		ownLog: local.Origin, stored: local.Stored, logBytes: map[crdt.Origin]int64{},
 		peers: k.node.tracker.View().Peers(), heldBytes: map[string]int64{}, heldGrowth: map[string]float64{},
 	}
-	if m.floors, err = k.node.store.Floors(ctx); err != nil {
+	if m.floors, err = k.node.store.FirstRetained(ctx); err != nil {
 		return nil, err
 	}
 	for log := range local.Stored {
@@ -63,7 +63,7 @@ func (k *keeper) takeMeasurement(ctx context.Context) (_ *measurement, err error
 			return nil, err
 		}
 	}
-	if m.rows, err = k.node.store.Counts(ctx); err != nil {
+	if m.rows, err = k.node.store.RowCounts(ctx); err != nil {
 		return nil, err
 	}
 	if m.sizes, err = k.node.store.Sizes(ctx); err != nil {

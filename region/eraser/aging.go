@@ -67,7 +67,7 @@ func (r *agingJob) processPage(ctx context.Context, page []store.Erasure) (more 
 // maxAnalyzePause.
 func (r *agingJob) refreshStatistics(ctx context.Context) (done bool, err error) {
 	if begun := time.Now(); !r.analyzed && !begun.Before(r.nextAnalyzeAt) {
-		err = r.Store.Resample(ctx)
+		err = r.Store.AnalyzeTables(ctx)
 		r.analyzed, r.nextAnalyzeAt = err == nil, time.Now().Add(min(20*time.Since(begun), maxAnalyzePause))
 	}
 	return r.analyzed, err
@@ -75,14 +75,14 @@ func (r *agingJob) refreshStatistics(ctx context.Context) (done bool, err error)
 
 // retainedData describes the oldest log entries, tombstones and idempotency keys that the region still stores.
 type retainedData struct {
-	store.Leftovers
+	store.ErasureResidue
 	floors, collected crdt.Vector
 }
 
 func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
 	k.collected = e.Collected()
-	if k.floors, err = e.Store.Floors(ctx); err == nil {
-		k.Leftovers, err = e.Store.Leftovers(ctx)
+	if k.floors, err = e.Store.FirstRetained(ctx); err == nil {
+		k.ErasureResidue, err = e.Store.ErasureResidue(ctx)
 	}
 	return k, err
 }
@@ -102,7 +102,7 @@ func (k retainedData) blockingData(view position.View, e store.Erasure) string {
 			return "tombstones, until every region has applied the deletion"
 		}
 	}
-	for log, first := range k.Released {
+	for log, first := range k.OldestRelease {
 		if first <= e.AffectedEntries[log] {
 			return "rows of released handles, until every region has applied the release"
 		}

@@ -43,13 +43,13 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 	}
 	for _, class := range erasableClasses() {
 		if err := scan(class, func(after region.Remnant) ([]region.Remnant, error) {
-			return e.Store.Remnants(ctx, class, spans, after.Key, recordsPerPage)
+			return e.Store.FindErasable(ctx, class, spans, after.Key, recordsPerPage)
 		}); err != nil {
 			return m, err
 		}
 	}
 	err = scan(region.Handle, func(after region.Remnant) ([]region.Remnant, error) {
-		return e.Store.Claimed(ctx, spans.Claimants, after, recordsPerPage)
+		return e.Store.HandlesByClaimant(ctx, spans.Claimants, after, recordsPerPage)
 	})
 	m.Handles = len(names)
 	if len(found) > 0 && !m.More {

@@ -20,12 +20,12 @@ import (
 type Store interface {
 	Erasure(ctx context.Context, id string) (store.Erasure, error)
 	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
-	Remnants(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error)
-	Claimed(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error)
+	FindErasable(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error)
+	HandlesByClaimant(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error)
 	EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (int64, error)
-	Leftovers(ctx context.Context) (store.Leftovers, error)
-	Resample(ctx context.Context) error
-	Floors(ctx context.Context) (crdt.Vector, error)
+	ErasureResidue(ctx context.Context) (store.ErasureResidue, error)
+	AnalyzeTables(ctx context.Context) error
+	FirstRetained(ctx context.Context) (crdt.Vector, error)
 }
 
 // Deps holds the dependencies of an Eraser.

@@ -91,7 +91,7 @@ func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
 	case region.Handle:
 		remove = s.releaseHandles
 	}
-	page, err := s.Store.Remnants(ctx, class, s.spans, s.after.Key, limit)
+	page, err := s.Store.FindErasable(ctx, class, s.spans, s.after.Key, limit)
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
 
 // releaseClaimed releases the next page of handles whose claimant matches an erasure.
 func (s *search) releaseClaimed(ctx context.Context) error {
-	page, err := s.Store.Claimed(ctx, s.spans.Claimants, s.after, recordsPerPage)
+	page, err := s.Store.HandlesByClaimant(ctx, s.spans.Claimants, s.after, recordsPerPage)
 	if err != nil {
 		return err
 	}

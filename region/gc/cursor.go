@@ -26,13 +26,13 @@ type expiryCursor struct {
 
 // span is a range in the index of expiries, from after (exclusive) to the time until (inclusive).
 type span struct {
-	after store.Part
+	after store.LifecyclePart
 	until region.Expiry
 }
 
 // positionBefore returns the index position just before all expiries with the time at.
-func positionBefore(at region.Expiry) store.Part {
-	return store.Part{Register: crdt.Register{Value: string(at)}}
+func positionBefore(at region.Expiry) store.LifecyclePart {
+	return store.LifecyclePart{Register: crdt.Register{Value: string(at)}}
 }
 
 // reset makes the job rescan all expiries.
@@ -67,7 +67,7 @@ func (c *expiryCursor) next(pins string, until time.Time, seen crdt.Vector) span
 
 // advance moves past the expiries in read, which came from the range that next returned. It reports whether the round
 // continues.
-func (c *expiryCursor) advance(read []store.Part, finished bool) (more bool) {
+func (c *expiryCursor) advance(read []store.LifecyclePart, finished bool) (more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if finished {
@@ -79,14 +79,14 @@ func (c *expiryCursor) advance(read []store.Part, finished bool) (more bool) {
 }
 
 // hasPassed reports whether the cursor may have passed the time of an expiry.
-func (c *expiryCursor) hasPassed(expiry store.Part) bool {
+func (c *expiryCursor) hasPassed(expiry store.LifecyclePart) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return region.Expiry(expiry.Value) <= c.scannedUpTo
 }
 
 // rescanWhenStable schedules expiry to be scanned again once the stable vector has changed.
-func (c *expiryCursor) rescanWhenStable(expiry store.Part) {
+func (c *expiryCursor) rescanWhenStable(expiry store.LifecyclePart) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := region.Expiry(expiry.Value)
@@ -94,7 +94,7 @@ func (c *expiryCursor) rescanWhenStable(expiry store.Part) {
 }
 
 // rescanNextRound schedules expiry to be scanned again in the next round.
-func (c *expiryCursor) rescanNextRound(expiry store.Part) {
+func (c *expiryCursor) rescanNextRound(expiry store.LifecyclePart) {
 	c.rescanWhenStable(expiry)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -50,7 +50,7 @@ func (c *Collector) expiryJobs() []*expiryJob {
 }
 
 // noteExpiry schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
-func (c *Collector) noteExpiry(expiry store.Part) {
+func (c *Collector) noteExpiry(expiry store.LifecyclePart) {
 	for _, j := range c.expiries {
 		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.View(), expiry) {
 			j.cursor.rescanWhenStable(expiry)
@@ -59,7 +59,7 @@ func (c *Collector) noteExpiry(expiry store.Part) {
 }
 
 // isResponsibleFor reports whether expiry belongs to this job's category.
-func (j *expiryJob) isResponsibleFor(view position.View, expiry store.Part) bool {
+func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecyclePart) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
 		return j.pinned && home == j.Region
 	}
@@ -107,7 +107,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	due, read, p := j.selectDue(ctx, view, page, seen)
 	p.More = j.cursor.advance(page[:read], read == len(page) && read < j.limit)
 	j.limit = min(2*read, maxRows)
-	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.Failed(err) {
+	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.IsStatementError(err) {
 		p.More, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {
 		j.failure = cmp.Or(j.failure, err)
@@ -136,7 +136,7 @@ func hasPinnedKeys(view position.View, name string) bool {
 
 // selectDue returns the due expiries at the start of page, up to the limits of one step, and the number of items that
 // it consumed.
-func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
+func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
 	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < transactionBytes; read++ {
 		switch expiry := page[read]; {
 		case !j.isResponsibleFor(view, expiry):
@@ -159,7 +159,7 @@ func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []st
 
 // deleteRecords deletes the records in due, unless their expiry has changed. Failed deletions are retried in the next
 // round.
-func (j *expiryJob) deleteRecords(ctx context.Context, due []store.Part, seen crdt.Vector) (failure error) {
+func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
 		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, Seen: seen}
@@ -176,8 +176,8 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.Part, seen cr
 
 // blockedProgress reports the backlog of a blocked job, estimated from one page of the oldest expired records.
 func (j *expiryJob) blockedProgress(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.Ends(ctx, store.Part{}, region.ExpiryAt(view.WorldClock()), pageRows)
-	for _, expiry := range slices.DeleteFunc(page, func(e store.Part) bool { return !j.isResponsibleFor(view, e) }) {
+	page, err := j.Store.Ends(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), pageRows)
+	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecyclePart) bool { return !j.isResponsibleFor(view, e) }) {
 		p.Add(expiredSince(expiry))
 		p.WaitsFor = why
 	}
@@ -185,7 +185,7 @@ func (j *expiryJob) blockedProgress(ctx context.Context, view position.View, why
 }
 
 // expiredSince returns the time of an expiry, or the time when it was set if that is later.
-func expiredSince(expiry store.Part) time.Time {
+func expiredSince(expiry store.LifecyclePart) time.Time {
 	at, _ := region.Expiry(expiry.Value).Time()
 	if set := expiry.Stamp.Time(); set.After(at) {
 		return set

@@ -32,19 +32,19 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
 		j.stable, j.backlog = horizon.Stable, Progress{}
 	}
-	page, err := j.Store.Tombstones(ctx, j.after, j.rowLimit)
+	page, err := j.Store.FieldTombstones(ctx, j.after, j.rowLimit)
 	if err != nil {
 		j.stable = nil
 		return j.backlog, err
 	}
-	due := slices.DeleteFunc(slices.Clone(page), func(t store.Tombstone) bool {
+	due := slices.DeleteFunc(slices.Clone(page), func(t store.FieldTombstone) bool {
 		if t.Stamp > horizon.MinClock {
 			j.stable = nil
 		}
-		if !t.Last && !horizon.Covers(t.Meta) {
+		if !t.MayBeLast && !horizon.Covers(t.Meta) {
 			j.backlog.addBlocked(view, t.Meta)
 		}
-		return t.Last || !horizon.Covers(t.Meta)
+		return t.MayBeLast || !horizon.Covers(t.Meta)
 	})
 	if len(page) == 0 || unchanged {
 		j.after = state.Member{}
@@ -59,7 +59,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 
 // drop deletes the tombstones in due, except for fields that were rewritten in the meantime. Peers may keep the
 // tombstones for longer, so it raises the lower bound of this region's new stamps above theirs.
-func (j *fieldJob) drop(ctx context.Context, due []store.Tombstone) error {
+func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
 	rows := state.NewRows()
 	for _, t := range due {
 		rows.WantMember(region.Prefs, t.Field)

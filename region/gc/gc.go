@@ -17,20 +17,20 @@ import (
 
 // Store is the region's database. Its methods are documented in package store.
 type Store interface {
-	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
-	Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
-	MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
-	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
-	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
-	Released(ctx context.Context, after string, limit int) ([]store.Part, error)
-	OpenTexts(ctx context.Context, after string, limit int) ([]string, error)
+	Ends(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error)
+	HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)
+	ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
+	RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)
+	FieldTombstones(ctx context.Context, after state.Member, limit int) ([]store.FieldTombstone, error)
+	ReleasedHandles(ctx context.Context, after string, limit int) ([]store.LifecyclePart, error)
+	CollectableTexts(ctx context.Context, after string, limit int) ([]string, error)
 	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
 
-	Floors(ctx context.Context) (crdt.Vector, error)
+	FirstRetained(ctx context.Context) (crdt.Vector, error)
 	DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
 	DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
 	Forget(ctx context.Context, age time.Duration, limit int64) (int64, error)
-	Prune(ctx context.Context, keep, limit int64) (int64, error)
+	PurgeConflicts(ctx context.Context, keep, limit int64) (int64, error)
 }
 
 // Writer is the region's writer. Its methods are documented in package writer.
@@ -113,7 +113,7 @@ func (c *Collector) Committed(rows *state.Rows) {
 				c.hasHiddenRows.Store(true)
 			}
 			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {
-				c.noteExpiry(store.Part{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
+				c.noteExpiry(store.LifecyclePart{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 	if j.Tracker.Local().Format < format.Erasure {
 		return Progress{}, nil
 	}
-	page, err := j.Store.Released(ctx, j.after, j.rowLimit)
+	page, err := j.Store.ReleasedHandles(ctx, j.after, j.rowLimit)
 	if err != nil {
 		return Progress{}, err
 	}
@@ -38,13 +38,13 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 		return p, nil
 	}
 	stable := view.Stable()
-	due := slices.DeleteFunc(slices.Clone(page), func(p store.Part) bool { return stable[p.Origin] < p.Seq })
+	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecyclePart) bool { return stable[p.Origin] < p.Seq })
 	j.after, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
 	err = j.drop(ctx, due)
 	return j.continueRound(Progress{Backlog: j.backlog}, len(due)), err
 }
 
-func (j *handleJob) drop(ctx context.Context, due []store.Part) error {
+func (j *handleJob) drop(ctx context.Context, due []store.LifecyclePart) error {
 	rows := state.NewRows()
 	for _, p := range due {
 		rows.Want(&region.Write{Op: region.ReleaseHandle, Key: p.Key})

@@ -45,7 +45,7 @@ func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 
 // findRecords loads the next page of records that have hidden rows, restricted to one class.
 func (j *hiddenJob) findRecords(ctx context.Context) error {
-	page, err := j.Store.Hidden(ctx, j.after, pageRows)
+	page, err := j.Store.HidingTombstones(ctx, j.after, pageRows)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (j *hiddenJob) drop(ctx context.Context) error {
 		}
 	}
 	slices.Sort(keys)
-	members, err := j.Store.MembersOf(ctx, j.after.Class, keys, j.lastDropped, j.rowLimit)
+	members, err := j.Store.ListMembers(ctx, j.after.Class, keys, j.lastDropped, j.rowLimit)
 	if err != nil {
 		return err
 	}

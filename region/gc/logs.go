@@ -44,7 +44,7 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 	if !trim && view.Local() == j.local {
 		return p, nil
 	}
-	floors, failure := j.Store.Floors(ctx)
+	floors, failure := j.Store.FirstRetained(ctx)
 	if failure == nil {
 		j.floors, j.local = floors, view.Local()
 		j.Tracker.SetFloors(floors)

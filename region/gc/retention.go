@@ -28,7 +28,7 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 			return retentionProgress(c.Store.Forget(ctx, r.Idempotency, retentionRows))
 		}},
 		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.Prune(ctx, r.Conflicts, retentionRows))
+			return retentionProgress(c.Store.PurgeConflicts(ctx, r.Conflicts, retentionRows))
 		}},
 	})
 }

@@ -99,7 +99,7 @@ func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 	round := func(why, world string, until int64, stable uint64, want ...span) {
 		t.Helper()
 		var got []span
-		for more := true; more; more = c.advance([]store.Part{}, true) {
+		for more := true; more; more = c.advance([]store.LifecyclePart{}, true) {
 			got = append(got, c.next(world, time.UnixMilli(until), crdt.Vector{us: stable}))
 		}
 		if !slices.Equal(got, want) {

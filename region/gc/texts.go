@@ -41,7 +41,7 @@ func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
 		return j.backlog, nil
 	}
 	if len(j.keys) == 0 {
-		if j.keys, err = j.Store.OpenTexts(ctx, j.after, maxRows); err != nil || len(j.keys) == 0 {
+		if j.keys, err = j.Store.CollectableTexts(ctx, j.after, maxRows); err != nil || len(j.keys) == 0 {
 			j.done = err == nil
 			return Progress{}, err
 		}
@@ -62,7 +62,7 @@ func (j *textJob) beginRound(ctx context.Context) error {
 	if !skip || DescribeUnreachable(view) == "" {
 		return nil
 	}
-	keys, err := j.Store.OpenTexts(ctx, "", pageRows)
+	keys, err := j.Store.CollectableTexts(ctx, "", pageRows)
 	if len(keys) > 0 {
 		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachable(view)}
 	}

@@ -28,7 +28,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
 		j.after, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.View()), Progress{}
 	}
-	page, err := j.Store.Transients(ctx, j.after, j.rowLimit)
+	page, err := j.Store.RecordTombstones(ctx, j.after, j.rowLimit)
 	if err != nil {
 		return j.backlog, err
 	}
@@ -56,7 +56,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 
 // selectDue returns the records in page that have a tombstone covered by horizon, and counts the other tombstones as
 // backlog.
-func (j *tombstoneJob) selectDue(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
+func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
 		case strings.HasPrefix(part.Name, state.HiddenPart): // hiddenJob deletes these rows
@@ -72,7 +72,7 @@ func (j *tombstoneJob) selectDue(page []store.Part, view position.View, horizon 
 }
 
 // reclaimExpiries removes the expiry of each record that a write of this region has emptied, once that write is stable.
-func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Part, horizon state.Horizon) error {
+func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.Horizon) error {
 	var writes []region.Write
 	for _, part := range page {
 		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
@@ -81,7 +81,7 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Part, h
 	}
 	for some := range slices.Chunk(writes, maxRecordsPerStep) {
 		_, errs := j.Writer.DoAll(ctx, some)
-		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.Failed(err)) { // temporary rejections are retried in the next round
+		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.IsStatementError(err)) { // temporary rejections are retried in the next round
 			return err
 		}
 	}

@@ -7,13 +7,13 @@ import (
 )
 
 var (
-	intoLedger = into("ledger",
+	upsertLedger = newInsert("ledger",
 		"origin text, class text, committed bigint, merged bigint, superseded bigint, concurrent bigint, clock_skew bigint, removed bigint, lost bigint",
 		`on conflict (origin, class) do update set
 			committed = ledger.committed + excluded.committed, merged = ledger.merged + excluded.merged,
 			superseded = ledger.superseded + excluded.superseded, concurrent = ledger.concurrent + excluded.concurrent,
 			clock_skew = ledger.clock_skew + excluded.clock_skew, removed = ledger.removed + excluded.removed, lost = ledger.lost + excluded.lost`)
-	intoConflicts = into("conflicts", "class text, key text, field text, reason text, "+
+	insertConflicts = newInsert("conflicts", "class text, key text, field text, reason text, "+
 		"lost_value text, lost_stamp bigint, lost_origin text, lost_seq bigint, lost_ordinal bigint, "+
 		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint", "")
 )
@@ -43,7 +43,7 @@ func queueTallies(b *pgx.Batch, tallies map[state.Book]*state.Tally) {
 		c.clockSkew, c.removed = append(c.clockSkew, t.ClockSkew), append(c.removed, t.Removed)
 		c.lost = append(c.lost, t.Lost)
 	}
-	intoLedger.insert(b, c.origins, c.classes, c.committed, c.merged, c.superseded, c.concurrent, c.clockSkew, c.removed, c.lost)
+	upsertLedger.queue(b, c.origins, c.classes, c.committed, c.merged, c.superseded, c.concurrent, c.clockSkew, c.removed, c.lost)
 }
 
 func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
@@ -53,7 +53,7 @@ func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
 	var (
 		classes, keys, reasons []string
 		fields                 []*string
-		lost, won              registers
+		lost, won              registerRows
 	)
 	for i := range conflicts {
 		c := &conflicts[i]
@@ -63,10 +63,10 @@ func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
 		}
 		classes, keys, fields = append(classes, c.Class.String()), append(keys, c.Key), append(fields, field)
 		reasons = append(reasons, c.Verdict.String())
-		lost.put(c.Loser)
-		won.put(c.Winner)
+		lost.addValue(c.Loser)
+		won.addValue(c.Winner)
 	}
-	intoConflicts.insert(b, classes, keys, fields, reasons,
+	insertConflicts.queue(b, classes, keys, fields, reasons,
 		lost.values, lost.stamps, lost.origins, lost.seqs, lost.ordinals,
 		won.values, won.stamps, won.origins, won.seqs, won.ordinals)
 }

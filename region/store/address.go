@@ -20,13 +20,13 @@ import (
 
 // poolConfig parses the connection string and reads the files that it names. The error does not quote the string,
 // because a malformed string may have the password anywhere.
-func (c Config) parse() (*pgxpool.Config, error) {
+func (c Config) poolConfig() (*pgxpool.Config, error) {
 	pool, err := pgxpool.ParseConfig(c.DSN)
 	if err != nil {
 		return nil, errors.New("the database's address is not a valid connection string: check -postgres, or postgres in topology.yaml, and the files that it names")
 	}
 	conn := pool.ConnConfig
-	if err := translate(conn); err != nil {
+	if err := stripClientKeywords(conn); err != nil {
 		return nil, err
 	}
 	conn.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -37,14 +37,14 @@ func (c Config) parse() (*pgxpool.Config, error) {
 	// mode, because a primary that is low on disk space may be read-only.
 	conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPrimary
 	conn.RuntimeParams["application_name"] = cmp.Or(conn.RuntimeParams["application_name"], "region-"+c.Region)
-	maps.Copy(conn.RuntimeParams, settings())
+	maps.Copy(conn.RuntimeParams, connSettings())
 	return pool, nil
 }
 
 // reloadConnConfig overwrites conn with the connection string and the current contents of the credential files. It runs
 // before each connection, because passwords and certificates are rotated while the region runs.
-func (c Config) renew(_ context.Context, conn *pgx.ConnConfig) error {
-	pool, err := c.parse()
+func (c Config) reloadConnConfig(_ context.Context, conn *pgx.ConnConfig) error {
+	pool, err := c.poolConfig()
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (c Config) renew(_ context.Context, conn *pgx.ConnConfig) error {
 // ends the session, and releases the region's lock, within 11 s instead of two hours.
 func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pgx.Conn, error) {
 	conn := &pgx.ConnConfig{}
-	if err := s.cfg.renew(ctx, conn); err != nil {
+	if err := s.cfg.reloadConnConfig(ctx, conn); err != nil {
 		return nil, err
 	}
 	conn.OnNotice = onNotice
@@ -74,7 +74,7 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 	})
 	c, err := pgx.ConnectConfig(ctx, conn)
 	if err != nil {
-		return nil, refusal(err)
+		return nil, classifyConnectError(err)
 	}
 	if err := s.checkPooler(ctx, c); err != nil {
 		_ = c.Close(ctx)
@@ -85,20 +85,20 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 
 // Address returns user@host:port/database, without the password.
 func (s *Store) Address() string {
-	return fmt.Sprintf("%s@%s:%d/%s", s.conn.User, s.conn.Host, s.conn.Port, s.conn.Database)
+	return fmt.Sprintf("%s@%s:%d/%s", s.connConfig.User, s.connConfig.Host, s.connConfig.Port, s.connConfig.Database)
 }
 
 // IsInitialized reports whether a region has already created its tables in the database. It changes nothing.
-func Used(ctx context.Context, cfg Config) (used bool, err error) {
+func IsInitialized(ctx context.Context, cfg Config) (used bool, err error) {
 	var address pgx.ConnConfig
-	if err := cfg.renew(ctx, &address); err != nil {
+	if err := cfg.reloadConnConfig(ctx, &address); err != nil {
 		return false, err
 	}
 	conn, err := pgx.ConnectConfig(ctx, &address)
 	if err != nil {
-		return false, unavailable("connect", err)
+		return false, wrapUnavailable("connect", err)
 	}
 	defer conn.Close(ctx)
 	err = conn.QueryRow(ctx, "select to_regclass('log_head') is not null").Scan(&used)
-	return used, unavailable("look for the region's tables", err)
+	return used, wrapUnavailable("look for the region's tables", err)
 }

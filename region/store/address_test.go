@@ -152,7 +152,7 @@ func TestStore_ANewPassword(t *testing.T) {
 				t.Fatalf("with the %s password in %s: %v", password, what, err)
 			}
 			session.Close()
-			if _, err := s.Counts(t.Context()); err != nil {
+			if _, err := s.RowCounts(t.Context()); err != nil {
 				t.Errorf("reading with the %s password in %s: %v", password, what, err)
 			}
 		}
@@ -176,7 +176,7 @@ func acquire(t *testing.T, cfg store.Config) error {
 		return err
 	}
 	defer session.Close()
-	_, err = s.Counts(t.Context())
+	_, err = s.RowCounts(t.Context())
 	return err
 }
 

@@ -23,19 +23,19 @@ const (
 // readBatcher reads the rows of one data class from the cache, and coalesces concurrent cache misses into one query. An
 // idle region queries at once; under load, a query serves all callers that arrived while earlier queries ran. A query
 // always starts after the calls that it serves, so a caller sees everything committed before its call.
-type batcher[K comparable, R any] struct {
-	store *Store
-	cache *rowcache.Table[K, R] // nil if the class is not cached
-	sql   string                // query for all rows of the keys in $1
-	scan  scanner[R]
+type readBatcher[K comparable, R any] struct {
+	store        *Store
+	cache        *rowcache.Table[K, R] // nil if the class is not cached
+	selectByKeys string                // query for all rows of the keys in $1
+	scan         scanner[R]
 
 	mu      sync.Mutex
-	next    *batch[R] // collects the keys for the next query; nil if no caller is waiting
-	running int       // number of queries in progress
+	pending *readBatch[R] // collects the keys for the next query; nil if no caller is waiting
+	running int           // number of queries in progress
 }
 
 // readBatch holds the keys of one query and, once done is closed, its result.
-type batch[R any] struct {
+type readBatch[R any] struct {
 	keys map[string]bool
 	done chan struct{}
 	rows rowcache.Rows[R]
@@ -43,39 +43,39 @@ type batch[R any] struct {
 }
 
 // forEachRow calls visit for each row of key, in the order of the rows' names.
-func (r *batcher[K, R]) each(ctx context.Context, key string, see func(name string, row R)) error {
-	if r.cache != nil && r.cache.Read(key, see) {
+func (r *readBatcher[K, R]) forEachRow(ctx context.Context, key string, visit func(name string, row R)) error {
+	if r.cache != nil && r.cache.Read(key, visit) {
 		return nil
 	}
-	b := r.join(key)
+	b := r.enqueue(key)
 	select {
 	case <-b.done:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	for _, row := range b.rows[key] {
-		see(row.Name, row.Value)
+		visit(row.Name, row.Value)
 	}
 	return b.err
 }
 
-func (r *batcher[K, R]) join(key string) *batch[R] {
+func (r *readBatcher[K, R]) enqueue(key string) *readBatch[R] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.next == nil {
-		r.next = &batch[R]{keys: map[string]bool{}, done: make(chan struct{})}
+	if r.pending == nil {
+		r.pending = &readBatch[R]{keys: map[string]bool{}, done: make(chan struct{})}
 	}
-	r.next.keys[key] = true
+	r.pending.keys[key] = true
 	if r.running < queriesPerClass {
 		r.running++
 		go r.run()
 	}
-	return r.next
+	return r.pending
 }
 
 // run executes pending batches until none is left.
-func (r *batcher[K, R]) run() {
-	for b := r.take(); b != nil; b = r.take() {
+func (r *readBatcher[K, R]) run() {
+	for b := r.takePending(); b != nil; b = r.takePending() {
 		ctx, cancel := context.WithTimeout(context.Background(), readTimeout)
 		keys := slices.Collect(maps.Keys(b.keys))
 		query := func() (rowcache.Rows[R], error) { return r.query(ctx, keys) }
@@ -89,28 +89,28 @@ func (r *batcher[K, R]) run() {
 	}
 }
 
-func (r *batcher[K, R]) take() *batch[R] {
+func (r *readBatcher[K, R]) takePending() *readBatch[R] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.next
-	if r.next = nil; b == nil {
+	b := r.pending
+	if r.pending = nil; b == nil {
 		r.running--
 	}
 	return b
 }
 
-func (r *batcher[K, R]) query(ctx context.Context, keys []string) (found rowcache.Rows[R], err error) {
+func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found rowcache.Rows[R], err error) {
 	err = r.store.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
 		batch := &pgx.Batch{}
-		batch.Queue(r.sql, keys).Query(func(rows pgx.Rows) (err error) {
-			found, err = collect(rows, r.scan)
+		batch.Queue(r.selectByKeys, keys).Query(func(rows pgx.Rows) (err error) {
+			found, err = collectByKey(rows, r.scan)
 			return err
 		})
-		batch.Queue(lastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
+		batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
 		return session, cycle, r.store.pool.SendBatch(ctx, batch).Close()
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read rows: %w", NoEffect(err))
+		return nil, fmt.Errorf("read rows: %w", MarkNoEffect(err))
 	}
 	return found, nil
 }

@@ -10,9 +10,9 @@ import (
 
 func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 	var listed []region.Class
-	classes := newClasses(&Store{})
+	classes := newClassStores(&Store{})
 	for _, c := range classes.all() {
-		listed = append(listed, c.about().class)
+		listed = append(listed, c.describe().class)
 	}
 	if !slices.Equal(listed, region.Classes()) {
 		t.Errorf("the store has %v, want %v", listed, region.Classes())
@@ -20,16 +20,16 @@ func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 }
 
 func TestClasses_ANewFormatIsANewSchema(t *testing.T) {
-	classes := newClasses(&Store{})
+	classes := newClassStores(&Store{})
 	for _, class := range classes.all() {
-		if l := class.about(); l.class.Format() >= format.Deletion { // its first event raises the version
-			l.schema = schemaOf(l.class.Format())
+		if l := class.describe(); l.class.Format() >= format.Deletion { // its first event raises the version
+			l.minSchema = schemaVersionFor(l.class.Format())
 		}
 	}
 	for _, a := range classes.all() {
 		for _, b := range classes.all() {
-			if older, newer := a.about(), b.about(); older.class.Format() < newer.class.Format() && older.schema >= newer.schema {
-				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.schema, older.class)
+			if older, newer := a.describe(), b.describe(); older.class.Format() < newer.class.Format() && older.minSchema >= newer.minSchema {
+				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.minSchema, older.class)
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // registerColumnCodec registers columnCodec for text and bigint arrays.
-func useColumns(m *pgtype.Map) {
+func registerColumnCodec(m *pgtype.Map) {
 	for _, oid := range []uint32{pgtype.TextArrayOID, pgtype.Int8ArrayOID} {
 		if t, ok := m.TypeForOID(oid); ok {
 			if codec, ok := t.Codec.(*pgtype.ArrayCodec); ok {
@@ -31,24 +31,24 @@ func (c columnCodec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value a
 		element = pgtype.Int8OID
 	}
 	if format == pgtype.BinaryFormatCode && element == c.ElementType.OID {
-		return column{}
+		return arrayEncodePlan{}
 	}
 	return c.ArrayCodec.PlanEncode(m, oid, format, value)
 }
 
 // arrayEncodePlan is the pgtype.EncodePlan of columnCodec.
-type column struct{}
+type arrayEncodePlan struct{}
 
 // Encode appends value in Postgres's binary format of arrays (array_recv).
-func (column) Encode(value any, b []byte) ([]byte, error) {
+func (arrayEncodePlan) Encode(value any, b []byte) ([]byte, error) {
 	switch values := value.(type) {
 	case []string:
-		b = appendHead(b, 0, pgtype.TextOID, len(values))
+		b = appendArrayHeader(b, 0, pgtype.TextOID, len(values))
 		for _, v := range values {
 			b = append(appendInt(b, len(v)), v...)
 		}
 	case []*string:
-		b = appendHead(b, 1, pgtype.TextOID, len(values))
+		b = appendArrayHeader(b, 1, pgtype.TextOID, len(values))
 		for _, v := range values {
 			if v == nil {
 				b = appendInt(b, -1)
@@ -65,7 +65,7 @@ func (column) Encode(value any, b []byte) ([]byte, error) {
 }
 
 func appendIntegers[T int64 | uint64](b []byte, values []T) []byte {
-	b = appendHead(b, 0, pgtype.Int8OID, len(values))
+	b = appendArrayHeader(b, 0, pgtype.Int8OID, len(values))
 	for _, v := range values {
 		b = binary.BigEndian.AppendUint64(appendInt(b, 8), uint64(v))
 	}
@@ -73,7 +73,7 @@ func appendIntegers[T int64 | uint64](b []byte, values []T) []byte {
 }
 
 // appendArrayHeader appends the binary header of a one-dimensional array. Length-prefixed elements must follow.
-func appendHead(b []byte, hasNulls, element, length int) []byte {
+func appendArrayHeader(b []byte, hasNulls, element, length int) []byte {
 	for _, n := range []int{1, hasNulls, element, length, 1} { // the number of dimensions comes first, the lower bound last
 		b = appendInt(b, n)
 	}

@@ -20,7 +20,7 @@ type Commit struct {
 	Rows      *state.Rows
 	Account   *state.Account
 	Floor     crdt.Stamp // highest stamp of a garbage-collected tombstone; 0 if there is none
-	Yields    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
+	NoWait    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
 }
 
 // entries returns all log entries that c stores, local and remote.
@@ -35,13 +35,13 @@ func (c *Commit) entries() []*region.Entry {
 // region.ErrFenced if another process has written, and ErrUnknownOutcome if the commit is in doubt. After any other
 // error nothing was committed.
 func (w *Session) Commit(ctx context.Context, c *Commit) error {
-	if c.Yields { // Set the timeout first, because preparing the statements takes locks too.
-		if err := w.waitForLocks(ctx, "5ms"); err != nil {
+	if c.NoWait { // Set the timeout first, because preparing the statements takes locks too.
+		if err := w.setLockTimeout(ctx, "5ms"); err != nil {
 			return err
 		}
-		defer func() { _ = w.waitForLocks(ctx, lockTimeout) }() // If this fails, the next statement fails too.
+		defer func() { _ = w.setLockTimeout(ctx, lockTimeout) }() // If this fails, the next statement fails too.
 	}
-	if err := w.extendLogs(ctx, c); err != nil {
+	if err := w.preparePartitions(ctx, c); err != nil {
 		return err
 	}
 	next := w.head
@@ -57,15 +57,15 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	queueAccount(batch, c.Account)
 	queueEntries(batch, c.entries())
 	queuePositions(batch, c.Positions)
-	if err := w.outcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		if errors.Is(err, ErrUnknownOutcome) || errors.Is(err, region.ErrFenced) {
 			w.store.cache.Clear() // any row may have changed
 		}
 		return err
 	}
-	w.schema = version
-	w.store.cache.Update(c.Rows, w.appliedWith(c, next))
-	w.advance(next)
+	w.schemaVersion = version
+	w.store.cache.Update(c.Rows, w.appliedAfter(c, next))
+	w.setDurableHead(next)
 	for origin, p := range c.Positions {
 		w.positions[origin] = p
 	}
@@ -74,7 +74,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 
 // appliedAfter returns the region's applied version vector after c, or nil if c changes no text. The cache needs the
 // vector because a text is always read together with its exact version.
-func (w *Session) appliedWith(c *Commit, next Head) crdt.Vector {
+func (w *Session) appliedAfter(c *Commit, next Head) crdt.Vector {
 	if len(c.Rows.Text) == 0 {
 		return nil
 	}
@@ -96,12 +96,12 @@ const advanceHead = `update log_head set
 	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`
 
 func (w *Session) queueHead(b *pgx.Batch, next Head) {
-	b.Queue(advanceHead, w.head.Origin.Epoch, w.head.Cycle, [16]byte(w.writer), next.Seq, next.Ordinal, next.Checksum[:], next.Floor)
+	b.Queue(advanceHead, w.head.Origin.Epoch, w.head.Cycle, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.Floor)
 }
 
 var (
-	intoEntry     = into("entry", "origin text, seq bigint, first_ordinal bigint, events int, committed_at timestamptz, payload bytea", "")
-	intoPositions = into("positions", "origin text, stored bigint, checksum bytea, applied bigint, ordinal bigint",
+	insertEntries   = newInsert("entry", "origin text, seq bigint, first_ordinal bigint, events int, committed_at timestamptz, payload bytea", "")
+	upsertPositions = newInsert("positions", "origin text, stored bigint, checksum bytea, applied bigint, ordinal bigint",
 		"on conflict (origin) do update set stored = excluded.stored, checksum = excluded.checksum, applied = excluded.applied, ordinal = excluded.ordinal")
 )
 
@@ -121,7 +121,7 @@ func queueEntries(b *pgx.Batch, entries []*region.Entry) {
 		in.ordinal, in.events = append(in.ordinal, e.FirstOrdinal), append(in.events, len(e.Events))
 		in.at, in.payload = append(in.at, e.CommittedAt), append(in.payload, e.Payload)
 	}
-	intoEntry.insert(b, in.origin, in.seq, in.ordinal, in.events, in.at, in.payload)
+	insertEntries.queue(b, in.origin, in.seq, in.ordinal, in.events, in.at, in.payload)
 }
 
 func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.Progress) {
@@ -137,19 +137,19 @@ func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.Progress) {
 		c.origins, c.checksums = append(c.origins, origin.String()), append(c.checksums, p.Checksum[:])
 		c.stored, c.applied, c.ordinal = append(c.stored, p.Stored), append(c.applied, p.Applied), append(c.ordinal, p.Ordinal)
 	}
-	intoPositions.insert(b, c.origins, c.stored, c.checksums, c.applied, c.ordinal)
+	upsertPositions.queue(b, c.origins, c.stored, c.checksums, c.applied, c.ordinal)
 }
 
 // preparePartitions creates the log partitions that c's entries need, and splits partitions that are full.
-func (w *Session) extendLogs(ctx context.Context, c *Commit) error {
+func (w *Session) preparePartitions(ctx context.Context, c *Commit) error {
 	if err := w.loadPartitions(ctx); err != nil {
 		return err
 	}
 	for _, e := range c.entries() {
-		if err := w.extend(ctx, w.conn, e.Origin, e.Seq); err != nil {
+		if err := w.ensurePartition(ctx, w.conn, e.Origin, e.Seq); err != nil {
 			return err
 		}
-		if err := w.cut(ctx, e); err != nil {
+		if err := w.splitIfFull(ctx, e); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func TestPrune_KeepsTheNewest(t *testing.T) {
 	}
 	lose(t, dsn, 700)
 	for _, want := range []int64{1000, 500, 0} {
-		if n, err := s.Prune(t.Context(), 1000, 1000); err != nil || n != want {
+		if n, err := s.PurgeConflicts(t.Context(), 1000, 1000); err != nil || n != want {
 			t.Errorf("pruned %d, %v; want %d", n, err, want)
 		}
 	}
@@ -53,7 +53,7 @@ func TestPrune_KeepsTheNewest(t *testing.T) {
 	if err != nil || len(kept) != 1000 || kept[0].ID.String() != "us.9-700" || kept[999].ID.String() != "us-1501" {
 		t.Errorf("kept %d conflicts, %v", len(kept), err)
 	}
-	if c, err := s.Counts(t.Context()); err != nil || c != (store.Counts{Conflicts: 1000}) {
+	if c, err := s.RowCounts(t.Context()); err != nil || c != (store.RowCounts{Conflicts: 1000}) {
 		t.Errorf("counts %+v, %v", c, err)
 	}
 }

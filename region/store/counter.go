@@ -21,22 +21,22 @@ func newCounters(s *Store) *table[string, crdt.Shares] {
 		CloneForWrite: maps.Clone[crdt.Shares],
 	})
 	return &table[string, crdt.Shares]{
-		layout: layout{
+		tableLayout: tableLayout{
 			class: region.Counter, table: "counter",
-			keys:   "select key from counter where ended is null",
-			parts:  "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
-			report: "select key, sum(p - n) as value from counter where ended is null group by key",
+			selectKeys:   "select key from counter where ended is null",
+			selectParts:  "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
+			selectReport: "select key, sum(p - n) as value from counter where ended is null group by key",
 		},
-		batcher: batcher[string, crdt.Shares]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
-		cells:   cells, put: putCounters, row: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
-		all:    rows + within("counter", "key") + " order by key, origin",
-		common: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
+		readBatcher: readBatcher[string, crdt.Shares]{store: s, cache: cache, selectByKeys: rows + " where key = any($1) order by key", scan: scanCounters},
+		cells:       cells, put: putCounters, toRow: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
+		selectRange:  rows + whereInRange("counter", "key") + " order by key, origin",
+		selectDigest: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
 	}
 }
 
 // Counter reads a counter's value as a decimal number, or "" if the counter does not exist.
 func (s *Store) Counter(ctx context.Context, key string) (value string, err error) {
-	err = s.classes.counter.each(ctx, key, func(_ string, c crdt.Shares) {
+	err = s.classes.counter.forEachRow(ctx, key, func(_ string, c crdt.Shares) {
 		if c.Exists() {
 			value = c.Value().String()
 		}
@@ -45,10 +45,10 @@ func (s *Store) Counter(ctx context.Context, key string) (value string, err erro
 }
 
 var (
-	intoCounter = into("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
+	upsertCounters = newInsert("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
 		`on conflict (key, origin) do update set p = excluded.p, n = excluded.n,
 			taken_p = excluded.taken_p, taken_n = excluded.taken_n, born = excluded.born, ended = excluded.ended`)
-	withoutCounter = without("counter", "key text, origin text")
+	deleteCounters = deleteSQL("counter", "key text, origin text")
 )
 
 // shareRows collects rows of the counter table, one slice per column, for a bulk statement.
@@ -81,10 +81,10 @@ func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(withoutCounter, gone.keys, gone.origins)
+		b.Queue(deleteCounters, gone.keys, gone.origins)
 	}
 	if len(put.keys) > 0 {
-		intoCounter.insert(b, put.keys, put.origins, put.ps, put.ns, put.takenP, put.takenN, put.born, put.ended)
+		upsertCounters.queue(b, put.keys, put.origins, put.ps, put.ns, put.takenP, put.takenN, put.born, put.ended)
 	}
 }
 
@@ -95,12 +95,12 @@ func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) erro
 		origin    crdt.Origin
 		share     crdt.Share
 		ended     pgtype.Text
-		parsed    = vectors{}
+		parsed    = vectorCache{}
 		c         crdt.Shares
 	)
 	columns := []any{&key, scanOrigin(&origin), &share.P, &share.N, &share.Taken.P, &share.Taken.N, &share.Born, &ended}
 	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
-		if share.Ended, err = parsed.of(ended); err != nil {
+		if share.Ended, err = parsed.parse(ended); err != nil {
 			return err
 		}
 		if c != nil && key != last {

@@ -15,29 +15,29 @@ import (
 
 // hashSum is the digest of a set of rows: the sum of their hashes modulo 2^128, so that their order does not matter.
 // With XOR two equal rows would cancel out.
-type sum struct{ hi, lo uint64 }
+type hashSum struct{ hi, lo uint64 }
 
-func hashRow(key, row string) sum {
+func hashRow(key, row string) hashSum {
 	text := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(key)+len(row)), uint32(len(key)))
 	h := sha256.Sum256(append(append(text, key...), row...))
-	return sum{hi: binary.BigEndian.Uint64(h[8:]), lo: binary.BigEndian.Uint64(h[:])}
+	return hashSum{hi: binary.BigEndian.Uint64(h[8:]), lo: binary.BigEndian.Uint64(h[:])}
 }
 
-func (s sum) plus(t sum) sum {
+func (s hashSum) plus(t hashSum) hashSum {
 	lo, carry := bits.Add64(s.lo, t.lo, 0)
 	hi, _ := bits.Add64(s.hi, t.hi, carry)
-	return sum{hi, lo}
+	return hashSum{hi, lo}
 }
 
-func (s sum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
+func (s hashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
 
 // Digest computes the digest of the replicated state and reads its version vector, in one database snapshot (I7). Class
 // 0 selects all classes. For a single class the result includes per-bucket digests and, if bucket >= 0, the per-key
 // digests of that bucket.
 func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error) {
 	d := region.Digest{Region: s.cfg.Region, Classes: map[string]region.ClassDigest{}}
-	err := s.frozen(ctx, func(tx pgx.Tx) (err error) {
-		if _, err := tx.Exec(ctx, wholeTables); err != nil {
+	err := s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
+		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
 			return err
 		}
 		vector, err := readVector(ctx, tx, "select origin, applied from vector")
@@ -50,7 +50,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			return err
 		}
 		for _, c := range s.classes.all() {
-			of := c.about().class
+			of := c.describe().class
 			if class != 0 && of != class {
 				continue
 			}
@@ -64,18 +64,18 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 		}
 		return nil
 	})
-	return d, unavailable("compute the digest", err)
+	return d, wrapUnavailable("compute the digest", err)
 }
 
-func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c class, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
+func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
 	var (
 		out     region.ClassDigest
-		total   sum
-		buckets [region.DigestBuckets]sum
-		keys    = map[string]sum{}
+		total   hashSum
+		buckets [region.DigestBuckets]hashSum
+		keys    = map[string]hashSum{}
 	)
-	see := func(key, row string) {
-		if pins.Keep(c.about().class, key) {
+	visit := func(key, row string) {
+		if pins.Keep(c.describe().class, key) {
 			return
 		}
 		h := hashRow(key, row)
@@ -87,9 +87,9 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c class, pins region
 			}
 		}
 	}
-	err := c.digest(ctx, tx, see)
-	if lives := s.classes.lives[c.about().class]; lives != nil && err == nil {
-		err = lives.digest(ctx, tx, see)
+	err := c.digest(ctx, tx, visit)
+	if lives := s.classes.lives[c.describe().class]; lives != nil && err == nil {
+		err = lives.digest(ctx, tx, visit)
 	}
 	out.Digest = total.String()
 	if detail {

@@ -16,32 +16,32 @@ import (
 // because the database can differ in both directions. It is older if it was restored from a backup. It is newer if a
 // commit was waiting for a standby when the connection broke: that commit becomes visible, but is lost if the standby
 // is promoted.
-type durable struct {
-	session uuid.UUID     // ID of the writer session, as stored in log_head.writer
-	nth     int64         // counts the sessions that have called EnableReads
-	begun   int64         // commit count when the session opened
-	cycle   int64         // commit count of the last durable commit
-	closed  bool          // whether the session has closed
-	next    chan struct{} // closed when a newer durablePoint replaces this one
+type durablePoint struct {
+	session       uuid.UUID     // ID of the writer session, as stored in log_head.writer
+	sessionNumber int64         // counts the sessions that have called EnableReads
+	startCommits  int64         // commit count when the session opened
+	cycle         int64         // commit count of the last durable commit
+	closed        bool          // whether the session has closed
+	superseded    chan struct{} // closed when a newer durablePoint replaces this one
 }
 
 // selectLastCommit selects the ID of the session that committed last, and the commit count.
-const lastCommit = "select writer, cycle from log_head where one"
+const selectLastCommit = "select writer, cycle from log_head where one"
 
 // nextSessionTimeout bounds how long readers wait for the writer to reconnect.
-const succession = time.Second
+const nextSessionTimeout = time.Second
 
-var errMoved = fmt.Errorf("%w: the writer has lost its connection, or another copy has taken the database's place", region.ErrUnavailable)
+var errSessionLost = fmt.Errorf("%w: the writer has lost its connection, or another copy has taken the database's place", region.ErrUnavailable)
 
-func (s *Store) setDurable(d durable) {
-	d.next = make(chan struct{})
-	close(s.durable.Swap(&d).next)
+func (s *Store) setDurable(d durablePoint) {
+	d.superseded = make(chan struct{})
+	close(s.durable.Swap(&d).superseded)
 }
 
 // wait blocks until a newer durablePoint replaces d.
-func (d *durable) wait(ctx context.Context) error {
+func (d *durablePoint) wait(ctx context.Context) error {
 	select {
-	case <-d.next:
+	case <-d.superseded:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -52,15 +52,15 @@ func (d *durable) wait(ctx context.Context) error {
 // count that log_head had in its view of the database. If the writer's session has ended, readDurable waits for the
 // next session and calls read again.
 func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, cycle int64, err error)) error {
-	for asked := s.durable.Load(); ; {
+	for start := s.durable.Load(); ; {
 		session, cycle, err := read()
 		if err != nil {
 			return err
 		}
-		if ok, err := s.becomesDurable(ctx, asked, session, cycle); ok || err != nil {
+		if ok, err := s.waitDurable(ctx, start, session, cycle); ok || err != nil {
 			return err
 		}
-		if asked, err = s.nextSession(ctx, asked); err != nil {
+		if start, err = s.nextSession(ctx, start); err != nil {
 			return err
 		}
 	}
@@ -68,8 +68,8 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 
 // waitDurable waits until the given commit of session is durable. start is the durable point at which the read began.
 // It returns false if the read saw another session or a state older than start, or if the session closes first.
-func (s *Store) becomesDurable(ctx context.Context, asked *durable, session uuid.UUID, cycle int64) (bool, error) {
-	for now := asked; session == now.session && cycle >= asked.cycle; now = s.durable.Load() {
+func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uuid.UUID, cycle int64) (bool, error) {
+	for now := start; session == now.session && cycle >= start.cycle; now = s.durable.Load() {
 		if cycle <= now.cycle || now.closed {
 			return cycle <= now.cycle, nil
 		}
@@ -83,23 +83,23 @@ func (s *Store) becomesDurable(ctx context.Context, asked *durable, session uuid
 // nextSession waits for the session that follows the session of start. It fails unless the new session opened with
 // every commit that was durable at start: a rolled-back database would lack data that the reader's version vector
 // promises.
-func (s *Store) nextSession(ctx context.Context, asked *durable) (*durable, error) {
-	limited, cancel := context.WithTimeout(ctx, succession)
+func (s *Store) nextSession(ctx context.Context, start *durablePoint) (*durablePoint, error) {
+	limited, cancel := context.WithTimeout(ctx, nextSessionTimeout)
 	defer cancel()
 	now := s.durable.Load()
-	for ; now.nth == asked.nth; now = s.durable.Load() {
+	for ; now.sessionNumber == start.sessionNumber; now = s.durable.Load() {
 		if now.wait(limited) != nil {
-			return nil, cmp.Or(ctx.Err(), errMoved)
+			return nil, cmp.Or(ctx.Err(), errSessionLost)
 		}
 	}
-	if now.nth > asked.nth+1 || now.begun < asked.cycle {
-		return nil, errMoved
+	if now.sessionNumber > start.sessionNumber+1 || now.startCommits < start.cycle {
+		return nil, errSessionLost
 	}
 	return now, nil
 }
 
 // withReadTx calls use with a read-only, repeatable-read transaction that sees only durable commits.
-func (s *Store) frozen(ctx context.Context, use func(pgx.Tx) error) error {
+func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 	var tx pgx.Tx
 	end := func() {
 		if tx != nil {
@@ -110,12 +110,12 @@ func (s *Store) frozen(ctx context.Context, use func(pgx.Tx) error) error {
 	err := s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
 		end()
 		if tx, err = s.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}); err == nil {
-			err = tx.QueryRow(ctx, lastCommit).Scan(&session, &cycle)
+			err = tx.QueryRow(ctx, selectLastCommit).Scan(&session, &cycle)
 		}
 		return session, cycle, err
 	})
 	if err != nil {
-		return unavailable("begin a snapshot", err)
+		return wrapUnavailable("begin a snapshot", err)
 	}
 	return use(tx)
 }

@@ -15,36 +15,36 @@ import (
 // identityExprs are SQL expressions that identify a database by cluster ID, timeline and object IDs. A restored dump, a
 // promoted standby and a copy made from a template each differ in one of these; a file copy of the whole cluster does
 // not. The first expression that the server permits is used, because some hosted servers hide their WAL position.
-var identities = []string{
-	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objects,
-	"(select system_identifier from pg_control_system()) || '//' || " + objects,
-	"'//' || " + objects,
+var identityExprs = []string{
+	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objectIDsExpr,
+	"(select system_identifier from pg_control_system()) || '//' || " + objectIDsExpr,
+	"'//' || " + objectIDsExpr,
 }
 
-const objects = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
+const objectIDsExpr = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
 // rolledBackIdentity matches no real database. It is stored to mark a rolled-back database, which must begin a new
 // epoch.
-const markedOlder = "x/x/x/x"
+const rolledBackIdentity = "x/x/x/x"
 
 // checkIdentity compares the database's identity with the identity stored when the current epoch began, and records any
 // mismatch in the session.
-func (w *Session) identify(ctx context.Context) (err error) {
+func (w *Session) checkIdentity(ctx context.Context) (err error) {
 	var was, is string
-	for _, w.identity = range identities {
-		if err = w.conn.QueryRow(ctx, "select identity, "+w.identity+" from log_head").Scan(&was, &is); !withheld(err) {
+	for _, w.identityExpr = range identityExprs {
+		if err = w.conn.QueryRow(ctx, "select identity, "+w.identityExpr+" from log_head").Scan(&was, &is); !isRestricted(err) {
 			break
 		}
 	}
 	switch {
 	case err == nil && was == "":
 		_, err = w.conn.Exec(ctx, "update log_head set identity = $1", is)
-	case err == nil && was == markedOlder:
-		w.moved = "the database is marked as an older copy"
+	case err == nil && was == rolledBackIdentity:
+		w.identityMismatch = "the database is marked as an older copy"
 	case err == nil && !sameDatabase(was, is):
-		w.moved = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
+		w.identityMismatch = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
 	}
-	return unavailable("identify the database", err)
+	return wrapUnavailable("identify the database", err)
 }
 
 // sameDatabase reports whether two identities match. It ignores components that are empty in either, because a server's
@@ -61,7 +61,7 @@ func sameDatabase(was, is string) bool {
 
 // IdentityMismatch returns the reason why this cannot be the database in which the current epoch began, or "" if it may
 // be.
-func (w *Session) Moved() string { return w.moved }
+func (w *Session) IdentityMismatch() string { return w.identityMismatch }
 
 // Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
 func (w *Session) Doubt() region.Doubt { return w.doubt }
@@ -74,7 +74,7 @@ func (w *Session) Doubt() region.Doubt { return w.doubt }
 func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
-		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, markedOlder)
+		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, rolledBackIdentity)
 	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
 		return err
 	}
@@ -98,23 +98,23 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	batch := &pgx.Batch{}
 	w.queueHead(batch, old)
 	queuePositions(batch, ended)
-	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identity,
+	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
 		epoch, next.Checksum[:], doubt)
 	till := w.till.After(next.Origin)
 	batch.Queue(putTill, till.Name.Epoch, till.Sure, next.Cycle)
-	batch.Queue(putSynced, w.synced, next.Cycle)
-	if err := w.outcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	batch.Queue(upsertSynced, w.synced, next.Cycle)
+	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}
 	maps.Copy(w.positions, ended)
-	w.advance(next)
-	w.moved, w.doubt, w.till = "", doubt, till
-	return w.numberConflicts(ctx)
+	w.setDurableHead(next)
+	w.identityMismatch, w.doubt, w.till = "", doubt, till
+	return w.advanceConflictIDs(ctx)
 }
 
 // advanceConflictIDs raises the conflict ID sequence to the start of the current epoch's ID range, if it is below that.
-func (w *Session) numberConflicts(ctx context.Context) error {
+func (w *Session) advanceConflictIDs(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
 		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflict(w.head.Origin.Epoch))
-	return unavailable("number the conflicts", err)
+	return wrapUnavailable("number the conflicts", err)
 }

@@ -37,7 +37,7 @@ func TestCommit_Busy(t *testing.T) {
 	release := lock(t, dsn, "share update exclusive")
 	log := entries(eu, 0, 0)
 	c := commitOf(log)
-	if err := session.Commit(t.Context(), c); !store.Busy(err) || store.Refused(err) || store.NoRoom(err) {
+	if err := session.Commit(t.Context(), c); !store.IsLockTimeout(err) || store.IsDataError(err) || store.IsDiskFull(err) {
 		t.Errorf("with the logs locked: %v", err)
 	}
 	release()
@@ -88,7 +88,7 @@ func join(t *testing.T, session *store.Session, waiting []*region.Entry, end reg
 		t.Fatal(err)
 	}
 	defer j.Rollback(t.Context())
-	if err := j.Inbox(t.Context(), waiting); err != nil {
+	if err := j.StoreEntries(t.Context(), waiting); err != nil {
 		t.Fatal(err)
 	}
 	if err := j.Commit(t.Context(), map[crdt.Origin]region.Progress{waiting[0].Origin: end}, 0); err != nil {
@@ -119,7 +119,7 @@ func wantTrimmed(t *testing.T, s *store.Store, log crdt.Origin, from uint64) {
 
 func wantFloors(t *testing.T, s *store.Store, want string) {
 	t.Helper()
-	if floors, err := s.Floors(t.Context()); err != nil || floors.String() != want {
+	if floors, err := s.FirstRetained(t.Context()); err != nil || floors.String() != want {
 		t.Errorf("floors are %s, %v; want %s", floors, err, want)
 	}
 }

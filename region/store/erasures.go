@@ -17,7 +17,7 @@ import (
 
 // createErasureTable creates the erasure table, and the indexes for finding the data to erase. It leaves the schema
 // version unchanged; the first erasure raises the version.
-const erasureTable = `do $$ begin if to_regclass('erasure') is null then
+const createErasureTable = `do $$ begin if to_regclass('erasure') is null then
 create table erasure (
 	id    text collate "C" primary key,
 	stage smallint not null,                               -- 1 deleting, 2 aging, 3 erased
@@ -25,7 +25,7 @@ create table erasure (
 	state text not null                                    -- JSON; it has the subject in stage 1 only
 );
 create index erasure_waiting on erasure (stage, since, id) where stage < 3;
-create index handle_released on handle (name) where ` + released + `;
+create index handle_released on handle (name) where ` + whereReleased + `;
 create index conflicts_key on conflicts (key collate "C");
 create index conflicts_handles on conflicts (id) where class = 'handle';
 end if; end $$`
@@ -37,7 +37,7 @@ type Erasure struct {
 	*region.Erasure
 }
 
-const erasureRows = "select id, since, state from erasure"
+const selectErasures = "select id, since, state from erasure"
 
 func scanErasure(row pgx.CollectableRow) (e Erasure, err error) {
 	var text string
@@ -52,28 +52,28 @@ func scanErasure(row pgx.CollectableRow) (e Erasure, err error) {
 
 // Erasure reads the erasure with the given ID. The embedded region.Erasure is nil if the ID is unknown.
 func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
-	rows, _ := s.pool.Query(ctx, erasureRows+" where id = $1", id)
+	rows, _ := s.pool.Query(ctx, selectErasures+" where id = $1", id)
 	e, err := pgx.CollectOneRow(rows, scanErasure)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return Erasure{ID: id}, nil
 	}
-	return e, unavailable("read an erasure", err)
+	return e, wrapUnavailable("read an erasure", err)
 }
 
 // Erasures returns up to limit erasures in the given stage, oldest first, starting behind the cursor after. The stage
 // must precede region.Erased.
 func (s *Store) Erasures(ctx context.Context, stage region.Stage, after Erasure, limit int) ([]Erasure, error) {
-	rows, _ := s.pool.Query(ctx, erasureRows+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
+	rows, _ := s.pool.Query(ctx, selectErasures+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
 		int16(stage), after.Since, after.ID, limit)
 	page, err := pgx.CollectRows(rows, scanErasure)
-	return page, unavailable("read erasures", err)
+	return page, wrapUnavailable("read erasures", err)
 }
 
-func queueErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
+func queueReadErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
 	if len(cells) == 0 {
 		return
 	}
-	b.Queue(erasureRows+" where id = any($1)", slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
+	b.Queue(selectErasures+" where id = any($1)", slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
 		found, err := pgx.CollectRows(rows, scanErasure)
 		for _, e := range found {
 			cells[e.ID].Old, cells[e.ID].New = e.Erasure, e.Erasure
@@ -82,7 +82,7 @@ func queueErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) 
 	})
 }
 
-var intoErasure = into("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
+var upsertErasures = newInsert("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
 	since = case when erasure.stage = excluded.stage then erasure.since else clock_timestamp() end`)
 
 func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
@@ -96,12 +96,12 @@ func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
 		}
 	}
 	if len(ids) > 0 {
-		intoErasure.insert(b, ids, stages, states)
+		upsertErasures.queue(b, ids, stages, states)
 	}
 }
 
-// erasureRows yields one row per erasure. These rows come last in a snapshot.
-func (s *Snapshot) erasures() iter.Seq2[state.Row, error] {
+// selectErasures yields one row per erasure. These rows come last in a snapshot.
+func (s *Snapshot) erasureRows() iter.Seq2[state.Row, error] {
 	scan := func(rows pgx.Rows, each func(key, name string, e *region.Erasure) error) error {
 		defer rows.Close()
 		for rows.Next() {
@@ -115,6 +115,6 @@ func (s *Snapshot) erasures() iter.Seq2[state.Row, error] {
 		}
 		return rows.Err()
 	}
-	return snapshotRows(s, region.Erasures, span{}, erasureRows+within("erasure", "id")+" order by id", scan,
+	return snapshotRows(s, region.Erasures, keyRange{}, selectErasures+whereInRange("erasure", "id")+" order by id", scan,
 		func(e *region.Erasure) state.Row { return state.Row{Erasure: e} })
 }

@@ -25,47 +25,47 @@ const fencedCode = "PF001"
 
 // IsDataError reports whether Postgres rejected a statement because of its data: a data exception, a constraint
 // violation or an exceeded limit. A retry would fail again, but other writes may succeed.
-func Refused(err error) bool {
-	code := postgres(err).Code
+func IsDataError(err error) bool {
+	code := asPgError(err).Code
 	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "54")
 }
 
 // IsDenied reports whether a trigger or a missing privilege stopped a statement. Reconnecting would not help.
-func Denied(err error) bool {
-	code := postgres(err).Code
-	return Failed(err) && (strings.HasPrefix(code, "P0") || code == "42501")
+func IsDenied(err error) bool {
+	code := asPgError(err).Code
+	return IsStatementError(err) && (strings.HasPrefix(code, "P0") || code == "42501")
 }
 
 // IsDiskFull reports whether the database's disk is full, or the hosting provider has made the database read-only to
 // prevent that. Nothing was committed, and the connection is still usable.
-func NoRoom(err error) bool {
-	code := postgres(err).Code
-	return Failed(err) && (code == "53100" || code == "25006")
+func IsDiskFull(err error) bool {
+	code := asPgError(err).Code
+	return IsStatementError(err) && (code == "53100" || code == "25006")
 }
 
 // IsLockTimeout reports whether a statement timed out waiting for a lock. Nothing was committed, and the connection is
 // still usable.
-func Busy(err error) bool { return Failed(err) && lockTimedOut(err) }
+func IsLockTimeout(err error) bool { return IsStatementError(err) && lockTimedOut(err) }
 
 // IsStatementError reports whether Postgres returned an error of severity ERROR. Nothing was committed, and the
 // connection is still usable. FATAL and PANIC do not count: they close the connection, possibly after the commit was
 // written.
-func Failed(err error) bool { return postgres(err).SeverityUnlocalized == "ERROR" }
+func IsStatementError(err error) bool { return asPgError(err).SeverityUnlocalized == "ERROR" }
 
 // isRestricted reports whether a function is unavailable on this server or to this role, as is common on hosted
 // Postgres.
-func withheld(err error) bool {
-	switch postgres(err).Code {
+func isRestricted(err error) bool {
+	switch asPgError(err).Code {
 	case "42501", "55000", "0A000":
 		return true
 	}
 	return false
 }
 
-func lockTimedOut(err error) bool { return postgres(err).Code == "55P03" }
+func lockTimedOut(err error) bool { return asPgError(err).Code == "55P03" }
 
 // asPgError returns the Postgres error in err's chain, or an empty PgError if there is none.
-func postgres(err error) *pgconn.PgError {
+func asPgError(err error) *pgconn.PgError {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e
 	}
@@ -77,9 +77,9 @@ func commitError(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case postgres(err).Code == fencedCode:
-		return fmt.Errorf("%w: %s", region.ErrFenced, postgres(err).Message)
-	case Failed(err):
+	case asPgError(err).Code == fencedCode:
+		return fmt.Errorf("%w: %s", region.ErrFenced, asPgError(err).Message)
+	case IsStatementError(err):
 		return fmt.Errorf("commit: %w", err)
 	default:
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
@@ -92,13 +92,13 @@ func checkFencedUpdate(action string, tag pgconn.CommandTag, err error) error {
 	if err == nil && tag.RowsAffected() == 0 {
 		return fmt.Errorf("%s: %w", action, region.ErrFenced)
 	}
-	return unavailable(action, err)
+	return wrapUnavailable(action, err)
 }
 
 // commitOutcome is like commitError, but also treats a cancelled wait for the synchronous standby as an unknown
 // outcome. Postgres reports success in that case, and only sends a notice.
-func (w *Session) outcome(err error) error {
-	if err == nil && w.alone {
+func (w *Session) commitOutcome(err error) error {
+	if err == nil && w.standbyWaitCancelled {
 		return fmt.Errorf("%w: the wait for the standby was cancelled", ErrUnknownOutcome)
 	}
 	return commitError(err)
@@ -106,30 +106,30 @@ func (w *Session) outcome(err error) error {
 
 // onNotice records a notice that the wait for the synchronous standby was cancelled. It matches the name of the
 // reporting routine, because the message text is localized.
-func (w *Session) listen(_ *pgconn.PgConn, n *pgconn.Notice) {
-	w.alone = w.alone || n.Routine == "SyncRepWaitForLSN"
+func (w *Session) onNotice(_ *pgconn.PgConn, n *pgconn.Notice) {
+	w.standbyWaitCancelled = w.standbyWaitCancelled || n.Routine == "SyncRepWaitForLSN"
 }
 
 // wrapUnavailable prefixes err with the failed action and wraps it in region.ErrUnavailable. Context errors only get
 // the prefix. It returns nil if err is nil.
-func unavailable(what string, err error) error {
+func wrapUnavailable(what string, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%s: %w", what, err)
 	default:
-		return fmt.Errorf("%s: %w", what, NoEffect(err))
+		return fmt.Errorf("%s: %w", what, MarkNoEffect(err))
 	}
 }
 
 // MarkNoEffect wraps err in region.ErrUnavailable, which promises callers that nothing was written. If Postgres
 // rejected a statement, the message says so instead of calling the database unavailable.
-func NoEffect(err error) error {
+func MarkNoEffect(err error) error {
 	switch {
 	case errors.Is(err, region.ErrUnavailable):
 		return err
-	case Failed(err):
+	case IsStatementError(err):
 		return statementError{err}
 	}
 	return fmt.Errorf("%w: %w", region.ErrUnavailable, err)

@@ -16,7 +16,7 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	w.store.cache.Update(rows, nil)
 	next := w.head
 	next.Cycle++
-	w.advance(next)
+	w.setDurableHead(next)
 }
 
 // KnowsAllKeys reports whether the cache knows of which keys there are profiles, and sets.
@@ -42,7 +42,7 @@ func (w *Session) Setting(ctx context.Context, name string) (value string, err e
 
 // PlanOfPage is how the server would read a page of a log for the writer.
 func (w *Session) PlanOfPage(ctx context.Context, log crdt.Origin) (plan string, err error) {
-	if _, err := w.conn.Exec(ctx, "prepare page(bigint, int) as "+pageOf(log)); err != nil {
+	if _, err := w.conn.Exec(ctx, "prepare page(bigint, int) as "+logPageSQL(log)); err != nil {
 		return "", err
 	}
 	rows, _ := w.conn.Query(ctx, "explain execute page(1, 1000)", pgx.QueryExecModeSimpleProtocol)

@@ -25,11 +25,11 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	}
 	w.store.classes.fillSweep(batch, rows)
 	queueAnswers(batch, rows.Idempotency)
-	queueErasures(batch, rows.Erasures)
+	queueReadErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
 		return nil
 	}
-	return unavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
+	return wrapUnavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
 // lister implements state.MemberLister for one call of Fill.
@@ -49,28 +49,28 @@ func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, e
 		union all select key, substr(part, length($5) + 1) from life where class = $4 and key = any($1) and starts_with(part, $5)`,
 		keys, logs, seqs, region.Prefs.String(), state.ShadowPart)
 	fields, err := pgx.CollectRows(found, pgx.RowToStructByPos[state.Member])
-	return fields, unavailable("list the fields that a deletion may spare", err)
+	return fields, wrapUnavailable("list the fields that a deletion may spare", err)
 }
 
 // FirstMembers returns the first tag or field names of each record in limits, up to that record's limit. It queries
 // only the records that are not cached.
-func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string, error) {
+func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
 	names, classes := map[region.Ref][]string{}, &w.store.classes
 	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.Names, region.Prefs: classes.prefs.cache.Names}
-	keys, most := map[region.Class][]string{}, map[region.Class][]int64{}
-	for ref, n := range wanted {
+	keys, counts := map[region.Class][]string{}, map[region.Class][]int64{}
+	for ref, n := range limits {
 		if all, known := cached[ref.Class](ref.Key); known {
 			names[ref] = all[:min(len(all), n)]
 		} else {
-			keys[ref.Class], most[ref.Class] = append(keys[ref.Class], ref.Key), append(most[ref.Class], int64(n))
+			keys[ref.Class], counts[ref.Class] = append(keys[ref.Class], ref.Key), append(counts[ref.Class], int64(n))
 		}
 	}
 	for class := range keys {
 		found, _ := w.conn.Query(w.ctx, "select wanted, name from unnest($1::text[], $2::bigint[]) asked(wanted, most) cross join lateral ("+
-			classes.of(class).members+" limit most) member(name)", keys[class], most[class])
+			classes.layoutOf(class).selectMembers+" limit most) member(name)", keys[class], counts[class])
 		ref, name := region.Ref{Class: class}, ""
 		if _, err := pgx.ForEachRow(found, []any{&ref.Key, &name}, func() error { names[ref] = append(names[ref], name); return nil }); err != nil {
-			return nil, unavailable("list the members of records", err)
+			return nil, wrapUnavailable("list the members of records", err)
 		}
 	}
 	return names, nil
@@ -79,27 +79,27 @@ func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string
 // queueRows queues the statements that store the changed rows. It returns the schema version that the database will
 // have after the commit.
 func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
-	s, version := w.store, w.schema
+	s, version := w.store, w.schemaVersion
 	if rows.Format > w.head.Format {
-		s.deletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
-		version = max(version, schemaOf(rows.Format))
+		s.mayHaveDeletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
+		version = max(version, schemaVersionFor(rows.Format))
 	}
 	for class := range rows.Lives {
 		s.classes.lives[class].write(b, rows)
 	}
 	for _, class := range s.classes.all() {
-		if class.about().class == rows.Sweep.Class {
+		if class.describe().class == rows.Sweep.Class {
 			s.classes.writeSweep(b, rows)
 			continue
 		}
 		before := b.Len()
 		class.write(b, rows)
 		if b.Len() > before {
-			version = max(version, class.about().schema)
+			version = max(version, class.describe().minSchema)
 		}
 	}
-	if version > w.schema {
-		b.Queue(refuseOlderBuilds, version)
+	if version > w.schemaVersion {
+		b.Queue(raiseSchemaVersion, version)
 	}
 	queueNewAnswers(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)

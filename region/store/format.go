@@ -9,17 +9,17 @@ import (
 
 // schemaVersionFor returns the schema version that a database gets when it first applies an event of the given log
 // format. It is defined for format.Deletion and later formats.
-func schemaOf(v format.Version) int32 { return int32(v) + 5 }
+func schemaVersionFor(v format.Version) int32 { return int32(v) + 5 }
 
 // appliedFormatSQL returns a query that derives Head.Format from the schema version.
-func appliedFormat() string {
-	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaOf(format.Deletion), schemaOf(0))
+func appliedFormatSQL() string {
+	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaVersionFor(format.Deletion), schemaVersionFor(0))
 }
 
 func (w *Session) loadFormat(ctx context.Context) error {
-	err := w.conn.QueryRow(ctx, "select version, ("+appliedFormat()+") from schema_version").Scan(&w.schema, &w.head.Format)
+	err := w.conn.QueryRow(ctx, "select version, ("+appliedFormatSQL()+") from schema_version").Scan(&w.schemaVersion, &w.head.Format)
 	if w.head.Format > 0 {
-		w.store.deletions.Store(true)
+		w.store.mayHaveDeletions.Store(true)
 	}
-	return unavailable("read the schema's version", err)
+	return wrapUnavailable("read the schema's version", err)
 }

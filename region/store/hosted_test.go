@@ -59,8 +59,8 @@ func TestStore_AHostedServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if session.Moved() != "" {
-			t.Errorf("the same database is taken for another one: %s", session.Moved())
+		if session.IdentityMismatch() != "" {
+			t.Errorf("the same database is taken for another one: %s", session.IdentityMismatch())
 		}
 		for name, want := range map[string]string{"synchronous_commit": "on", "jit": "off", "statement_timeout": "0", "idle_in_transaction_session_timeout": "3min"} {
 			if got, err := session.Setting(t.Context(), name); got != want {
@@ -70,7 +70,7 @@ func TestStore_AHostedServer(t *testing.T) {
 		session.Close()
 	}
 	for range 2 {
-		if z, err := s.Sizes(t.Context()); err != nil || z.Database == 0 || z.Written != 0 || z.WAL != -1 {
+		if z, err := s.Sizes(t.Context()); err != nil || z.Database == 0 || z.WALWritten != 0 || z.WAL != -1 {
 			t.Errorf("measured %+v, %v; want the size of the database only", z, err)
 		}
 	}
@@ -90,8 +90,8 @@ func TestStore_APrivilegeThatComesLater(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if session.Moved() != "" {
-			t.Errorf("after %s: %s", statement, session.Moved())
+		if session.IdentityMismatch() != "" {
+			t.Errorf("after %s: %s", statement, session.IdentityMismatch())
 		}
 		session.Close()
 		s.Close()

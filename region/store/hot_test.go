@@ -201,7 +201,7 @@ func TestSession_WhatWasReadDuringAJoinIsForgotten(t *testing.T) {
 	rows := state.NewRows()
 	joined := crdt.Register{Value: "joined", Meta: crdt.Meta{Stamp: 1 << 62, Origin: eu, Seq: 1, Ordinal: 1}}
 	rows.Profile["k"] = &state.Cell[crdt.Register]{New: joined}
-	if err := j.Rows(t.Context(), rows, new(state.Account)); err != nil {
+	if err := j.WriteRows(t.Context(), rows, new(state.Account)); err != nil {
 		t.Fatal(err)
 	}
 	wantProfile(t, s, "in the database")

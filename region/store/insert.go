@@ -9,14 +9,14 @@ import (
 )
 
 // insertStatement holds the single-row and multi-row forms of an INSERT.
-type target struct{ one, several string }
+type insertStatement struct{ singleRow, multiRow string }
 
 // newInsert builds the INSERT statements for the named table. columns is a list such as "key text, seq bigint", and
 // onConflict is an optional ON CONFLICT clause.
 //
 // The multi-row form takes one array per column, and unnests them in the select list; in a FROM clause Postgres would
 // copy each array to a tuple store. Most transactions write a single row, for which arrays would double the cost.
-func into(name, columns, then string) target {
+func newInsert(name, columns, onConflict string) insertStatement {
 	var names, one, several []string
 	for i, column := range strings.Split(columns, ", ") {
 		column, kind, _ := strings.Cut(column, " ")
@@ -25,14 +25,14 @@ func into(name, columns, then string) target {
 		several = append(several, fmt.Sprintf("unnest($%d::%s[])", i+1, kind))
 	}
 	statement := func(rows string, values []string) string {
-		return fmt.Sprintf("insert into %s (%s) "+rows+" %s", name, strings.Join(names, ", "), strings.Join(values, ", "), then)
+		return fmt.Sprintf("insert into %s (%s) "+rows+" %s", name, strings.Join(names, ", "), strings.Join(values, ", "), onConflict)
 	}
-	return target{one: statement("values (%s)", one), several: statement("select %s", several)}
+	return insertStatement{singleRow: statement("values (%s)", one), multiRow: statement("select %s", several)}
 }
 
 // deleteSQL returns a statement that deletes the rows identified by the given columns, with one array parameter per
 // column. It deletes by ctid, because the planner might execute a plain join in the slow order.
-func without(table, columns string) string {
+func deleteSQL(table, columns string) string {
 	var names, arrays, equal []string
 	for i, column := range strings.Split(columns, ", ") {
 		name, kind, _ := strings.Cut(column, " ")
@@ -46,7 +46,7 @@ func without(table, columns string) string {
 
 // selectMembersSQL returns a query for the first $2 rows of each key in $1, plus all rows of the (key, member) pairs in
 // the parallel arrays $3 and $4.
-func someMembers(table, member, columns string) string {
+func selectMembersSQL(table, member, columns string) string {
 	return fmt.Sprintf(`
 		select t.* from unnest($1::text[]) as whole(key) cross join lateral (
 			select %[3]s from %[1]s where %[1]s.key = whole.key order by %[2]s limit $2) t
@@ -57,13 +57,13 @@ func someMembers(table, member, columns string) string {
 }
 
 // queue adds the insert to b. Each column is a slice with one value per row, and there must be at least one row.
-func (t target) insert(b *pgx.Batch, columns ...any) {
+func (t insertStatement) queue(b *pgx.Batch, columns ...any) {
 	if reflect.ValueOf(columns[0]).Len() > 1 {
-		b.Queue(t.several, columns...)
+		b.Queue(t.multiRow, columns...)
 		return
 	}
 	for i, column := range columns {
 		columns[i] = reflect.ValueOf(column).Index(0).Interface()
 	}
-	b.Queue(t.one, columns...)
+	b.Queue(t.singleRow, columns...)
 }

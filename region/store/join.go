@@ -27,12 +27,12 @@ func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 	}
 	tx, err := w.conn.Begin(ctx)
 	if err != nil {
-		return nil, unavailable("begin installing a snapshot", err)
+		return nil, wrapUnavailable("begin installing a snapshot", err)
 	}
 	w.store.cache.Clear() // The snapshot may change any row.
 	j := &Join{session: w, tx: tx}
 	batch := &pgx.Batch{}
-	batch.Queue(wholeTables)
+	batch.Queue(enableSeqScan)
 	w.queueHead(batch, w.head)
 	if err := j.send(ctx, batch); err != nil {
 		j.Rollback(ctx)
@@ -43,14 +43,14 @@ func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 
 // Rollback aborts the installation. After Commit it does nothing.
 func (j *Join) Rollback(ctx context.Context) {
-	j.session.store.changes.Add(1)
+	j.session.store.partitionChanges.Add(1)
 	if j.tx.Rollback(ctx) == nil {
-		j.session.Share()
+		j.session.EnableReads()
 	}
 }
 
 // WriteRows writes merged rows and the corresponding ledger changes.
-func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Account) error {
+func (j *Join) WriteRows(ctx context.Context, rows *state.Rows, account *state.Account) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
 	j.format = max(j.format, rows.Format)
@@ -59,9 +59,9 @@ func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Accoun
 }
 
 // StoreEntries stores new entries of other logs.
-func (j *Join) Inbox(ctx context.Context, entries []*region.Entry) error {
+func (j *Join) StoreEntries(ctx context.Context, entries []*region.Entry) error {
 	for _, e := range entries {
-		if err := j.session.extend(ctx, j.tx, e.Origin, e.Seq); err != nil {
+		if err := j.session.ensurePartition(ctx, j.tx, e.Origin, e.Seq); err != nil {
 			return err
 		}
 	}
@@ -83,16 +83,16 @@ func (j *Join) send(ctx context.Context, batch *pgx.Batch) error {
 func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
-	queueGaps(batch, w.positions, logs)
+	queueDeleteBeforeGaps(batch, w.positions, logs)
 	queuePositions(batch, logs)
 	batch.Queue("update log_head set clock = $1", floor)
-	batch.Queue(w.store.classes.balance(), w.head.Origin.Region)
+	batch.Queue(w.store.classes.reconcileLedgerSQL(), w.head.Origin.Region)
 	if err := j.send(ctx, batch); err != nil {
 		return err
 	}
-	if err := w.outcome(j.tx.Commit(ctx)); err != nil {
+	if err := w.commitOutcome(j.tx.Commit(ctx)); err != nil {
 		if !errors.Is(err, ErrUnknownOutcome) {
-			w.Share() // nothing was changed
+			w.EnableReads() // nothing was changed
 		}
 		return err
 	}
@@ -101,25 +101,25 @@ func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 	for log, p := range logs {
 		w.positions[log] = p
 	}
-	w.store.changes.Add(1)
-	w.Share()
+	w.store.partitionChanges.Add(1)
+	w.EnableReads()
 	return nil
 }
 
 // queueDeleteBeforeGaps deletes the stored entries of each log that the snapshot advances beyond them. The skipped
 // entries are never fetched, and a stored log must have no gap.
-func queueGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
+func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
-			b.Queue("delete from "+entryOf(log)+" and seq <= $1", stored)
+			b.Queue("delete from "+logEntriesSQL(log)+" and seq <= $1", stored)
 		}
 	}
 }
 
 // reconcileLedgerSQL returns a statement that adjusts the ledger of the logs of region $1 to match the number of live
 // rows.
-func (c *classes) balance() string {
-	return "with " + c.liveRows() + `,
+func (c *classStores) reconcileLedgerSQL() string {
+	return "with " + c.liveRowsCTE() + `,
 	booked as (
 		select class, origin, committed - merged - superseded - concurrent - clock_skew - removed - lost as n from ledger),
 	gone as (
@@ -133,7 +133,7 @@ func (c *classes) balance() string {
 
 // MergeProgress returns the progress of a log after a snapshot is installed: the maximum of ours and theirs. It returns
 // region.ErrFork if both end at the same entry with different checksums (I14).
-func Joined(log crdt.Origin, ours, theirs region.Progress) (region.Progress, error) {
+func MergeProgress(log crdt.Origin, ours, theirs region.Progress) (region.Progress, error) {
 	if ours.Stored == theirs.Stored && ours.Stored > 0 && ours.Checksum != theirs.Checksum {
 		return ours, fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, ours.Stored, ours.Checksum, theirs.Checksum)
 	}

@@ -2,13 +2,13 @@ package store
 
 // valueAsJSONB is an SQL expression that casts the column "value" to jsonb. Only values for which the cast might fail
 // go through lenient_jsonb, which costs a subtransaction.
-const asJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}'
+const valueAsJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}'
 	and (getdatabaseencoding() = 'UTF8' or strpos(value, E'\\u') = 0) then value::jsonb else report.lenient_jsonb(value) end`
 
 // createLenientJSONB defines an SQL function that converts any JSON to jsonb without an error, so that one user's value
 // cannot fail a report query. U+0000 becomes U+FFFD. The result is null if a number is out of range or the database's
 // encoding lacks a character.
-const lenientJSONB = `create or replace function report.lenient_jsonb(value text) returns jsonb language plpgsql immutable strict as $f$ begin
+const createLenientJSONB = `create or replace function report.lenient_jsonb(value text) returns jsonb language plpgsql immutable strict as $f$ begin
 	value := replace(replace(value, E'\\\\', E'\\u005c'), E'\\u0000', E'\\ufffd');
 	if getdatabaseencoding() = 'SQL_ASCII' then value := (` + unescapeUnicode + `); end if;
 	return value::jsonb;

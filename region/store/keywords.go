@@ -14,10 +14,10 @@ import (
 
 // stripClientKeywords removes libpq's client-side keywords from conn. pgx would send them to the server, which would
 // reject them. It returns an error for a security setting that pgx cannot honour.
-func translate(conn *pgx.ConnConfig) error {
+func stripClientKeywords(conn *pgx.ConnConfig) error {
 	params := conn.RuntimeParams
 	if addresses := params["hostaddr"]; addresses != "" {
-		if err := connectTo(conn, strings.Split(addresses, ",")); err != nil {
+		if err := applyHostaddr(conn, strings.Split(addresses, ",")); err != nil {
 			return err
 		}
 	}
@@ -44,7 +44,7 @@ var clientKeywords = map[string][]string{
 
 // applyHostaddr implements libpq's hostaddr: each host is dialed at the corresponding address, while its name is still
 // used to verify the certificate. A host with an empty address is resolved as usual.
-func connectTo(conn *pgx.ConnConfig, addresses []string) error {
+func applyHostaddr(conn *pgx.ConnConfig, addresses []string) error {
 	hosts := []string{conn.Host} // pgx lists each host once, or twice if TLS is optional.
 	for _, f := range conn.Fallbacks {
 		hosts = append(hosts, f.Host)

@@ -11,9 +11,9 @@ import (
 )
 
 // liveRowsCTE returns the common table expression "live", which counts rows by class and origin log.
-func (c *classes) liveRows() string {
-	return "live as (" + c.sql(" union all ", func(l *layout) string {
-		if !l.events {
+func (c *classStores) liveRowsCTE() string {
+	return "live as (" + c.joinSQL(" union all ", func(l *tableLayout) string {
+		if !l.rowsAreEvents {
 			return ""
 		}
 		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %s group by origin", l.class, l.table)
@@ -22,23 +22,23 @@ func (c *classes) liveRows() string {
 
 // Ledger reads the ledger, and counts the live rows, in one snapshot (I9).
 func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err error) {
-	err = s.frozen(ctx, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, wholeTables); err != nil {
+	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
 			return err
 		}
-		rows, _ := tx.Query(ctx, "with "+s.classes.liveRows()+`
+		rows, _ := tx.Query(ctx, "with "+s.classes.liveRowsCTE()+`
 			select l.class, l.origin, committed, coalesce(n, 0) as live, merged, superseded, concurrent, clock_skew, removed, lost
 			  from ledger l left join live using (class, origin)
 			 order by l.origin, l.class`)
 		ledger, err = pgx.CollectRows(rows, pgx.RowToStructByPos[region.LedgerRow])
 		return err
 	})
-	return ledger, unavailable("read the ledger", err)
+	return ledger, wrapUnavailable("read the ledger", err)
 }
 
 // Conflicts returns up to limit of this region's lost writes whose number is less than before, newest first.
 func (s *Store) Conflicts(ctx context.Context, before int64, limit int) (newest []region.Conflict, err error) {
-	err = s.frozen(ctx, func(tx pgx.Tx) error {
+	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, `
 			select id, at, class, key, coalesce(field, ''), reason,
 			       lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal,
@@ -47,7 +47,7 @@ func (s *Store) Conflicts(ctx context.Context, before int64, limit int) (newest 
 		newest, err = pgx.CollectRows(rows, s.scanConflict)
 		return err
 	})
-	return newest, unavailable("read conflicts", err)
+	return newest, wrapUnavailable("read conflicts", err)
 }
 
 func (s *Store) scanConflict(row pgx.CollectableRow) (region.Conflict, error) {

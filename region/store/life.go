@@ -16,17 +16,17 @@ import (
 // lifecycleTable stores the lifecycles (tombstones and expiries) of the records of one class.
 type lives = table[string, state.Life]
 
-const partColumns = "key, part, value, stamp, origin, seq, ordinal"
+const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 
 func newLives(s *Store, class region.Class) *lives {
-	rows := fmt.Sprintf("(select %s from life where class = '%s') life", partColumns, class)
+	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
 	cells := func(r *state.Rows) map[string]*state.Cell[state.Life] { return r.Lives[class] }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Life]{Measure: measureLife, Detach: keepLife, CloneForWrite: state.Life.Clone})
 	return &lives{
-		layout:  layout{class: class, table: rows},
-		batcher: batcher[string, state.Life]{store: s, cache: cache, sql: "select * from " + rows + " where key = any($1) order by key", scan: scanLives},
-		cells:   cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Life]) { putLives(b, class, cells) },
-		common: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + ends,
+		tableLayout: tableLayout{class: class, table: rows},
+		readBatcher: readBatcher[string, state.Life]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLives},
+		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Life]) { putLives(b, class, cells) },
+		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + ends,
 	}
 }
 
@@ -74,13 +74,13 @@ func scanLives(rows pgx.Rows, each func(key, name string, l state.Life) error) e
 }
 
 var (
-	intoLife    = into("life", "class text, key text, part text, value text, "+version, "on conflict (class, key, part) do update set value = excluded.value, "+setVersion)
-	withoutLife = without("life", "class text, key text, part text")
+	intoLife    = newInsert("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumns)
+	withoutLife = deleteSQL("life", "class text, key text, part text")
 )
 
 func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[state.Life]) {
 	var put, gone struct {
-		registers
+		registerRows
 		classes []string
 	}
 	for key, cell := range cells {
@@ -90,22 +90,22 @@ func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[sta
 				to = &gone
 			}
 			to.classes, to.keys, to.fields = append(to.classes, class.String()), append(to.keys, key), append(to.fields, part)
-			to.put(r)
+			to.addValue(r)
 		}
 	}
 	if len(gone.keys) > 0 {
 		b.Queue(withoutLife, gone.classes, gone.keys, gone.fields)
 	}
 	if len(put.keys) > 0 {
-		intoLife.insert(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
+		intoLife.queue(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
 	}
 }
 
 // readLifecycle returns a record's lifecycle, which the caller must not modify. It skips the read, and returns the zero
 // value, if the database has never applied a deletion or expiry.
 func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err error) {
-	if s.deletions.Load() {
-		err = s.classes.lives[ref.Class].each(ctx, ref.Key, func(_ string, l state.Life) { life = l })
+	if s.mayHaveDeletions.Load() {
+		err = s.classes.lives[ref.Class].forEachRow(ctx, ref.Key, func(_ string, l state.Life) { life = l })
 	}
 	return life, err
 }
@@ -113,7 +113,7 @@ func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err 
 // readWithLifecycle calls read with the lifecycle of a tags or prefs record, which identifies the rows that a deletion
 // hides. The lifecycle is read before the rows, because garbage collection may remove the hidden rows and then their
 // tombstone in between. If the record is deleted during the read, read is called again.
-func (s *Store) readMembers(ctx context.Context, ref region.Ref, read func(*state.Life) error) error {
+func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func(*state.Life) error) error {
 	before, err := s.life(ctx, ref)
 	for err == nil {
 		if err = read(&before); err != nil {
@@ -136,7 +136,7 @@ func (s *Store) Expires(ctx context.Context, ref region.Ref) (region.Expiry, err
 }
 
 // LifecyclePart is one row of a record's lifecycle, such as its expiry or a tombstone.
-type Part struct {
+type LifecyclePart struct {
 	region.Ref
 	Name string
 	crdt.Register
@@ -144,15 +144,15 @@ type Part struct {
 
 // RecordTombstones returns up to limit lifecycle rows that are eventually garbage-collected, which are all but active
 // expiries. It starts after the given record.
-func (s *Store) Transients(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
-	return s.parts(ctx, transient+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
+func (s *Store) RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
+	return s.queryLifecycleParts(ctx, whereTombstone+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
 }
 
 // ExpiredRecords returns up to limit expiry rows whose time is at or before cutoff, earliest first, starting behind the
 // cursor after.
-func (s *Store) Ends(ctx context.Context, after Part, by region.Expiry, limit int) ([]Part, error) {
-	return s.parts(ctx, ends+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
-		after.Value, className(after.Class), after.Key, string(by), limit)
+func (s *Store) Ends(ctx context.Context, after LifecyclePart, cutoff region.Expiry, limit int) ([]LifecyclePart, error) {
+	return s.queryLifecycleParts(ctx, ends+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
+		after.Value, className(after.Class), after.Key, string(cutoff), limit)
 }
 
 // className returns the name of class, or "" for the zero class.
@@ -163,12 +163,12 @@ func className(class region.Class) string {
 	return class.String()
 }
 
-func (s *Store) parts(ctx context.Context, where string, args ...any) (page []Part, err error) {
+func (s *Store) queryLifecycleParts(ctx context.Context, where string, args ...any) (page []LifecyclePart, err error) {
 	rows, _ := s.pool.Query(ctx, "select key, class || ' ' || part, value, stamp, origin, seq, ordinal from life where "+where, args...)
 	err = scanRegisters(rows, func(key, name string, r crdt.Register) error {
 		class, part, _ := strings.Cut(name, " ")
-		page = append(page, Part{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
+		page = append(page, LifecyclePart{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
 		return nil
 	})
-	return page, unavailable("read tombstones and expiries", err)
+	return page, wrapUnavailable("read tombstones and expiries", err)
 }

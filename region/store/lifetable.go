@@ -22,7 +22,7 @@ create table life (
 	primary key (class, key, part)
 );
 create index life_ends on life (value, class, key) where ` + ends + `;
-create index life_tombstones on life (class, key) where ` + transient + `;
+create index life_tombstones on life (class, key) where ` + whereTombstone + `;
 alter table counter
 	add column born    bigint not null default 0,  -- entry of the share's first write
 	add column taken_p bigint not null default 0,  -- what deletions have taken of it
@@ -31,22 +31,22 @@ alter table counter
 create or replace view counter_value as
 	select key, sum(p - n) as value from counter where ended is null group by key;
 create or replace view tag_members as
-	select key, array_agg(distinct tag order by tag) as tags from tags where ` + uncleared + ` group by key;
+	select key, array_agg(distinct tag order by tag) as tags from tags where ` + whereTagVisible + ` group by key;
 end if; end $$`
 
 const (
 	// whereExpiry is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
-	ends      = "part = 'expires' and value is not null"
-	transient = "(part <> 'expires' or value is null)"
+	ends           = "part = 'expires' and value is not null"
+	whereTombstone = "(part <> 'expires' or value is null)"
 	// whereTagVisible is the SQL condition for rows of the tags table that no deletion hides.
-	uncleared = `not exists (select from life
+	whereTagVisible = `not exists (select from life
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
 
 // whereVisible returns the SQL condition for the prefs or text rows in table that no deletion hides. Only very large
 // records are deleted by hiding, which is rare, so the condition checks individual rows only if the class has any such
 // record.
-func visible(class region.Class, table string) string {
+func whereVisible(class region.Class, table string) string {
 	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
-		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, hiding)
+		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, whereHidesRows)
 }

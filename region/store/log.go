@@ -23,12 +23,12 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 	batch := &pgx.Batch{}
 	batch.Queue("select coalesce(max(stored), 0) from vector where origin = $1", log.String()).
 		QueryRow(func(row pgx.Row) error { return row.Scan(&stored) })
-	batch.Queue(pageOf(log), from, maxBytes).Query(func(rows pgx.Rows) (err error) {
+	batch.Queue(logPageSQL(log), from, maxBytes).Query(func(rows pgx.Rows) (err error) {
 		records, err = pgx.CollectRows(rows, scanRecord)
 		return err
 	})
 	if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
-		return nil, unavailable("read the log", err)
+		return nil, wrapUnavailable("read the log", err)
 	}
 	switch {
 	case len(records) > 0 && records[0].Seq != from:
@@ -40,14 +40,14 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 }
 
 // ReadInbox reads a page of another region's log like Store.Log, but on the writer's connection.
-func (w *Session) Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
-	rows, _ := w.conn.Query(ctx, pageOf(log), from, maxBytes)
+func (w *Session) ReadInbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	rows, _ := w.conn.Query(ctx, logPageSQL(log), from, maxBytes)
 	records, err := pgx.CollectRows(rows, scanRecord)
-	return records, unavailable("read the inbox", err)
+	return records, wrapUnavailable("read the inbox", err)
 }
 
 // ChecksumAt returns the running checksum of log at entry seq. ok is false if that entry is not stored.
-func (w *Session) Sum(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
+func (w *Session) ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
 	e, ok, err := w.Entry(ctx, log, seq)
 	if ok {
 		sum = e.Checksum
@@ -58,12 +58,12 @@ func (w *Session) Sum(ctx context.Context, log crdt.Origin, seq uint64) (sum reg
 // Entry reads an entry of any log; ok is false if it is not stored.
 func (w *Session) Entry(ctx context.Context, log crdt.Origin, seq uint64) (e *region.Entry, ok bool, err error) {
 	var payload []byte
-	err = w.conn.QueryRow(ctx, "select payload from "+entryOf(log)+" and seq = $1", seq).Scan(&payload)
+	err = w.conn.QueryRow(ctx, "select payload from "+logEntriesSQL(log)+" and seq = $1", seq).Scan(&payload)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, false, nil
 	}
 	if err != nil {
-		return nil, false, unavailable("read an entry of a log", err)
+		return nil, false, wrapUnavailable("read an entry of a log", err)
 	}
 	if e, err = region.Decode(payload); err != nil {
 		return nil, false, fmt.Errorf("entry %d of %s: %w", seq, log, err)
@@ -73,17 +73,17 @@ func (w *Session) Entry(ctx context.Context, log crdt.Origin, seq uint64) (e *re
 
 // logPageSQL returns a query for the entries of log from sequence number $1 until their total size reaches $2 bytes.
 // Postgres knows the sizes without reading the payloads.
-func pageOf(log crdt.Origin) string {
+func logPageSQL(log crdt.Origin) string {
 	return `
 	select seq, payload from (
 		select seq, payload, sum(octet_length(payload)) over (order by seq) - octet_length(payload) as before
-		  from (select seq, payload from ` + entryOf(log) + ` and seq >= $1 order by seq limit 1000) candidates
+		  from (select seq, payload from ` + logEntriesSQL(log) + ` and seq >= $1 order by seq limit 1000) candidates
 	) page where before < greatest($2, 1) order by seq`
 }
 
 // logEntriesSQL returns the table name and WHERE clause for the entries of log. The log's name is a literal: with a
 // parameter, Postgres would lock the partitions of all logs, and a region may have a thousand.
-func entryOf(log crdt.Origin) string {
+func logEntriesSQL(log crdt.Origin) string {
 	return "entry where origin = '" + strings.ReplaceAll(log.String(), "'", "''") + "'"
 }
 

@@ -18,7 +18,7 @@ type memberColumns struct {
 	parse func(name string) string // returns SQL that converts a name to those columns; "" sorts first
 }
 
-func membersOf(class region.Class) memberColumns {
+func memberColumnsOf(class region.Class) memberColumns {
 	if class == region.Text {
 		return memberColumns{"origin || ' ' || lpad(letter::text, 19, '0')", "origin, letter", func(name string) string {
 			return fmt.Sprintf("split_part(%[1]s, ' ', 1), ('0' || split_part(%[1]s, ' ', 2))::bigint", name)
@@ -30,37 +30,37 @@ func membersOf(class region.Class) memberColumns {
 
 // ListMembers returns up to limit members of the given records, including hidden members, starting behind the cursor
 // after. keys must be sorted, and none may precede after.Key.
-func (s *Store) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
-	m := membersOf(class)
+func (s *Store) ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
+	m := memberColumnsOf(class)
 	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
 		select %s from %s where key = wanted and (%s) > (%s) order by %[3]s limit $4) member(name) limit $4`,
-		m.name, s.classes.of(class).table, m.order, m.parse("case when wanted = $2 then $3 else '' end")), keys, after.Key, after.Name, limit)
+		m.name, s.classes.layoutOf(class).table, m.order, m.parse("case when wanted = $2 then $3 else '' end")), keys, after.Key, after.Name, limit)
 	members, err := pgx.CollectRows(rows, pgx.RowToStructByPos[state.Member])
-	return members, unavailable("list the rows of deleted records", err)
+	return members, wrapUnavailable("list the rows of deleted records", err)
 }
 
 // sweepQuery returns a query, and its arguments, for the rows in the ranges that rows.Sweep garbage-collects. condition
 // may refer to the column "hidden": the version vector up to which the record is deleted, as a JSON object.
-func (c *classes) swept(rows *state.Rows, columns, condition string) (sql string, args []any) {
+func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
 		vector, _ := json.Marshal(rows.HiddenUpTo(r)) // Marshaling a version vector cannot fail.
 		keys, firsts, lasts, hidden = append(keys, r.Key), append(firsts, r.First), append(lasts, r.Last), append(hidden, string(vector))
 	}
-	m := membersOf(rows.Sweep.Class)
+	m := memberColumnsOf(rows.Sweep.Class)
 	return fmt.Sprintf(`select t.* from unnest($1::text[], $2::text[], $3::text[], $4::text[]::jsonb[]) swept(wanted, first, last, hidden) cross join lateral (
 		select %s from %s where key = wanted and (%s) >= (%s) and (%[3]s) <= (%[5]s) and %s order by %[3]s offset 0) t`,
-		columns, c.of(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
+		columns, c.layoutOf(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
 }
 
 // fillSweep queues a query that loads the tags or fields in the ranges that rows.Sweep garbage-collects.
-func (c *classes) fillSweep(b *pgx.Batch, rows *state.Rows) {
+func (c *classStores) fillSweep(b *pgx.Batch, rows *state.Rows) {
 	switch rows.Sweep.Class {
 	case region.Tags:
-		sql, args := c.swept(rows, "key, tag, origin, ordinal, seq", "true")
+		sql, args := c.sweepQuery(rows, "key, tag, origin, ordinal, seq", "true")
 		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanTags(found, addCells(rows.Tags)) })
 	case region.Prefs:
-		sql, args := c.swept(rows, "key, field, value, stamp, origin, seq, ordinal", "true")
+		sql, args := c.sweepQuery(rows, "key, field, value, stamp, origin, seq, ordinal", "true")
 		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanRegisters(found, addCells(rows.Prefs)) })
 	}
 }
@@ -73,7 +73,7 @@ func addCells[R any](cells map[state.Member]*state.Cell[R]) func(key, name strin
 }
 
 // writeSweep queues a statement that physically deletes the logically deleted rows in the ranges of rows.Sweep.
-func (c *classes) writeSweep(b *pgx.Batch, rows *state.Rows) {
-	sql, args := c.swept(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
-	b.Queue("delete from "+c.of(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)
+func (c *classStores) writeSweep(b *pgx.Batch, rows *state.Rows) {
+	sql, args := c.sweepQuery(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
+	b.Queue("delete from "+c.layoutOf(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)
 }

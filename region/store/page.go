@@ -11,13 +11,13 @@ import (
 )
 
 // maxPageReads limits concurrent multi-record reads, so that pool connections remain free for single records and votes.
-const pageConnections = 3
+const maxPageReads = 3
 
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
 // r.MaxSkipped expired or deleted rows have been skipped.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
-	return s.page(ctx, func(tx pgx.Tx, p *region.Page) error {
-		l := s.classes.of(r.Class)
+	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) error {
+		l := s.classes.layoutOf(r.Class)
 		keys, stoppedAt, err := l.listKeys(ctx, tx, r)
 		if err != nil {
 			return err
@@ -37,10 +37,10 @@ func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regi
 	for _, ref := range refs {
 		keys[ref.Class] = append(keys[ref.Class], ref.Key)
 	}
-	return s.page(ctx, func(tx pgx.Tx, p *region.Page) (err error) {
+	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) (err error) {
 		found := map[region.Class][]region.Item{}
 		for class := range keys {
-			found[class], maxBytes, err = s.classes.of(class).readItems(ctx, tx, keys[class], maxBytes)
+			found[class], maxBytes, err = s.classes.layoutOf(class).readItems(ctx, tx, keys[class], maxBytes)
 			if p.More = maxBytes < 0; p.More || err != nil {
 				return err
 			}
@@ -53,25 +53,25 @@ func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regi
 }
 
 // readPage calls fill in a repeatable-read transaction, and sets the page's version vector from the same transaction.
-func (s *Store) page(ctx context.Context, fill func(pgx.Tx, *region.Page) error) (p region.Page, err error) {
+func (s *Store) readPage(ctx context.Context, fill func(pgx.Tx, *region.Page) error) (p region.Page, err error) {
 	select {
-	case s.pages <- struct{}{}:
-		defer func() { <-s.pages }()
+	case s.pageReadSlots <- struct{}{}:
+		defer func() { <-s.pageReadSlots }()
 	case <-ctx.Done():
 		return p, ctx.Err()
 	}
-	err = s.frozen(ctx, func(tx pgx.Tx) (err error) {
+	err = s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
 		if p.Vector, err = readVector(ctx, tx, "select origin, applied from vector"); err == nil {
 			err = fill(tx, &p)
 		}
-		return unavailable("read records", err)
+		return wrapUnavailable("read records", err)
 	})
 	return p, err
 }
 
 // listKeys returns the keys of up to r.Limit+1 visible records. If it has skipped r.MaxSkipped rows before that, stoppedAt is the
 // last key that it has examined. It looks each key up in the index: a scan would read all rows of a large set.
-func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
+func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
 	from, below := r.Bounds()
 	within, args := "key >= $3", []any{r.Limit, r.MaxSkipped, from, string(region.ExpiryAt(r.Now))}
 	if below != "" {
@@ -87,7 +87,7 @@ func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys 
 			select key, hidden = 0, listed + (hidden = 0)::int, skipped + hidden from page, lateral (%s) step
 			where listed <= $1 and skipped < $2
 		) select found, visible from page where visible or skipped >= $2 order by listed, skipped`,
-		l.nextKey(within, order), l.nextKey(within+beyond, order)), args...)
+		l.nextKeySQL(within, order), l.nextKeySQL(within+beyond, order)), args...)
 	var key string
 	var visible bool
 	_, err = pgx.ForEachRow(rows, []any{&key, &visible}, func() error {
@@ -107,25 +107,25 @@ func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys 
 //
 // l.selectKeys may consult the lifecycle table for each row of a record. A common table expression shadows that table
 // and reads the record's lifecycle once, which is several times faster for a large deleted record.
-func (l *layout) nextKey(where, order string) string {
-	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.key, "key"), l.table)
+func (l *tableLayout) nextKeySQL(where, order string) string {
+	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.keyColumn, "key"), l.table)
 	return fmt.Sprintf(`select key, case
 			when (%[1]s) <= $4 then 1
 			when (with life as materialized (select * from life where class = '%[6]s' and key = next.key)
 				select true from (%[2]s) keys where key = next.key limit 1) then 0
 			else (select count(*) from (select from %[3]s where key = next.key limit $2) counted)
 		end as hidden from (select key from %[3]s where %[4]s order by key %[5]s limit 1) next offset 0`,
-		l.expiry("next.key"), l.keys, rows, where, order, l.class)
+		l.expirySQL("next.key"), l.selectKeys, rows, where, order, l.class)
 }
 
 // expirySQL returns a query for the expiry of the record named by the SQL expression key.
-func (l *layout) expiry(key string) string {
+func (l *tableLayout) expirySQL(key string) string {
 	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
 }
 
 // readItems reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
 // maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
-func (l *layout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
+func (l *tableLayout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
 	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents) as (
 			select 0, $2::bigint, false, null::text[] collate "C", null::text[]
 			union all
@@ -134,9 +134,9 @@ func (l *layout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxByt
 				lateral (select count(*) > 0 as present, coalesce(sum(octet_length(name) + octet_length(content)), 0) as bytes,
 					array_agg(name collate "C" order by name) filter (where content is not null) as names,
 					array_agg(content order by name) filter (where content is not null) as contents
-					from (`+l.parts+`) part(name, content)) item
+					from (`+l.selectParts+`) part(name, content)) item
 			where n < cardinality($1) and room >= 0
-		) select room, present, names, contents, coalesce((`+l.expiry("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
+		) select room, present, names, contents, coalesce((`+l.expirySQL("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
 	var (
 		exists          bool
 		expires         region.Expiry

@@ -21,17 +21,17 @@ func logTable(log crdt.Origin) string {
 
 // loadPartitions reloads w.partitionEnds if anything other than this session's commits may have changed the partitions.
 func (w *Session) loadPartitions(ctx context.Context) error {
-	changes := w.store.changes.Load()
-	if w.changes == changes {
+	changes := w.store.partitionChanges.Load()
+	if w.partitionChanges == changes {
 		return nil
 	}
-	parts, err := partitions(ctx, w.conn, "")
+	parts, err := listPartitions(ctx, w.conn, "")
 	if err != nil {
-		return unavailable("list the logs' partitions", err)
+		return wrapUnavailable("list the logs' partitions", err)
 	}
-	w.partitions, w.room, w.changes = map[string]uint64{}, map[crdt.Origin]int64{}, changes
+	w.partitionEnds, w.partitionBytesLeft, w.partitionChanges = map[string]uint64{}, map[crdt.Origin]int64{}, changes
 	for _, p := range parts {
-		w.partitions[p.table] = p.first + w.store.cfg.PartitionEntries
+		w.partitionEnds[p.table] = p.first + w.store.cfg.PartitionEntries
 	}
 	return nil
 }
@@ -43,7 +43,7 @@ type partition struct {
 	first uint64
 }
 
-type beginner interface {
+type txBeginner interface {
 	Begin(ctx context.Context) (pgx.Tx, error)
 }
 
@@ -53,7 +53,7 @@ type querier interface {
 
 // listPartitions returns the partitions of a log's table in order, or those of all logs if table is "". Each partition
 // ends where the next begins, and the last one spans PartitionEntries.
-func partitions(ctx context.Context, q querier, table string) ([]partition, error) {
+func listPartitions(ctx context.Context, q querier, table string) ([]partition, error) {
 	query, args := `select relname from pg_inherits join pg_class on oid = inhrelid where relkind = 'r'`, []any(nil)
 	if table != "" {
 		query, args = query+" and inhparent = to_regclass($1)", []any{table}
@@ -79,20 +79,20 @@ func partitions(ctx context.Context, q querier, table string) ([]partition, erro
 
 // ensurePartition creates the partition for entry seq of log, unless it exists. db is the session's connection or its
 // open transaction.
-func (w *Session) extend(ctx context.Context, on beginner, log crdt.Origin, seq uint64) error {
+func (w *Session) ensurePartition(ctx context.Context, db txBeginner, log crdt.Origin, seq uint64) error {
 	table := logTable(log)
-	end, exists := w.partitions[table]
+	end, exists := w.partitionEnds[table]
 	if seq < end {
 		return nil
 	}
 	end = w.endOfPartition(seq)
-	err := pgx.BeginFunc(ctx, on, func(tx pgx.Tx) error {
+	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 		return w.addPartition(ctx, tx, log, end-w.store.cfg.PartitionEntries, end, !exists)
 	})
 	if err != nil {
 		return fmt.Errorf("create a partition for entry %d of %s: %w", seq, log, commitError(err))
 	}
-	w.partitions[table] = end
+	w.partitionEnds[table] = end
 	return nil
 }
 

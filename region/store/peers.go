@@ -23,7 +23,7 @@ type Peer struct {
 // Peers registers any of names that are new, and then returns all stored peers, including those not in names.
 func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
-		return nil, unavailable("register peers", err)
+		return nil, wrapUnavailable("register peers", err)
 	}
 	rows, _ := s.pool.Query(ctx, "select region, registered, reported, stored, applied from peer")
 	peers, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Peer, err error) {
@@ -36,7 +36,7 @@ func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 		}
 		return p, err
 	})
-	return peers, unavailable("read peers", err)
+	return peers, wrapUnavailable("read peers", err)
 }
 
 // SavePeers inserts or updates peers. A zero Head, as of a peer that has not reported yet, leaves the stored head
@@ -54,5 +54,5 @@ func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 			set registered = $2, reported = $3, head = coalesce(nullif($4, ''), peer.head), stored = $5, applied = $6`,
 			p.Region, p.Registered, p.Reported, head, p.Stored.String(), p.Applied.String())
 	}
-	return unavailable("save peers", s.pool.SendBatch(ctx, batch).Close())
+	return wrapUnavailable("save peers", s.pool.SendBatch(ctx, batch).Close())
 }

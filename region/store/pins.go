@@ -14,7 +14,7 @@ import (
 // createPinTables creates the tables for data residency (I11). "pin" holds the key prefixes pinned to this region; no
 // other region has ever stored such a key. "known_pin" holds all pins that the region honours, whatever their home. The
 // ledger column "lost" counts pinned writes that were lost with a database.
-const pinTable = `create table if not exists pin (
+const createPinTables = `create table if not exists pin (
 	prefix text collate "C" primary key,
 	since  timestamptz not null default clock_timestamp()
 );
@@ -41,7 +41,7 @@ func (s *Store) readPins(ctx context.Context, q querier) (region.Pins, error) {
 
 func (w *Session) loadPins(ctx context.Context) (err error) {
 	w.pins, err = w.store.readPins(ctx, w.conn)
-	return unavailable("read the pinned keys", err)
+	return wrapUnavailable("read the pinned keys", err)
 }
 
 // Pins returns the key prefixes that are pinned to this region.
@@ -60,9 +60,9 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
-	batch.Queue(refuseOlderBuilds, textSchema) // Older builds would leak pinned keys in their snapshots.
+	batch.Queue(raiseSchemaVersion, textSchema) // Older builds would leak pinned keys in their snapshots.
 	if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
-		return nil, unavailable("pin keys", err)
+		return nil, wrapUnavailable("pin keys", err)
 	}
 	w.pins = maps.Clone(w.pins)
 	for _, prefix := range free {
@@ -79,7 +79,7 @@ func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 		return err
 	}
 	if _, err := w.conn.Exec(ctx, "delete from pin where prefix = any($1)", free); err != nil {
-		return unavailable("unpin keys", err)
+		return wrapUnavailable("unpin keys", err)
 	}
 	w.pins = maps.Clone(w.pins)
 	maps.DeleteFunc(w.pins, func(prefix, _ string) bool { return slices.Contains(free, prefix) })
@@ -89,7 +89,7 @@ func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 // KnownPins reads what SetKnownPins has stored.
 func (w *Session) KnownPins(ctx context.Context) (pins region.Pins, err error) {
 	err = w.conn.QueryRow(ctx, "select coalesce(json_object_agg(prefix, home), '{}') from known_pin").Scan(&pins)
-	return pins, unavailable("read the known pins", err)
+	return pins, wrapUnavailable("read the known pins", err)
 }
 
 // SetKnownPins stores all pins that the region honours.
@@ -101,7 +101,7 @@ func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 	batch := &pgx.Batch{}
 	batch.Queue("delete from known_pin")
 	batch.Queue("insert into known_pin (prefix, home) select * from unnest($1::text[], $2::text[])", prefixes, homes)
-	return unavailable("save the known pins", w.conn.SendBatch(ctx, batch).Close())
+	return wrapUnavailable("save the known pins", w.conn.SendBatch(ctx, batch).Close())
 }
 
 // usedPrefixes maps each given prefix that is in use to the name of a table that holds a key with that prefix.
@@ -112,17 +112,17 @@ func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[stri
 			of, spelled = append(of, prefix), append(spelled, s)
 		}
 	}
-	rows, _ := w.conn.Query(ctx, w.store.classes.sharedPrefixes(), of, spelled)
+	rows, _ := w.conn.Query(ctx, w.store.classes.usedPrefixesSQL(), of, spelled)
 	used := map[string]string{}
 	var prefix, table string
 	_, err := pgx.ForEachRow(rows, []any{&prefix, &table}, func() error { used[prefix] = table; return nil })
-	return used, unavailable("look for keys with a prefix", err)
+	return used, wrapUnavailable("look for keys with a prefix", err)
 }
 
 // usedPrefixesSQL returns the query of Session.usedPrefixes. It examines one key per table and prefix.
-func (c *classes) sharedPrefixes() string {
+func (c *classStores) usedPrefixesSQL() string {
 	return "select prefix, name from unnest($1::text[], $2::text[]) as wanted(prefix, spelled) cross join lateral (" +
-		c.sql(" union all ", func(l *layout) string {
+		c.joinSQL(" union all ", func(l *tableLayout) string {
 			if !l.class.Pinnable() {
 				return ""
 			}

@@ -19,8 +19,8 @@ var (
 )
 
 // classifyConnectError returns ErrAddress if the server rejected a connection setting, and err otherwise.
-func refusal(err error) error {
-	e := postgres(err)
+func classifyConnectError(err error) error {
+	e := asPgError(err)
 	switch {
 	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // PgBouncer has one code for all errors
 		return fmt.Errorf("%w: %s", errPooler, e.Message)
@@ -35,7 +35,7 @@ func refusal(err error) error {
 func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	first, err := backend(ctx, conn)
+	first, err := queryBackendPID(ctx, conn)
 	if err != nil || first == conn.PgConn().PID() { // A pooler would have announced a made-up PID.
 		return err
 	}
@@ -45,7 +45,7 @@ func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 			return err
 		}
 		defer func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }()
-		if next, err := backend(ctx, conn); err != nil {
+		if next, err := queryBackendPID(ctx, conn); err != nil {
 			return err
 		} else if next != first {
 			return errPooler
@@ -55,7 +55,7 @@ func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 }
 
 // queryBackendPID returns the process ID of the Postgres backend that executes a statement on conn.
-func backend(ctx context.Context, conn *pgx.Conn) (pid uint32, err error) {
+func queryBackendPID(ctx context.Context, conn *pgx.Conn) (pid uint32, err error) {
 	err = conn.QueryRow(ctx, "select pg_backend_pid()", pgx.QueryExecModeExec).Scan(&pid)
 	return pid, err
 }

@@ -45,7 +45,7 @@ func TestStore_BehindAPooler(t *testing.T) {
 			if got, err := session.Setting(t.Context(), "enable_seqscan"); got != "off" {
 				t.Errorf("enable_seqscan is %q, %v", got, err)
 			}
-			if _, err := s.Counts(t.Context()); err != nil {
+			if _, err := s.RowCounts(t.Context()); err != nil {
 				t.Error(err)
 			}
 		})

@@ -12,50 +12,50 @@ import (
 )
 
 const (
-	version    = "stamp bigint, origin text, seq bigint, ordinal bigint"
-	setVersion = "stamp = excluded.stamp, origin = excluded.origin, seq = excluded.seq, ordinal = excluded.ordinal"
+	versionColumns    = "stamp bigint, origin text, seq bigint, ordinal bigint"
+	setVersionColumns = "stamp = excluded.stamp, origin = excluded.origin, seq = excluded.seq, ordinal = excluded.ordinal"
 )
 
 // putRegisters returns a function that queues the writes of changed registers to table. key and value are column names.
 func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.Cell[crdt.Register]) {
-	t := into(table, key+" text, "+value+" text, "+version, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersion)
-	drop := without(table, key+" text")
+	t := newInsert(table, key+" text, "+value+" text, "+versionColumns, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersionColumns)
+	drop := deleteSQL(table, key+" text")
 	return func(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
-		var c, gone registers
+		var c, gone registerRows
 		for key, cell := range cells {
 			if cell.New.Empty() {
-				gone.add(key, "", cell)
+				gone.addIfChanged(key, "", cell)
 			} else {
-				c.add(key, "", cell)
+				c.addIfChanged(key, "", cell)
 			}
 		}
 		if len(gone.keys) > 0 {
 			b.Queue(drop, gone.keys)
 		}
 		if len(c.keys) > 0 {
-			t.insert(b, c.keys, c.values, c.stamps, c.origins, c.seqs, c.ordinals)
+			t.queue(b, c.keys, c.values, c.stamps, c.origins, c.seqs, c.ordinals)
 		}
 	}
 }
 
 // registerRows collects last-writer-wins registers, one slice per column, for a bulk statement.
-type registers struct {
+type registerRows struct {
 	keys, fields, origins []string
 	values                []*string
 	stamps                []int64
 	seqs, ordinals        []uint64
 }
 
-func (c *registers) add(key, field string, cell *state.Cell[crdt.Register]) {
+func (c *registerRows) addIfChanged(key, field string, cell *state.Cell[crdt.Register]) {
 	r := cell.New
 	if r.Meta == cell.Old.Meta {
 		return
 	}
 	c.keys, c.fields = append(c.keys, key), append(c.fields, field)
-	c.put(r)
+	c.addValue(r)
 }
 
-func (c *registers) put(r crdt.Register) {
+func (c *registerRows) addValue(r crdt.Register) {
 	c.values, c.stamps = append(c.values, nullable(r)), append(c.stamps, int64(r.Stamp))
 	c.origins, c.seqs, c.ordinals = append(c.origins, r.Origin.String()), append(c.seqs, r.Seq), append(c.ordinals, r.Ordinal)
 }

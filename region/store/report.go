@@ -13,7 +13,7 @@ import (
 
 // createCompletenessTable creates the table that stores a region.Completeness. It leaves the schema version unchanged;
 // an older build merely does not advance the times.
-const completeTable = `create table if not exists completeness (
+const createCompletenessTable = `create table if not exists completeness (
 	region text primary key,
 	until  timestamptz not null
 ) with (fillfactor = 10)`
@@ -21,34 +21,34 @@ const completeTable = `create table if not exists completeness (
 // createReportSchema creates the missing objects of the SQL schema "report". Grants and users' own views depend on its
 // views, so none is ever dropped: a later build may only append columns, by CREATE OR REPLACE. A missing privilege
 // causes only a warning.
-const reportSchema = `do $report$ begin
+const createReportSchema = `do $report$ begin
 if to_regnamespace('report') is null then create schema report; end if;
-if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + lenientJSONB + `; end if;
+if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + createLenientJSONB + `; end if;
 %s
 exception when insufficient_privilege then
 	raise warning 'Pangea cannot make the views of the schema report: %%. Let its role own that schema, and restart the region', sqlerrm;
 end $report$`
 
 // stampTimeSQL returns an SQL expression that converts a crdt.Stamp to a timestamptz.
-func writtenAt(stamp string) string {
+func stampTimeSQL(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
 // completenessView is the query behind report.complete. It always returns at least one row, so that a condition over
 // all regions is never vacuously true.
-const completeView = `select region, until from completeness
+const completenessView = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
 // reportView returns the query behind the class's report view: its records, joined with their expiries.
-func (l *layout) reportView() string {
+func (l *tableLayout) reportView() string {
 	return fmt.Sprintf(`select record.*, coalesce(expires <= now(), false) as hidden, expires from (%s) record left join (
 		select key, value::timestamptz as expires from life where class = '%s' and %s) ending using (key)`,
-		l.report, l.class, ends)
+		l.selectReport, l.class, ends)
 }
 
 // ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an older build's definition
 // that ignores hidden rows or the database's encoding. If the view is in use, the next start tries again.
-func missingView(name, query string) string {
+func ensureViewSQL(name, query string) string {
 	newest := "" // a substring that only the current definition contains
 	for _, part := range []string{"cleared:", "getdatabaseencoding"} {
 		if strings.Contains(query, part) {
@@ -65,11 +65,11 @@ func missingView(name, query string) string {
 }
 
 // createReportViews creates the views for SQL reports. The underlying tables must exist.
-func (w *Session) createReports(ctx context.Context) error {
-	views := w.store.classes.sql("", func(l *layout) string { return missingView("report."+l.class.String(), l.reportView()) })
-	texts := "do $texts$ begin " + missingView("text_value", textValues()) + "end $texts$"
-	_, err := w.conn.Exec(ctx, completeTable+";"+texts+";"+fmt.Sprintf(reportSchema, views+missingView("report.complete", completeView)), pgx.QueryExecModeSimpleProtocol)
-	return unavailable("create the schema report", err)
+func (w *Session) createReportViews(ctx context.Context) error {
+	views := w.store.classes.joinSQL("", func(l *tableLayout) string { return ensureViewSQL("report."+l.class.String(), l.reportView()) })
+	texts := "do $texts$ begin " + ensureViewSQL("text_value", textValuesSQL()) + "end $texts$"
+	_, err := w.conn.Exec(ctx, createCompletenessTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", completenessView)), pgx.QueryExecModeSimpleProtocol)
+	return wrapUnavailable("create the schema report", err)
 }
 
 // saveCompleteness updates the completeness table, but only if the database has applied the version vector in $4 and
@@ -99,5 +99,5 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) err
 	batch := &pgx.Batch{}
 	batch.Queue("select set_config('synchronous_commit', 'off', true)") // After a crash the earlier times remain, and are still correct.
 	batch.Queue(saveCompleteness, names, times, c.Leaving, logs, seqs)
-	return unavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
+	return wrapUnavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

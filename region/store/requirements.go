@@ -19,7 +19,7 @@ func (w *Session) checkDatabase(ctx context.Context) error {
 		err = w.conn.QueryRow(ctx, "select coalesce((select region from log_head), '')").Scan(&owner)
 	}
 	if err != nil {
-		return unavailable("check the database", err)
+		return wrapUnavailable("check the database", err)
 	}
 	w.store.encoding.Store(&encoding)
 	switch {
@@ -78,7 +78,7 @@ end $$`
 // ensureReplicaIdentities gives a replica identity to each table that lacks one: Postgres refuses updates and deletions
 // in such a table once it is in a publication. Only schema_version is created without a primary key.
 func (s *Store) ensureReplicaIdentities(ctx context.Context, conn *pgx.Conn) error {
-	tables := ownTables + "|" + s.classes.sql("|", func(l *layout) string { return l.table })
+	tables := ownTables + "|" + s.classes.joinSQL("|", func(l *tableLayout) string { return l.table })
 	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentities, tables))
-	return unavailable("set replica identities", err)
+	return wrapUnavailable("set replica identities", err)
 }

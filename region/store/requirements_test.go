@@ -118,7 +118,7 @@ func TestErrors_ARefusedStatementIsNotAnOutage(t *testing.T) {
 	_, session := openAt(t, dsn, 2)
 	exec(t, dsn, "alter table world add constraint closed check (false) not valid")
 	err := session.SetWorld(t.Context(), region.World{Digest: "secret", Regions: []string{"us"}})
-	if !errors.Is(err, region.ErrUnavailable) || !store.Failed(err) {
+	if !errors.Is(err, region.ErrUnavailable) || !store.IsStatementError(err) {
 		t.Fatalf("got %v", err)
 	}
 	if text := err.Error(); !strings.Contains(text, `"closed" (SQLSTATE 23514)`) || strings.Contains(text, "not available") || strings.Contains(text, "secret") {

@@ -12,7 +12,7 @@ import (
 
 // retainFromSQL is an SQL expression that caps the sequence number $1 at the first stored but unapplied entry of log
 // $2. It protects such entries if the caller computed $1 before the database was restored.
-const keepFrom = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
+const retainFromSQL = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
 
 // DropBelow drops the partitions of log that hold only entries below keep, which every registered peer must have
 // applied (I4). The last partition is dropped only if the log has ended below keep. If a reader holds a lock, DropBelow
@@ -21,18 +21,18 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 	conn, err := s.pool.Acquire(ctx) // Use one connection, so that a failover cannot separate the check from the drop.
 	if err == nil {
 		defer conn.Release()
-		err = conn.QueryRow(ctx, "select "+keepFrom, keep, log.String()).Scan(&keep)
+		err = conn.QueryRow(ctx, "select "+retainFromSQL, keep, log.String()).Scan(&keep)
 	}
 	if err != nil {
-		return 0, unavailable("read what is applied of a log", err)
+		return 0, wrapUnavailable("read what is applied of a log", err)
 	}
 	return s.dropBelow(ctx, conn.Conn(), log, keep, ended)
 }
 
 func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
-	parts, err := partitions(ctx, conn, logTable(log))
+	parts, err := listPartitions(ctx, conn, logTable(log))
 	if err != nil {
-		return 0, unavailable("list the logs' partitions", err)
+		return 0, wrapUnavailable("list the logs' partitions", err)
 	}
 	if len(parts) == 0 {
 		return 0, nil
@@ -41,7 +41,7 @@ func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, 
 		if min(p.first+s.cfg.PartitionEntries, parts[i+1].first) > keep {
 			return dropped, nil
 		}
-		if err := drop(ctx, conn, p.name); err != nil {
+		if err := dropTable(ctx, conn, p.name); err != nil {
 			return dropped, err
 		}
 		dropped++
@@ -61,16 +61,16 @@ func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, ke
 	var done bool
 	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
 	if err != nil {
-		return false, unavailable("read where a log has ended", err)
+		return false, wrapUnavailable("read where a log has ended", err)
 	}
 	if !done {
 		return false, nil
 	}
-	if err := drop(ctx, conn, logTable(log)); err != nil {
+	if err := dropTable(ctx, conn, logTable(log)); err != nil {
 		return false, err
 	}
 	// A returning region may still deliver more of the log, so make the writer reload its list of partitions.
-	s.changes.Add(1)
+	s.partitionChanges.Add(1)
 	return true, nil
 }
 
@@ -78,16 +78,16 @@ func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, ke
 // commit time lies in [from, until]; a later time is attributed to a wrong clock. It serves logs that take too long to
 // fill a partition.
 func (s *Store) DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
-	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+entryOf(log)+` and seq < `+keepFrom+` order by seq limit $5)
-		delete from `+entryOf(log)+` and seq < (
+	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+logEntriesSQL(log)+` and seq < `+retainFromSQL+` order by seq limit $5)
+		delete from `+logEntriesSQL(log)+` and seq < (
 			select coalesce(min(seq) filter (where committed_at between $3 and $4), max(seq) + 1) from front)`, keep, log.String(), from, until, limit)
 	if err != nil || tag.RowsAffected() > 0 {
-		s.changes.Add(1)
+		s.partitionChanges.Add(1)
 	}
-	return tag.RowsAffected(), unavailable("delete old entries", err)
+	return tag.RowsAffected(), wrapUnavailable("delete old entries", err)
 }
 
-func drop(ctx context.Context, conn *pgx.Conn, table string) error {
+func dropTable(ctx context.Context, conn *pgx.Conn, table string) error {
 	// The simple protocol runs both statements in one transaction.
 	if _, err := conn.Exec(ctx, "set local lock_timeout = '50ms'; drop table "+table, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return fmt.Errorf("drop %s: %w", table, err)
@@ -99,5 +99,5 @@ func drop(ctx context.Context, conn *pgx.Conn, table string) error {
 func (s *Store) LogSize(ctx context.Context, log crdt.Origin) (bytes int64, err error) {
 	err = s.pool.QueryRow(ctx, `select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint
 		from pg_partition_tree(to_regclass($1)) where isleaf`, logTable(log)).Scan(&bytes)
-	return bytes, unavailable("measure a log", err)
+	return bytes, wrapUnavailable("measure a log", err)
 }

@@ -15,7 +15,7 @@ import (
 type scanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 
 // collectByKey scans rows and groups them by key.
-func collect[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], error) {
+func collectByKey[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], error) {
 	keys := rowcache.Rows[R]{}
 	err := scan(rows, func(key, name string, row R) error {
 		keys[key] = append(keys[key], rowcache.Row[R]{Name: name, Value: row})

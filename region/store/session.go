@@ -34,29 +34,29 @@ type Head struct {
 // Session is the writer's connection, which holds the region's lock. It is not safe for
 // concurrent use.
 type Session struct {
-	store  *Store
-	conn   *pgx.Conn
-	writer uuid.UUID // session ID, stored in log_head.writer by each commit
-	alone  bool      // whether a commit may have missed the synchronous standby
+	store                *Store
+	conn                 *pgx.Conn
+	id                   uuid.UUID // session ID, stored in log_head.writer by each commit
+	standbyWaitCancelled bool      // whether a commit may have missed the synchronous standby
 
-	head        Head
-	schema      int32 // lower bound of the database's schema version
-	begun       int64 // head.Commits when the session opened
-	nth         int64 // counts the sessions that have called EnableReads; 0 before that call
-	positions   map[crdt.Origin]region.Progress
-	last        uuid.UUID // ID of the session that committed last before this one opened
-	identity    string    // the element of identityExprs that the server permits
-	moved       string    // why this is not the database in which the epoch began, or ""
-	doubt       region.Doubt
-	till        region.Till
-	synced      bool
-	stableUnmet crdt.Vector
-	world       region.World
-	pins        region.Pins
+	head             Head
+	schemaVersion    int32 // lower bound of the database's schema version
+	startCommits     int64 // head.Commits when the session opened
+	number           int64 // counts the sessions that have called EnableReads; 0 before that call
+	positions        map[crdt.Origin]region.Progress
+	lastWriter       uuid.UUID // ID of the session that committed last before this one opened
+	identityExpr     string    // the element of identityExprs that the server permits
+	identityMismatch string    // why this is not the database in which the epoch began, or ""
+	doubt            region.Doubt
+	till             region.Till
+	synced           bool
+	stableUnmet      crdt.Vector
+	world            region.World
+	pins             region.Pins
 
-	partitions map[string]uint64     // end of the last partition of each log, by table name
-	room       map[crdt.Origin]int64 // bytes until each log's current partition is split
-	changes    int64                 // value of Store.partitionChanges when partitionEnds was loaded
+	partitionEnds      map[string]uint64     // end of the last partition of each log, by table name
+	partitionBytesLeft map[crdt.Origin]int64 // bytes until each log's current partition is split
+	partitionChanges   int64                 // value of Store.partitionChanges when partitionEnds was loaded
 }
 
 // Acquire opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
@@ -66,14 +66,14 @@ type Session struct {
 // timeout it returns region.ErrUnavailable if the holder is the backend of this Store's previous session, and otherwise
 // region.ErrFenced with the holder's name.
 func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, error) {
-	w := &Session{store: s, writer: uuid.New()}
+	w := &Session{store: s, id: uuid.New()}
 	var err error
-	if w.conn, err = s.connect(ctx, w.listen); errors.Is(err, ErrAddress) {
+	if w.conn, err = s.connect(ctx, w.onNotice); errors.Is(err, ErrAddress) {
 		return nil, err
 	} else if err != nil {
-		return nil, unavailable("connect the writer", err)
+		return nil, wrapUnavailable("connect the writer", err)
 	}
-	useColumns(w.conn.TypeMap())
+	registerColumnCodec(w.conn.TypeMap())
 	if err := w.open(ctx, patience); err != nil {
 		w.Close()
 		return nil, err
@@ -81,23 +81,23 @@ func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, 
 	// Another process may have written, and readers may be connected to a database from before a failover (I7).
 	s.cache.Clear()
 	s.pool.Reset()
-	s.changes.Add(1)
+	s.partitionChanges.Add(1)
 	return w, nil
 }
 
 // ConfirmDurable makes the state that the session has read durable. An earlier commit whose wait for the standby was
 // interrupted may exist on this server only. An empty commit suffices, because it becomes durable only after all
 // earlier commits (I1). ConfirmDurable returns the same errors as Commit.
-func (w *Session) Confirm(ctx context.Context) error {
+func (w *Session) ConfirmDurable(ctx context.Context) error {
 	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), Account: &state.Account{}}); err != nil {
 		return err
 	}
 	_, err := w.conn.Exec(ctx, "reset default_transaction_read_only")
-	return unavailable("reset default_transaction_read_only", err)
+	return wrapUnavailable("reset default_transaction_read_only", err)
 }
 
 func (w *Session) open(ctx context.Context, patience time.Duration) error {
-	if err := w.waitForLocks(ctx, fmt.Sprint(patience.Milliseconds())); err != nil {
+	if err := w.setLockTimeout(ctx, fmt.Sprint(patience.Milliseconds())); err != nil {
 		return err
 	}
 	if err := w.checkDatabase(ctx); err != nil {
@@ -112,13 +112,13 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 	// These settings must follow the migrations, each of which ends with RESET ALL. Opening a session needs to write
 	// even if the hosting provider has made the database read-only; ConfirmDurable undoes that override.
 	if _, err := w.conn.Exec(ctx, "set lock_timeout = '"+lockTimeout+"'; set default_transaction_read_only = off"); err != nil {
-		return unavailable("set lock_timeout", err)
+		return wrapUnavailable("set lock_timeout", err)
 	}
-	if err := insist(ctx, w.conn); err != nil {
-		return unavailable("set synchronous_commit", err)
+	if err := enforceSettings(ctx, w.conn); err != nil {
+		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.createReports, w.loadTill, w.loadSynced, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadFormat,
+		w.loadWorld, w.loadHead, w.createReportViews, w.loadTill, w.loadSynced, w.loadSpellings, w.advanceConflictIDs, w.checkIdentity, w.loadPositions, w.loadPins, w.loadFormat,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -131,34 +131,34 @@ func (w *Session) lock(ctx context.Context, patience time.Duration) error {
 	var backend uint32
 	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(lockKey)).Scan(&backend)
 	if lockTimedOut(err) {
-		return w.locked(ctx, patience)
+		return w.lockHeldError(ctx, patience)
 	}
 	if err != nil {
-		return unavailable("take the region's lock", err)
+		return wrapUnavailable("take the region's lock", err)
 	}
-	w.store.backend.Store(backend)
+	w.store.writerPID.Store(backend)
 	return nil
 }
 
 // setLockTimeout sets lock_timeout for the session's following statements.
-func (w *Session) waitForLocks(ctx context.Context, timeout string) error {
+func (w *Session) setLockTimeout(ctx context.Context, timeout string) error {
 	_, err := w.conn.Exec(ctx, "set lock_timeout = '"+timeout+"'")
-	return unavailable("set lock_timeout", err)
+	return wrapUnavailable("set lock_timeout", err)
 }
 
 // lockHeldError returns an error that names the holder of the region's lock. The holder may be the backend of this
 // Store's previous session, still waiting for its disk; then the error is temporary, and no other process needs to be
 // stopped.
-func (w *Session) locked(ctx context.Context, patience time.Duration) error {
+func (w *Session) lockHeldError(ctx context.Context, patience time.Duration) error {
 	var pid uint32
 	var who string
 	err := w.conn.QueryRow(ctx, `select l.pid, a.application_name from pg_locks l join pg_stat_activity a using (pid)
 		where l.locktype = 'advisory' and l.granted and l.classid::bigint << 32 | l.objid::bigint = $1
 			and l.database = (select oid from pg_database where datname = current_database())`, int64(lockKey)).Scan(&pid, &who)
 	if err != nil { // The lock may have been released meanwhile.
-		return unavailable("find who holds the region's lock", err)
+		return wrapUnavailable("find who holds the region's lock", err)
 	}
-	if pid == w.store.backend.Load() {
+	if pid == w.store.writerPID.Load() {
 		return fmt.Errorf("%w: database process %d of the last session holds the lock until it has ended", region.ErrUnavailable, pid)
 	}
 	return fmt.Errorf("%w: %s (database process %d) holds the lock for more than %s; stop it first",
@@ -166,28 +166,28 @@ func (w *Session) locked(ctx context.Context, patience time.Duration) error {
 }
 
 // EnableReads lets readers use the cache and see this session's commits in the database.
-func (w *Session) Share() {
-	if w.nth == 0 {
-		w.nth = w.store.durable.Load().nth + 1
+func (w *Session) EnableReads() {
+	if w.number == 0 {
+		w.number = w.store.durable.Load().sessionNumber + 1
 	}
 	w.store.cache.EnableReaders()
-	w.advance(w.head)
+	w.setDurableHead(w.head)
 }
 
 // setDurableHead records the head after a durable commit, and publishes it to readers.
-func (w *Session) advance(to Head) {
+func (w *Session) setDurableHead(to Head) {
 	w.head = to
-	if w.nth > 0 {
-		w.store.setDurable(durable{session: w.writer, nth: w.nth, begun: w.begun, cycle: to.Cycle})
+	if w.number > 0 {
+		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, cycle: to.Cycle})
 	}
 }
 
 // Close ends the session and with it the lock.
 func (w *Session) Close() {
-	if w.nth > 0 {
+	if w.number > 0 {
 		w.store.cache.Clear() // another process may write from now on
-		w.store.setDurable(durable{session: w.writer, nth: w.nth, begun: w.begun, cycle: w.head.Cycle, closed: true})
-		w.nth = 0
+		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, cycle: w.head.Cycle, closed: true})
+		w.number = 0
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -201,19 +201,19 @@ func (w *Session) Head() Head { return w.head }
 func (w *Session) Positions() map[crdt.Origin]region.Progress { return w.positions }
 
 // LastWriter returns the ID of the session that committed last before this session opened.
-func (w *Session) LastWriter() uuid.UUID { return w.last }
+func (w *Session) LastWriter() uuid.UUID { return w.lastWriter }
 
 // ID returns the session's unique ID, which a later session may see as LastWriter.
-func (w *Session) ID() uuid.UUID { return w.writer }
+func (w *Session) ID() uuid.UUID { return w.id }
 
 // WasCommitted resolves an in-doubt commit: it reports whether e, which an earlier session tried to append after head,
 // is in the database. Call it after ConfirmDurable and before any other commit. It returns ErrUnknownOutcome if e is
 // missing and the database may have been replaced or rolled back since.
-func (w *Session) Wrote(e *region.Entry, head Head) (bool, error) {
+func (w *Session) WasCommitted(e *region.Entry, head Head) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
 		return true, nil
-	case w.moved == "" && w.head.Origin == head.Origin && w.head.Head == head.Head && w.head.Cycle > head.Cycle:
+	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.Head == head.Head && w.head.Cycle > head.Cycle:
 		return false, nil
 	}
 	return false, ErrUnknownOutcome
@@ -221,7 +221,7 @@ func (w *Session) Wrote(e *region.Entry, head Head) (bool, error) {
 
 // Ping checks that the connection is alive, and hence that the session still holds the lock.
 func (w *Session) Ping(ctx context.Context) error {
-	return unavailable("ping", w.conn.Ping(ctx))
+	return wrapUnavailable("ping", w.conn.Ping(ctx))
 }
 
 // loadHead reads log_head, and initializes it in a new database. A new database starts with region.SuspectEmpty,
@@ -229,15 +229,15 @@ func (w *Session) Ping(ctx context.Context) error {
 func (w *Session) loadHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
-		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.writer, region.Empty)
+		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.Empty)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
-			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Cycle, &w.last, &w.doubt)
+			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Cycle, &w.lastWriter, &w.doubt)
 	}
 	if err != nil {
-		return unavailable("read the log's head", err)
+		return wrapUnavailable("read the log's head", err)
 	}
-	h.Checksum, w.begun = region.Checksum(sum), h.Cycle
+	h.Checksum, w.startCommits = region.Checksum(sum), h.Cycle
 	return w.store.checkOwner(h.Origin.Region) // two regions may have found the database empty
 }
 
@@ -245,5 +245,5 @@ func (w *Session) loadPositions(ctx context.Context) error {
 	rows, _ := w.conn.Query(ctx, "select "+progressColumns+" from positions")
 	var err error
 	w.positions, err = scanProgress(rows)
-	return unavailable("read positions", err)
+	return wrapUnavailable("read positions", err)
 }

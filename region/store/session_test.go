@@ -30,7 +30,7 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer session.Close()
-	session.Share()
+	session.EnableReads()
 	wantCounter(t, s, "")
 }
 
@@ -44,8 +44,8 @@ func TestSetDoubt_MarksAnOlderCopyUntilAnEpochBegins(t *testing.T) {
 		if err = cmp.Or(after, err); err != nil {
 			t.Fatal(err)
 		}
-		if session = next; (session.Moved() != "") != want {
-			t.Errorf("Moved is %q, want a reason: %t", session.Moved(), want)
+		if session = next; (session.IdentityMismatch() != "") != want {
+			t.Errorf("Moved is %q, want a reason: %t", session.IdentityMismatch(), want)
 		}
 	}
 	wantMoved(session.SetDoubt(t.Context(), region.Unheard), false)

@@ -17,7 +17,7 @@ import (
 //   - JIT is off. With sequential scans disabled, the plan for a table such as log_head looks so expensive that
 //     Postgres up to 17 would compile it at each commit, in 60 to 100 ms.
 //   - Timeouts are generous: a large snapshot takes hours, and its receiver up to two minutes per chunk.
-func settings() map[string]string {
+func connSettings() map[string]string {
 	return map[string]string{
 		"plan_cache_mode": "force_generic_plan", "enable_seqscan": "off", "enable_bitmapscan": "off", "jit": "off",
 		"client_encoding": "UTF8", "statement_timeout": "0", "idle_session_timeout": "0", "idle_in_transaction_session_timeout": "3min",
@@ -26,7 +26,7 @@ func settings() map[string]string {
 
 // enableSeqScan is the first statement of a transaction that reads whole tables. Without it Postgres still scans
 // sequentially, but the cost penalty dwarfs all other costs, and the planner may sort where a hash table would do.
-const wholeTables = "set local enable_seqscan = on"
+const enableSeqScan = "set local enable_seqscan = on"
 
 // enforceSettings applies, after connecting, the settings that startup parameters cannot guarantee:
 //
@@ -34,9 +34,9 @@ const wholeTables = "set local enable_seqscan = on"
 //   - synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1);
 //   - the isolation level, because stricter levels cause serialization failures, and PgBouncer rejects it at startup;
 //   - any of connSettings that a pooler has dropped.
-func insist(ctx context.Context, conn *pgx.Conn) error {
+func enforceSettings(ctx context.Context, conn *pgx.Conn) error {
 	parameters := []string{"('default_transaction_isolation', 'read committed')"}
-	for name, value := range settings() {
+	for name, value := range connSettings() {
 		parameters = append(parameters, fmt.Sprintf("('%s', '%s')", name, value))
 	}
 	_, err := conn.Exec(ctx, `select set_config(name, case name when 'transaction_timeout' then '0' else 'on' end, false) from pg_settings

@@ -18,7 +18,7 @@ import (
 type Snapshot struct {
 	Header region.SnapshotHeader
 
-	classes *classes
+	classes *classStores
 
 	ctx  context.Context
 	stop context.CancelFunc
@@ -31,14 +31,14 @@ type Snapshot struct {
 func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	return s.frozen(ctx, func(tx pgx.Tx) error {
+	return s.withReadTx(ctx, func(tx pgx.Tx) error {
 		snap := &Snapshot{classes: &s.classes, ctx: ctx, stop: stop, tx: tx}
 		err := snap.readHeader(s.cfg.Region)
 		if err == nil {
 			snap.pins, err = s.readPins(ctx, tx)
 		}
 		if err != nil {
-			return unavailable("begin a snapshot", err)
+			return wrapUnavailable("begin a snapshot", err)
 		}
 		return use(snap)
 	})
@@ -58,21 +58,21 @@ func (s *Snapshot) readHeader(donor string) error {
 		return err
 	}
 	h, applied := &s.Header, format.Version(0)
-	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+appliedFormat()+") from log_head").
+	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.rowEstimateSQL()+", "+s.classes.minFormatSQL()+", ("+appliedFormatSQL()+") from log_head").
 		Scan(&h.StampFloor, &h.Rows, &h.Format, &applied)
 	h.Format, h.Deletions = max(h.Format, applied), applied > 0
 	return err
 }
 
 // rowEstimateSQL returns an SQL expression for the approximate number of rows in a snapshot.
-func (c *classes) estimate() string {
-	tables := c.sql(", ", func(l *layout) string { return "'" + l.table + "'" })
+func (c *classStores) rowEstimateSQL() string {
+	tables := c.joinSQL(", ", func(l *tableLayout) string { return "'" + l.table + "'" })
 	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
 // minFormatSQL returns an SQL expression for the oldest log format that supports all non-empty classes.
-func (c *classes) format() string {
-	return "greatest(1, " + c.sql(", ", func(l *layout) string {
+func (c *classStores) minFormatSQL() string {
+	return "greatest(1, " + c.joinSQL(", ", func(l *tableLayout) string {
 		if l.class.Format() == format.Initial {
 			return ""
 		}
@@ -87,7 +87,7 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 		for _, class := range s.classes.all() {
 			tables = append(tables, s.classRows(class))
 		}
-		for _, rows := range append(tables, s.erasures()) {
+		for _, rows := range append(tables, s.erasureRows()) {
 			for row, err := range rows {
 				if !yield(row, err) || err != nil {
 					return
@@ -99,7 +99,7 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 
 // snapshotRows runs sql for a key range of class, and yields the unpinned rows. toRow converts a scanned value to a
 // state.Row.
-func snapshotRows[R any](s *Snapshot, class region.Class, keys span, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
+func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)
 		err := scan(rows, func(key, name string, value R) error {
@@ -108,10 +108,10 @@ func snapshotRows[R any](s *Snapshot, class region.Class, keys span, sql string,
 			if s.pins.Keep(class, key) {
 				return nil
 			}
-			return s.more(yield(row, nil))
+			return s.stopUnless(yield(row, nil))
 		})
 		if err != nil && err != errStopped {
-			yield(state.Row{}, unavailable("read the snapshot", err))
+			yield(state.Row{}, wrapUnavailable("read the snapshot", err))
 		}
 	}
 }
@@ -121,8 +121,8 @@ var errStopped = errors.New("stopped")
 
 // stopUnless cancels the snapshot and returns errStopped if more is false. Without the cancellation, pgx would drain
 // all remaining rows before releasing the connection.
-func (s *Snapshot) more(wanted bool) error {
-	if wanted {
+func (s *Snapshot) stopUnless(more bool) error {
+	if more {
 		return nil
 	}
 	s.stop()
@@ -130,18 +130,18 @@ func (s *Snapshot) more(wanted bool) error {
 }
 
 // UnappliedEntries yields the entries of other logs that are stored but not yet applied.
-func (s *Snapshot) Waiting() iter.Seq2[region.EncodedEntry, error] {
+func (s *Snapshot) UnappliedEntries() iter.Seq2[region.EncodedEntry, error] {
 	return func(yield func(region.EncodedEntry, error) bool) {
 		for _, log := range s.Header.Vector().Origins() {
 			p := s.Header.Logs[log]
 			if p.Stored == p.Applied {
 				continue
 			}
-			rows, _ := s.tx.Query(s.ctx, "select seq, payload from "+entryOf(log)+" and seq > $1 order by seq", p.Applied)
+			rows, _ := s.tx.Query(s.ctx, "select seq, payload from "+logEntriesSQL(log)+" and seq > $1 order by seq", p.Applied)
 			var r region.EncodedEntry
-			_, err := pgx.ForEachRow(rows, []any{&r.Seq, &r.Payload}, func() error { return s.more(yield(r, nil)) })
+			_, err := pgx.ForEachRow(rows, []any{&r.Seq, &r.Payload}, func() error { return s.stopUnless(yield(r, nil)) })
 			if err != nil && err != errStopped {
-				yield(region.EncodedEntry{}, unavailable("read waiting entries", err))
+				yield(region.EncodedEntry{}, wrapUnavailable("read waiting entries", err))
 			}
 			if err != nil {
 				return

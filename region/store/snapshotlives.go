@@ -14,21 +14,21 @@ import (
 const lifePage = 1000
 
 // keyRange is the range of keys (after, last]. An empty last means no upper bound.
-type span struct{ after, last string }
+type keyRange struct{ after, last string }
 
 // whereInRange returns a WHERE clause that limits column to the keyRange given as $1 and $2.
-func within(table, column string) string {
+func whereInRange(table, column string) string {
 	return fmt.Sprintf(" where %[2]s > $1 and %[2]s <= coalesce(nullif($2, ''), (select max(%[2]s) from %[1]s))", table, column)
 }
 
 // classRows yields the data rows of a class, interleaved by key with its lifecycle rows. A connection runs one query at
 // a time, so classRows buffers a page of lifecycle rows, and then streams the data rows of the same key range.
-func (s *Snapshot) classRows(c class) iter.Seq2[state.Row, error] {
+func (s *Snapshot) classRows(c classStore) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
-		for keys := (span{}); ; {
-			parts, next, err := s.parts(c.about().class, keys.last)
+		for keys := (keyRange{}); ; {
+			parts, next, err := s.lifecyclePage(c.describe().class, keys.last)
 			if err != nil {
-				yield(state.Row{}, unavailable("read the snapshot", err))
+				yield(state.Row{}, wrapUnavailable("read the snapshot", err))
 				return
 			}
 			if keys = next; !s.interleave(parts, c.snapshot(s, keys), yield) || keys.last == "" {
@@ -60,14 +60,14 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 
 // lifecyclePage returns the lifecycle rows of the next page of keys, and the key range of that page. It omits the
 // markers that hide deleted rows, because a snapshot omits the hidden rows too.
-func (s *Snapshot) parts(class region.Class, after string) (parts []state.Row, keys span, err error) {
+func (s *Snapshot) lifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
 	keys.after = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",
 		class.String(), after, lifePage).Scan(&keys.last)
 	if err != nil {
 		return nil, keys, err
 	}
-	rows, _ := s.tx.Query(s.ctx, "select "+partColumns+" from life"+within("life where class = $3", "key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
+	rows, _ := s.tx.Query(s.ctx, "select "+lifecycleColumns+" from life"+whereInRange("life where class = $3", "key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
 	err = scanRegisters(rows, func(key, part string, r crdt.Register) error {
 		if !s.pins.Keep(class, key) && !strings.HasPrefix(part, state.HiddenPart) {
 			parts = append(parts, state.Row{Class: class, Key: key, Part: part, Register: r})

@@ -11,19 +11,19 @@ import (
 
 // FirstRetained returns the sequence number of the oldest retained entry of each log, or the log's end plus one if no
 // entry is retained.
-func (s *Store) Floors(ctx context.Context) (crdt.Vector, error) {
+func (s *Store) FirstRetained(ctx context.Context) (crdt.Vector, error) {
 	// Read the ends of the logs first, because entries may be appended meanwhile.
 	floors, err := readVector(ctx, s.pool, "select origin, stored + 1 from vector")
 	if err != nil {
-		return nil, unavailable("read where the logs end", err)
+		return nil, wrapUnavailable("read where the logs end", err)
 	}
-	known, found := s.begins.Load(), &beginnings{changes: s.changes.Load(), seq: map[string]uint64{}}
-	if known.changes != found.changes {
-		known = &beginnings{}
+	known, found := s.firstSeqs.Load(), &firstSeqCache{partitionChanges: s.partitionChanges.Load(), seq: map[string]uint64{}}
+	if known.partitionChanges != found.partitionChanges {
+		known = &firstSeqCache{}
 	}
-	parts, err := partitions(ctx, s.pool, "")
+	parts, err := listPartitions(ctx, s.pool, "")
 	if err != nil {
-		return nil, unavailable("list the logs' partitions", err)
+		return nil, wrapUnavailable("list the logs' partitions", err)
 	}
 	first := map[string]partition{}
 	for _, p := range slices.Backward(parts) {
@@ -35,27 +35,27 @@ func (s *Store) Floors(ctx context.Context) (crdt.Vector, error) {
 			continue
 		}
 		if floors[log], ok = known.seq[p.name]; !ok {
-			if floors[log], err = s.lowest(ctx, log, p, end); err != nil {
-				return nil, unavailable("find where a log begins", err)
+			if floors[log], err = s.firstSeq(ctx, log, p, end); err != nil {
+				return nil, wrapUnavailable("find where a log begins", err)
 			}
 		}
 		if floors[log] < end {
 			found.seq[p.name] = floors[log]
 		}
 	}
-	s.begins.Store(found)
+	s.firstSeqs.Store(found)
 	return floors, nil
 }
 
 // firstSeqCache caches the first sequence number of each log, by the name of the log's first partition.
-type beginnings struct {
-	changes int64 // value of Store.partitionChanges when the cache was filled
-	seq     map[string]uint64
+type firstSeqCache struct {
+	partitionChanges int64 // value of Store.partitionChanges when the cache was filled
+	seq              map[string]uint64
 }
 
 // firstSeq returns the lowest stored sequence number of log, or end if the log is empty. Planning a query over all
 // partitions is slow, so they are searched only if the first partition is empty, as after a snapshot was installed.
-func (s *Store) lowest(ctx context.Context, log crdt.Origin, first partition, end uint64) (uint64, error) {
+func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first partition, end uint64) (uint64, error) {
 	for _, table := range []string{first.name, first.table} {
 		var seq *uint64
 		if err := s.pool.QueryRow(ctx, "select min(seq) from "+table+" where origin = $1", log.String()).Scan(&seq); err != nil {
@@ -69,17 +69,17 @@ func (s *Store) lowest(ctx context.Context, log crdt.Origin, first partition, en
 }
 
 // RowCounts holds the approximate row counts of the garbage-collected tables.
-type Counts struct {
+type RowCounts struct {
 	Conflicts   int64 // estimated from the range of conflict IDs
 	Idempotency int64
 	Tombstones  int64
 }
 
 // maxExactCount is the number of rows up to which a count is exact. Above it, the last vacuum's estimate is used.
-const countedRows = 10_000
+const maxExactCount = 10_000
 
 // conflictCountCTE estimates the number of conflicts from the first and last ID of each epoch (see region.ConflictID).
-const conflictSpans = `
+const conflictCountCTE = `
 	with recursive spans as (
 		select min(id) as first from conflicts
 		union all
@@ -88,34 +88,34 @@ const conflictSpans = `
 		select coalesce(sum((select max(id) from conflicts where id <= (first | 4294967295)) - first + 1), 0)::bigint as n from spans)`
 
 // RowCounts estimates the number of conflicts, idempotency keys and tombstones, without scanning whole tables.
-func (s *Store) Counts(ctx context.Context) (c Counts, err error) {
+func (s *Store) RowCounts(ctx context.Context) (c RowCounts, err error) {
 	about := func(index, rows string) string {
 		return fmt.Sprintf(`(select case when n < %[1]d then n
 			else greatest(n, (select reltuples::bigint from pg_class where oid = '%[2]s'::regclass)) end
-			from (select count(*) as n from (select %[3]s limit %[1]d) as few) as counted)`, countedRows, index, rows)
+			from (select count(*) as n from (select %[3]s limit %[1]d) as few) as counted)`, maxExactCount, index, rows)
 	}
-	query := conflictSpans + " select (select n from counted), " +
+	query := conflictCountCTE + " select (select n from counted), " +
 		about("idempotency_at", "from idempotency order by at") + ", " +
 		about("prefs_tombstones", "from prefs where removed order by key") + " + " +
-		about("life_tombstones", "from life where "+transient+" order by class")
+		about("life_tombstones", "from life where "+whereTombstone+" order by class")
 	err = s.pool.QueryRow(ctx, query).Scan(&c.Conflicts, &c.Idempotency, &c.Tombstones)
-	return c, unavailable("count rows", err)
+	return c, wrapUnavailable("count rows", err)
 }
 
 // Sizes holds the database's disk usage in bytes.
 type Sizes struct {
-	Database int64 // tables and indexes, logs included
-	WAL      int64 // write-ahead log; -1 if the role lacks the privilege to see it
-	Written  int64 // total WAL written since the cluster was created; 0 if the server hides it
+	Database   int64 // tables and indexes, logs included
+	WAL        int64 // write-ahead log; -1 if the role lacks the privilege to see it
+	WALWritten int64 // total WAL written since the cluster was created; 0 if the server hides it
 }
 
 // Sizes measures the database and, as far as the server and the role permit, its write-ahead log.
 func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
 	var mayLook bool
 	err = s.pool.QueryRow(ctx, "select pg_database_size(current_database()), has_function_privilege('pg_ls_waldir()', 'execute')").Scan(&z.Database, &mayLook)
-	if err == nil && !s.hidden.Load() {
-		err = s.pool.QueryRow(ctx, "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')::bigint").Scan(&z.Written)
-		if s.hidden.Store(withheld(err)); withheld(err) {
+	if err == nil && !s.walPositionHidden.Load() {
+		err = s.pool.QueryRow(ctx, "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')::bigint").Scan(&z.WALWritten)
+		if s.walPositionHidden.Store(isRestricted(err)); isRestricted(err) {
 			err = nil
 		}
 	}
@@ -123,20 +123,20 @@ func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
 	if err == nil && mayLook {
 		err = s.pool.QueryRow(ctx, "select coalesce(sum(size), 0)::bigint from pg_ls_waldir()").Scan(&z.WAL)
 	}
-	return z, unavailable("measure the database", err)
+	return z, wrapUnavailable("measure the database", err)
 }
 
 // PurgeIdempotencyKeys deletes at most limit idempotency keys older than age.
 func (s *Store) Forget(ctx context.Context, age time.Duration, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `delete from idempotency where ctid = any(array(
 		select ctid from idempotency where at < clock_timestamp() - $1::interval order by at limit $2))`, age, limit)
-	return tag.RowsAffected(), unavailable("purge old idempotency keys", err)
+	return tag.RowsAffected(), wrapUnavailable("purge old idempotency keys", err)
 }
 
 // PurgeConflicts deletes at most limit conflicts, oldest first, and retains at least keep conflicts. The ledger still
 // counts the deleted ones (I9).
-func (s *Store) Prune(ctx context.Context, keep, limit int64) (int64, error) {
-	tag, err := s.pool.Exec(ctx, conflictSpans+`delete from conflicts where ctid = any(array(
+func (s *Store) PurgeConflicts(ctx context.Context, keep, limit int64) (int64, error) {
+	tag, err := s.pool.Exec(ctx, conflictCountCTE+`delete from conflicts where ctid = any(array(
 		select ctid from conflicts order by id limit (select least(greatest(n - $1, 0), $2) from counted)))`, keep, limit)
-	return tag.RowsAffected(), unavailable("prune conflicts", err)
+	return tag.RowsAffected(), wrapUnavailable("prune conflicts", err)
 }

@@ -15,13 +15,13 @@ import (
 
 // legacySpellings indexes the handle names that older builds stored without Unicode normalization (region.Fold). There
 // are few, and new claims add none.
-type spellings struct {
+type legacySpellings struct {
 	loaded atomic.Bool
 	mu     sync.RWMutex
 	names  map[string][]string // sorted unnormalized names, by normalized name
 }
 
-func (s *spellings) add(name string) {
+func (s *legacySpellings) add(name string) {
 	folded := region.Fold(name)
 	if folded == name {
 		return
@@ -36,7 +36,7 @@ func (s *spellings) add(name string) {
 	}
 }
 
-func (s *spellings) addAll(handles map[string]*state.Cell[crdt.Register]) {
+func (s *legacySpellings) addAll(handles map[string]*state.Cell[crdt.Register]) {
 	for name := range handles {
 		s.add(name)
 	}
@@ -63,5 +63,5 @@ func (w *Session) loadSpellings(ctx context.Context) error {
 		s.add(name)
 	}
 	s.loaded.Store(err == nil)
-	return unavailable("read names of handles", err)
+	return wrapUnavailable("read names of handles", err)
 }

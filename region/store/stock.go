@@ -13,7 +13,7 @@ import (
 
 // createStockTables creates the tables for stock and for the region's escrow account. It leaves the schema version
 // unchanged; the first stock event raises the version.
-const stockTables = `create table if not exists stock (
+const createStockTables = `create table if not exists stock (
 	key   text collate "C",
 	till  text collate "C",
 	move  text collate "C", -- added, taken, given or counted
@@ -46,23 +46,23 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
 	})
 	return &table[string, crdt.Stock]{
-		layout: layout{
-			class: region.Stock, table: "stock", create: stockTables,
-			keys:   "select key from stock",
-			parts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // the collation that readItems expects
-			report: piecesLeft,
+		tableLayout: tableLayout{
+			class: region.Stock, table: "stock", createSQL: createStockTables,
+			selectKeys:   "select key from stock",
+			selectParts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // the collation that readItems expects
+			selectReport: piecesLeft,
 		},
-		batcher: batcher[string, crdt.Stock]{store: s, cache: cache, sql: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
-		cells:   cells, put: putStocks, row: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
-		all:    "select key, " + totals + " from stock" + within("stock", "key") + " group by key order by key",
-		common: "select key, " + line + " from stock",
+		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeys: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
+		cells:       cells, put: putStocks, toRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
+		selectRange:  "select key, " + totals + " from stock" + whereInRange("stock", "key") + " group by key order by key",
+		selectDigest: "select key, " + line + " from stock",
 	}
 }
 
 // Stock returns the totals of the stock under key, which the caller must not modify. They are empty if no units were
 // ever added.
 func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err error) {
-	err = s.classes.stock.each(ctx, key, func(_ string, found crdt.Stock) { stock = found })
+	err = s.classes.stock.forEachRow(ctx, key, func(_ string, found crdt.Stock) { stock = found })
 	return stock, err
 }
 
@@ -85,8 +85,8 @@ func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
 		}
 	}
 	if len(keys) > 0 {
-		into("stock", "key text, till text, move text, other text, log text, total bigint",
-			"on conflict (key, till, move, other, log) do update set total = excluded.total").insert(b, keys, tills, moves, others, logs, totals)
+		newInsert("stock", "key text, till text, move text, other text, log text, total bigint",
+			"on conflict (key, till, move, other, log) do update set total = excluded.total").queue(b, keys, tills, moves, others, logs, totals)
 	}
 }
 

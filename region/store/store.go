@@ -17,7 +17,7 @@ import (
 )
 
 //go:embed schema/*.sql
-var schema embed.FS
+var migrationFiles embed.FS
 
 // Config configures a Store.
 type Config struct {
@@ -43,23 +43,23 @@ const readConnections = 8
 
 // Store is the connection pool and row cache of one region's database. It is safe for concurrent use.
 type Store struct {
-	cfg  Config
-	conn *pgx.ConnConfig // connection settings as parsed by Open
-	pool *pgxpool.Pool
+	cfg        Config
+	connConfig *pgx.ConnConfig // connection settings as parsed by Open
+	pool       *pgxpool.Pool
 
-	cache     rowcache.Cache
-	classes   classes
-	spellings spellings
-	loads     chan struct{} // semaphore that limits concurrent queries of LoadTexts
-	pages     chan struct{} // semaphore that limits concurrent multi-record reads
-	durable   atomic.Pointer[durable]
-	encoding  atomic.Pointer[string]
-	backend   atomic.Uint32 // process ID of the Postgres backend of the latest session
+	cache         rowcache.Cache
+	classes       classStores
+	spellings     legacySpellings
+	textLoadSlots chan struct{} // semaphore that limits concurrent queries of LoadTexts
+	pageReadSlots chan struct{} // semaphore that limits concurrent multi-record reads
+	durable       atomic.Pointer[durablePoint]
+	encoding      atomic.Pointer[string]
+	writerPID     atomic.Uint32 // process ID of the Postgres backend of the latest session
 
-	deletions atomic.Bool  // whether the database may have applied a deletion or expiry
-	changes   atomic.Int64 // invalidates cached log bounds; commits and drops of leading partitions do not count
-	begins    atomic.Pointer[beginnings]
-	hidden    atomic.Bool // whether the server refuses to report its WAL position
+	mayHaveDeletions  atomic.Bool  // whether the database may have applied a deletion or expiry
+	partitionChanges  atomic.Int64 // invalidates cached log bounds; commits and drops of leading partitions do not count
+	firstSeqs         atomic.Pointer[firstSeqCache]
+	walPositionHidden atomic.Bool // whether the server refuses to report its WAL position
 }
 
 // Open creates the readers' connection pool. It does not wait for the database; until the database is reachable, reads
@@ -67,21 +67,24 @@ type Store struct {
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.PartitionEntries = cmp.Or(cfg.PartitionEntries, 1<<16)
 	cfg.PartitionBytes = cmp.Or(cfg.PartitionBytes, 512<<20)
-	pool, err := cfg.parse()
+	pool, err := cfg.poolConfig()
 	if err != nil {
 		return nil, err
 	}
 	pool.MaxConns, pool.MinConns = readConnections, 1
 	pool.HealthCheckPeriod = 5 * time.Second
-	pool.BeforeConnect = cfg.renew
-	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error { useColumns(conn.TypeMap()); return insist(ctx, conn) }
-	s := &Store{cfg: cfg, conn: pool.ConnConfig, loads: make(chan struct{}, queriesPerClass), pages: make(chan struct{}, pageConnections)}
+	pool.BeforeConnect = cfg.reloadConnConfig
+	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
+		registerColumnCodec(conn.TypeMap())
+		return enforceSettings(ctx, conn)
+	}
+	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textLoadSlots: make(chan struct{}, queriesPerClass), pageReadSlots: make(chan struct{}, maxPageReads)}
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)
 	}
-	s.classes = newClasses(s)
-	s.durable.Store(&durable{closed: true, next: make(chan struct{})})
-	s.begins.Store(&beginnings{})
+	s.classes = newClassStores(s)
+	s.durable.Store(&durablePoint{closed: true, superseded: make(chan struct{})})
+	s.firstSeqs.Store(&firstSeqCache{})
 	return s, nil
 }
 
@@ -89,7 +92,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 func (s *Store) Close() { s.pool.Close() }
 
 // raiseSchemaVersion raises the schema version to $1. Builds that do not support that version then refuse the database.
-const refuseOlderBuilds = "update schema_version set version = $1 where version < $1"
+const raiseSchemaVersion = "update schema_version set version = $1 where version < $1"
 
 // migrateSchema brings the database to this build's schema. The caller holds the
 // region's lock, so that one process does it at a time.
@@ -101,28 +104,28 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // each migration updates schema_version
 		return err
 	}
-	files, err := fs.Sub(schema, "schema")
+	files, err := fs.Sub(migrationFiles, "schema")
 	if err != nil {
 		return err
 	}
 	if err := m.LoadMigrations(files); err != nil {
 		return fmt.Errorf("load migrations: %w", err)
 	}
-	if len(m.Migrations) >= agreedSchema {
-		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", agreedSchema)
+	if len(m.Migrations) >= electionSchema {
+		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", electionSchema)
 	}
 	version, err := m.GetCurrentVersion(ctx)
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
 	}
-	if known := s.classes.schema(); version > known {
+	if known := s.classes.maxSchemaVersion(); version > known {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
 			"or give this one an empty database, and it installs a peer's snapshot", version, known)
 	}
-	if version >= agreedSchema { // Later versions are set by raiseSchemaVersion, and have no migration.
+	if version >= electionSchema { // Later versions are set by raiseSchemaVersion, and have no migration.
 		return nil
 	}
-	if err := m.MigrateTo(ctx, agreedSchema-1); err != nil {
+	if err := m.MigrateTo(ctx, electionSchema-1); err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 
 // createSyncedTable creates the table behind Session.Synced. It needs no new schema version: an older build does not
 // update the row, but it begins an epoch when it detects a restore, which invalidates the row.
-const syncedTable = `create table if not exists synced (
+const createSyncedTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
 	synced   boolean not null,
@@ -16,11 +16,11 @@ const syncedTable = `create table if not exists synced (
 )`
 
 // upsertSynced stores the synced flag for the current epoch, provided that the commit count is still $2.
-const putSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
+const upsertSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
 	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
 
 func (w *Session) loadSynced(ctx context.Context) error {
-	_, err := w.conn.Exec(ctx, syncedTable)
+	_, err := w.conn.Exec(ctx, createSyncedTable)
 	var stable string
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1), coalesce((select stable from synced), '')",
@@ -29,7 +29,7 @@ func (w *Session) loadSynced(ctx context.Context) error {
 	if err == nil {
 		w.stableUnmet, err = crdt.ParseVector(stable)
 	}
-	return unavailable("read whether the database is synced", err)
+	return wrapUnavailable("read whether the database is synced", err)
 }
 
 // Synced reports whether this database has caught up with other regions once, and has shown no sign of a restore since. It
@@ -38,7 +38,7 @@ func (w *Session) Synced() bool { return w.synced }
 
 // SetSynced stores what Synced reports. It returns region.ErrFenced if another process has written.
 func (w *Session) SetSynced(ctx context.Context, synced bool) error {
-	tag, err := w.conn.Exec(ctx, putSynced, synced, w.head.Cycle)
+	tag, err := w.conn.Exec(ctx, upsertSynced, synced, w.head.Cycle)
 	if err := checkFencedUpdate("save whether the database is synced", tag, err); err != nil {
 		return err
 	}
@@ -57,5 +57,5 @@ func (w *Session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error 
 	if err == nil {
 		w.stableUnmet = stable
 	}
-	return unavailable("save which unsynced logs are stable", err)
+	return wrapUnavailable("save which unsynced logs are stable", err)
 }

@@ -14,15 +14,15 @@ import (
 // table is the generic classStore, for classes whose rows a transaction holds as state.Cell values. K identifies a row
 // (a key or a state.Member), and R is the row's value.
 type table[K comparable, R any] struct {
-	layout
-	batcher[K, R]
+	tableLayout
+	readBatcher[K, R]
 	cells func(*state.Rows) map[K]*state.Cell[R]
 	put   func(*pgx.Batch, map[K]*state.Cell[R]) // queues the writes of the changed cells
-	row   func(R) state.Row
+	toRow func(R) state.Row
 
-	some   string // query built by selectMembersSQL; "" if each key has one row
-	all    string // query for the rows in a keyRange, in the order of state.Row
-	common string // query for each row's key, and a text form of the columns that are equal in all regions
+	selectPartial string // query built by selectMembersSQL; "" if each key has one row
+	selectRange   string // query for the rows in a keyRange, in the order of state.Row
+	selectDigest  string // query for each row's key, and a text form of the columns that are equal in all regions
 }
 
 func (t *table[K, R]) write(b *pgx.Batch, rows *state.Rows) { t.put(b, t.cells(rows)) }
@@ -34,17 +34,17 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 	if len(cells) == 0 {
 		return
 	}
-	t.queueKeys(b)
+	t.queueKeyScan(b)
 	missing := t.cache.Fill(cells)
 	if len(missing.Keys) == 0 {
 		return
 	}
-	sql, args := t.sql, []any{missing.Keys}
-	if t.some != "" {
-		sql, args = t.some, []any{missing.FullLoads, rowcache.MaxRows + 1, missing.Keys, missing.Names}
+	sql, args := t.selectByKeys, []any{missing.Keys}
+	if t.selectPartial != "" {
+		sql, args = t.selectPartial, []any{missing.FullLoads, rowcache.MaxRows + 1, missing.Keys, missing.Names}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
-		found, err := collect(rows, t.scan)
+		found, err := collectByKey(rows, t.scan)
 		if err == nil {
 			t.cache.FillMissing(missing, found)
 		}
@@ -53,33 +53,33 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 }
 
 // keyScanPageSize is the number of rows that queueKeyScan reads at once, which takes about a millisecond.
-const pageKeys = 1000
+const keyScanPageSize = 1000
 
 // queueKeyScan queues a query for the next page of the table's keys, until the cache knows which keys exist.
-func (t *table[K, R]) queueKeys(b *pgx.Batch) {
+func (t *table[K, R]) queueKeyScan(b *pgx.Batch) {
 	after, more := t.cache.KeyScanPosition()
 	if !more {
 		return
 	}
-	next := fmt.Sprintf("select key from %s where key > $1 order by key limit %d", t.table, pageKeys)
+	next := fmt.Sprintf("select key from %s where key > $1 order by key limit %d", t.table, keyScanPageSize)
 	b.Queue(next, after).Query(func(rows pgx.Rows) error {
 		keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		if err == nil {
-			t.cache.AddKeys(keys, len(keys) < pageKeys)
+			t.cache.AddKeys(keys, len(keys) < keyScanPageSize)
 		}
 		return err
 	})
 }
 
-func (t *table[K, R]) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, t.all, t.scan, t.row)
+func (t *table[K, R]) snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, t.selectRange, t.scan, t.toRow)
 }
 
-func (t *table[K, R]) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error {
-	rows, _ := tx.Query(ctx, t.common)
+func (t *table[K, R]) digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
+	rows, _ := tx.Query(ctx, t.selectDigest)
 	var key, row string
 	_, err := pgx.ForEachRow(rows, []any{&key, &row}, func() error {
-		see(key, row)
+		visit(key, row)
 		return nil
 	})
 	return err

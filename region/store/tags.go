@@ -19,26 +19,26 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 		Measure: func(ds crdt.Dots) (rows, bytes int) { return len(ds), 24 + 48*len(ds) },
 	})
 	return &table[state.Member, crdt.Dots]{
-		layout: layout{
-			class: region.Tags, table: "tags", events: true,
-			keys:    "select key from tags where " + uncleared,
-			parts:   "select distinct tag, '' from tags where key = wanted and " + uncleared,
-			members: "select distinct tag from tags where key = wanted order by tag",
-			report:  "select key, array_agg(distinct tag order by tag) as value from tags where " + uncleared + " group by key",
+		tableLayout: tableLayout{
+			class: region.Tags, table: "tags", rowsAreEvents: true,
+			selectKeys:    "select key from tags where " + whereTagVisible,
+			selectParts:   "select distinct tag, '' from tags where key = wanted and " + whereTagVisible,
+			selectMembers: "select distinct tag from tags where key = wanted order by tag",
+			selectReport:  "select key, array_agg(distinct tag order by tag) as value from tags where " + whereTagVisible + " group by key",
 		},
-		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
-		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
-		some:   someMembers("tags", "tag", "key, tag, origin, ordinal, seq"),
-		all:    rows + within("tags", "key") + " and " + uncleared + " order by key, tag, origin",
-		common: "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + uncleared,
+		readBatcher: readBatcher[state.Member, crdt.Dots]{store: s, cache: cache, selectByKeys: rows + " where key = any($1) order by key, tag", scan: scanTags},
+		cells:       cells, put: putTags, toRow: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
+		selectPartial: selectMembersSQL("tags", "tag", "key, tag, origin, ordinal, seq"),
+		selectRange:   rows + whereInRange("tags", "key") + " and " + whereTagVisible + " order by key, tag, origin",
+		selectDigest:  "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + whereTagVisible,
 	}
 }
 
 // Tags reads a set, sorted bytewise.
 func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error) {
-	err = s.readMembers(ctx, region.Ref{Class: region.Tags, Key: key}, func(life *state.Life) error {
+	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(life *state.Life) error {
 		tags = tags[:0]
-		return s.classes.tags.each(ctx, key, func(tag string, adds crdt.Dots) {
+		return s.classes.tags.forEachRow(ctx, key, func(tag string, adds crdt.Dots) {
 			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !life.Hides(add) }) {
 				tags = append(tags, tag)
 			}
@@ -48,9 +48,9 @@ func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error)
 }
 
 var (
-	intoTags = into("tags", "key text, tag text, origin text, ordinal bigint, seq bigint",
+	upsertTags = newInsert("tags", "key text, tag text, origin text, ordinal bigint, seq bigint",
 		"on conflict (key, tag, origin) do update set ordinal = excluded.ordinal, seq = excluded.seq")
-	withoutTags = without("tags", "key text, tag text, origin text")
+	deleteTags = deleteSQL("tags", "key text, tag text, origin text")
 )
 
 // putTags queues the inserts and deletes for the dots that changed in cells. An origin has at most one dot per tag.
@@ -73,10 +73,10 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(withoutTags, gone.keys, gone.tags, gone.origins)
+		b.Queue(deleteTags, gone.keys, gone.tags, gone.origins)
 	}
 	if len(put.keys) > 0 {
-		intoTags.insert(b, put.keys, put.tags, put.origins, put.ordinals, put.seqs)
+		upsertTags.queue(b, put.keys, put.tags, put.origins, put.ordinals, put.seqs)
 	}
 }
 

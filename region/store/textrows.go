@@ -19,7 +19,7 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 		run                  text.Run
 		removed, after, seen pgtype.Text
 		runs                 []text.Run
-		parsed               = vectors{}
+		parsed               = vectorCache{}
 	)
 	columns := []any{&key, &run.Place, scanOrigin(&run.Origin), &run.N, &run.Text, &run.Seq, &removed, &after, &seen}
 	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
@@ -29,8 +29,8 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 			}
 			runs = nil
 		}
-		if run.Removed, err = parsed.of(removed); err == nil {
-			run.Seen, err = parsed.of(seen)
+		if run.Removed, err = parsed.parse(removed); err == nil {
+			run.Seen, err = parsed.parse(seen)
 		}
 		if err == nil {
 			run.After, err = parseLetter(after.String)
@@ -45,9 +45,9 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 }
 
 // vectorCache caches parsed version vectors by their text. All rows written by one entry have the same vector.
-type vectors map[string]crdt.Vector
+type vectorCache map[string]crdt.Vector
 
-func (p vectors) of(column pgtype.Text) (crdt.Vector, error) {
+func (p vectorCache) parse(column pgtype.Text) (crdt.Vector, error) {
 	if !column.Valid {
 		return nil, nil
 	}
@@ -86,12 +86,12 @@ type textRows struct {
 	removed, after, seen  []*string
 }
 
-func (c *textRows) name(key string, id text.ID) {
+func (c *textRows) addID(key string, id text.ID) {
 	c.keys, c.origins, c.letters = append(c.keys, key), append(c.origins, logName(id.Origin)), append(c.letters, id.N)
 }
 
 func (c *textRows) add(key string, r *text.Run) {
-	c.name(key, r.ID)
+	c.addID(key, r.ID)
 	c.places, c.values, c.seqs = append(c.places, r.Place), append(c.values, r.Text), append(c.seqs, r.Seq)
 	c.removed, c.seen = append(c.removed, vectorColumn(r.Removed)), append(c.seen, vectorColumn(r.Seen))
 	var after *string
@@ -118,28 +118,28 @@ func vectorColumn(v crdt.Vector) *string {
 }
 
 var (
-	intoText = into("text_run", "key text, place bigint, origin text, letter bigint, value text, seq bigint, removed text, after text, seen text",
+	upsertTextRuns = newInsert("text_run", "key text, place bigint, origin text, letter bigint, value text, seq bigint, removed text, after text, seen text",
 		`on conflict (key, origin, letter) do update set place = excluded.place, value = excluded.value, seq = excluded.seq,
 			removed = excluded.removed, after = excluded.after, seen = excluded.seen`)
-	withoutText = without("text_run", "key text, origin text, letter bigint")
+	deleteTextRuns = deleteSQL("text_run", "key text, origin text, letter bigint")
 )
 
 // write queues the statements that store the changed text runs.
-func (t *texts) write(b *pgx.Batch, rows *state.Rows) {
+func (t *textStore) write(b *pgx.Batch, rows *state.Rows) {
 	var gone, put textRows
 	for key, doc := range rows.Text {
 		ids, runs := doc.Changes()
 		for _, id := range ids {
-			gone.name(key, id)
+			gone.addID(key, id)
 		}
 		for i := range runs {
 			put.add(key, &runs[i])
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(withoutText, gone.keys, gone.origins, gone.letters)
+		b.Queue(deleteTextRuns, gone.keys, gone.origins, gone.letters)
 	}
 	if len(put.keys) > 0 {
-		intoText.insert(b, put.keys, put.places, put.origins, put.letters, put.values, put.seqs, put.removed, put.after, put.seen)
+		upsertTextRuns.queue(b, put.keys, put.places, put.origins, put.letters, put.values, put.seqs, put.removed, put.after, put.seen)
 	}
 }

@@ -20,7 +20,7 @@ import (
 
 // createTextTable creates the table of text runs (see package text). It leaves the schema version unchanged; the first
 // text raises the version. It avoids CREATE INDEX IF NOT EXISTS, which would wait for a table lock.
-const textTable = `do $$ begin if to_regclass('text_run') is null then
+const createTextTable = `do $$ begin if to_regclass('text_run') is null then
 create table text_run (
 	key     text collate "C" not null,
 	place   bigint not null,            -- orders the runs of a text
@@ -33,21 +33,21 @@ create table text_run (
 	seen    text,                       -- what its writer had applied
 	primary key (key, origin, letter)
 ) with (fillfactor = 80);
-create index text_run_open on text_run (key) where ` + open + `;
+create index text_run_open on text_run (key) where ` + whereCollectable + `;
 end if; end $$`
 
 // visibleRunsSQL returns a subquery for text_run without the hidden rows of deleted texts.
-func visibleRuns() string {
-	return "(select * from text_run where " + visible(region.Text, "text_run") + ") text_run"
+func visibleRunsSQL() string {
+	return "(select * from text_run where " + whereVisible(region.Text, "text_run") + ") text_run"
 }
 
 // textValuesSQL returns a query for the key and content of every text.
-func textValues() string {
-	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRuns() + " group by key"
+func textValuesSQL() string {
+	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRunsSQL() + " group by key"
 }
 
 // whereCollectable is the SQL condition for the text runs that text.Document.Collect may still compact.
-const open = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
+const whereCollectable = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
 // textSchema is the version of the schema from which a database may have texts and pinned keys.
 const textSchema = 7
@@ -55,21 +55,21 @@ const textSchema = 7
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
 
 // textStore is the classStore for texts. It loads each text as a whole text.Document.
-type texts struct {
-	layout
+type textStore struct {
+	tableLayout
 	cache *rowcache.Texts
 }
 
-func newTexts(s *Store) *texts {
-	return &texts{layout{
-		class: region.Text, table: "text_run", create: textTable, schema: textSchema,
-		keys:   "select key from " + visibleRuns() + " where removed is null and value <> ''",
-		parts:  "select '', string_agg(value, '' order by place) from " + visibleRuns() + " where key = wanted and removed is null and value <> '' group by key",
-		report: "select key, string_agg(value, '' order by place) as value from " + visibleRuns() + " where removed is null and value <> '' group by key",
+func newTexts(s *Store) *textStore {
+	return &textStore{tableLayout{
+		class: region.Text, table: "text_run", createSQL: createTextTable, minSchema: textSchema,
+		selectKeys:   "select key from " + visibleRunsSQL() + " where removed is null and value <> ''",
+		selectParts:  "select '', string_agg(value, '' order by place) from " + visibleRunsSQL() + " where key = wanted and removed is null and value <> '' group by key",
+		selectReport: "select key, string_agg(value, '' order by place) as value from " + visibleRunsSQL() + " where removed is null and value <> '' group by key",
 	}, rowcache.NewTexts(&s.cache)}
 }
 
-func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {
+func (t *textStore) fill(b *pgx.Batch, rows *state.Rows) {
 	var missing []string
 	for key := range rows.Text {
 		if rows.Text[key] = t.cache.Document(key); rows.Text[key] == nil {
@@ -77,19 +77,19 @@ func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {
 		}
 	}
 	if len(missing) > 0 {
-		queueTexts(b, missing, rows.Text)
+		queueReadTexts(b, missing, rows.Text)
 	}
 }
 
-func (t *texts) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, "select "+textColumns+" from "+visibleRuns()+within("text_run", "key")+" order by key", scanTexts,
+func (t *textStore) snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, "select "+textColumns+" from "+visibleRunsSQL()+whereInRange("text_run", "key")+" order by key", scanTexts,
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
 // digest calls visit once per text, with its characters and their IDs. Run positions and boundaries are left out,
 // because they differ between regions.
-func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error {
-	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRuns()+" where removed is null order by key, place")
+func (t *textStore) digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
+	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRunsSQL()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {
 		var b strings.Builder
 		next := text.ID{}
@@ -100,14 +100,14 @@ func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)
 			b.WriteString(r.Text)
 			next = text.ID{Origin: r.Origin, N: r.N + uint64(utf8.RuneCountInString(r.Text))}
 		}
-		see(key, b.String())
+		visit(key, b.String())
 		return nil
 	})
 }
 
 // queueReadTexts queues a query that loads the documents of keys into texts. A key without rows gets an empty document.
-func queueTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
-	b.Queue("select "+textColumns+" from "+visibleRuns()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
+func queueReadTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
+	b.Queue("select "+textColumns+" from "+visibleRunsSQL()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
 		err := scanTexts(rows, func(key, _ string, runs []text.Run) error {
 			texts[key] = text.New(runs)
 			return nil
@@ -129,7 +129,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	}
 	err = s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
 		var applied map[string]int64
-		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValues()+`) text where key = $1), ''),
+		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValuesSQL()+`) text where key = $1), ''),
 			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &cycle)
 		at = crdt.Vector{}
 		for name, seq := range applied {
@@ -140,7 +140,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 		}
 		return session, cycle, err
 	})
-	return value, at, unavailable("read a text", err)
+	return value, at, wrapUnavailable("read a text", err)
 }
 
 // LoadTexts loads texts into the cache, so that the writer does not stall: reading a long text takes seconds. It
@@ -150,8 +150,8 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 		return size, nil
 	}
 	select {
-	case s.loads <- struct{}{}:
-		defer func() { <-s.loads }()
+	case s.textLoadSlots <- struct{}{}:
+		defer func() { <-s.textLoadSlots }()
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
@@ -160,20 +160,20 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 			docs, at = map[string]*text.Document{}, crdt.Vector{}
 			batch := &pgx.Batch{}
 			batch.Queue("begin isolation level repeatable read, read only")
-			batch.Queue(lastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
+			batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
 			batch.Queue("select origin, applied from vector").Query(func(rows pgx.Rows) error { return scanVector(rows, at) })
-			queueTexts(batch, missing, docs)
+			queueReadTexts(batch, missing, docs)
 			batch.Queue("commit")
 			return session, cycle, s.pool.SendBatch(ctx, batch).Close()
 		})
-		return docs, at, unavailable("load texts", err)
+		return docs, at, wrapUnavailable("load texts", err)
 	})
 }
 
 // CollectableTexts returns the keys of texts that may need garbage collection, starting after the given key. It
 // examines at most limit candidate rows.
-func (s *Store) OpenTexts(ctx context.Context, after string, limit int) ([]string, error) {
-	rows, _ := s.pool.Query(ctx, "select key from text_run where "+open+" and key > $1 order by key limit $2", after, limit)
+func (s *Store) CollectableTexts(ctx context.Context, after string, limit int) ([]string, error) {
+	rows, _ := s.pool.Query(ctx, "select key from text_run where "+whereCollectable+" and key > $1 order by key limit $2", after, limit)
 	keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	return slices.Compact(keys), unavailable("find texts to collect", err)
+	return slices.Compact(keys), wrapUnavailable("find texts to collect", err)
 }

@@ -48,7 +48,7 @@ func TestTexts_AreRows(t *testing.T) {
 		t.Errorf("a database with texts has schema %d", v)
 	}
 	for after, want := range map[string][]string{"": {"a", "b"}, "a": {"b"}, "b": {}} {
-		if got, err := s.OpenTexts(t.Context(), after, 10); err != nil || !slices.Equal(got, want) {
+		if got, err := s.CollectableTexts(t.Context(), after, 10); err != nil || !slices.Equal(got, want) {
 			t.Errorf("after %q: %v, %v", after, got, err)
 		}
 	}

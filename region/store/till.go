@@ -21,7 +21,7 @@ func (w *Session) loadTill(ctx context.Context) error {
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
-	return unavailable("read the escrow account", err)
+	return wrapUnavailable("read the escrow account", err)
 }
 
 // EscrowAccount returns the account from which this region sells stock.

@@ -11,48 +11,48 @@ import (
 )
 
 // FieldTombstone marks a removed field of a prefs record.
-type Tombstone struct {
+type FieldTombstone struct {
 	Field state.Member
 	crdt.Register
 	// MayBeLast is set if the tombstone may be the only row that keeps the record in existence: the record has neither
 	// a later field nor a live field, or it has hidden rows.
-	Last bool
+	MayBeLast bool
 }
 
 // selectFieldTombstones is the query of Store.FieldTombstones. It examines only the rows that it returns, except that
 // it scans a record whose last field was removed.
-const tombstonesAfter = `
+const selectFieldTombstones = `
 	select key, field, stamp, origin, seq, ordinal,
-		exists (select from life where class = 'prefs' and life.key = p.key and ` + hiding + `) or
+		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereHidesRows + `) or
 		not exists (select from prefs q where q.key = p.key and q.field > p.field offset 0)
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
 
 // FieldTombstones returns up to limit removed prefs fields, starting behind the cursor after.
-func (s *Store) Tombstones(ctx context.Context, after state.Member, limit int) (page []Tombstone, err error) {
-	var t Tombstone
+func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit int) (page []FieldTombstone, err error) {
+	var t FieldTombstone
 	t.Null = true
-	rows, _ := s.pool.Query(ctx, tombstonesAfter, after.Key, after.Name, limit)
-	_, err = pgx.ForEachRow(rows, []any{&t.Field.Key, &t.Field.Name, &t.Stamp, scanOrigin(&t.Origin), &t.Seq, &t.Ordinal, &t.Last}, func() error {
+	rows, _ := s.pool.Query(ctx, selectFieldTombstones, after.Key, after.Name, limit)
+	_, err = pgx.ForEachRow(rows, []any{&t.Field.Key, &t.Field.Name, &t.Stamp, scanOrigin(&t.Origin), &t.Seq, &t.Ordinal, &t.MayBeLast}, func() error {
 		page = append(page, t)
 		return nil
 	})
-	return page, unavailable("find tombstones", err)
+	return page, wrapUnavailable("find tombstones", err)
 }
 
 // whereHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
-const hiding = "part like '" + state.HiddenPart + "%'"
+const whereHidesRows = "part like '" + state.HiddenPart + "%'"
 
 // createHidingIndex creates the partial index for Store.HidingTombstones. It leaves the schema version unchanged.
-const hidingIndex = `do $$ begin if to_regclass('life_hiding') is null then
-create index life_hiding on life (class, key) where ` + hiding + `;
+const createHidingIndex = `do $$ begin if to_regclass('life_hiding') is null then
+create index life_hiding on life (class, key) where ` + whereHidesRows + `;
 end if; end $$`
 
 // HidingTombstones returns about limit tombstones that hide rows of deleted records, starting after the given record.
 // It exceeds limit rather than split the tombstones of the last record.
-func (s *Store) Hidden(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
-	const next = hiding + " and (class, key) > ($1, $2)"
-	return s.parts(ctx, next+` and (class, key) <= (
+func (s *Store) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
+	const next = whereHidesRows + " and (class, key) > ($1, $2)"
+	return s.queryLifecycleParts(ctx, next+` and (class, key) <= (
 		select class, key from (select class, key from life where `+next+` order by class, key limit $3) page order by class desc, key desc limit 1)
 		order by class, key`, className(after.Class), after.Key, limit)
 }

@@ -13,7 +13,7 @@ import (
 // createVoteTable creates the table for the region's Paxos state (region.Vote). It is separate from the writer's
 // tables, which a snapshot installation may lock for minutes. A new or rolled-back database has no row, meaning that an
 // earlier vote may be lost. A database from a build without elections gets an empty vote.
-const voteTable = `do $$ begin
+const createVoteTable = `do $$ begin
 	if to_regclass('vote') is null then
 		create table vote (
 			one   boolean primary key default true check (one),
@@ -30,17 +30,17 @@ func (s *Store) Vote(ctx context.Context) (v region.Vote, cycle int64, err error
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = nil
 	}
-	return v, cycle, unavailable("read the vote", err)
+	return v, cycle, wrapUnavailable("read the vote", err)
 }
 
 // electionSchema is the schema version from which the owners of handles are elected. Builds that take the owners from
 // topology.yaml alone refuse to open such a database.
-const agreedSchema = 6
+const electionSchema = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.
 func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
-	return unavailable("save the vote", pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
+	return wrapUnavailable("save the vote", pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		sql := "update vote set cycle = cycle + 1, vote = $2 where cycle = $1"
 		if cycle == 0 {
 			sql = "insert into vote (cycle, vote) values ($1::bigint + 1, $2) on conflict do nothing"
@@ -52,7 +52,7 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error 
 		case saved.RowsAffected() == 0:
 			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, cycle)
 		case v.Assignment.HasLeaders():
-			_, err = tx.Exec(ctx, refuseOlderBuilds, agreedSchema)
+			_, err = tx.Exec(ctx, raiseSchemaVersion, electionSchema)
 		}
 		return err
 	}))

@@ -11,7 +11,7 @@ import (
 
 // createWorldTable creates the table behind Session.World. It leaves the schema version unchanged, so that a downgrade
 // remains possible. A new database gets a placeholder row; a database from the first release has no row.
-const worldTable = `create table if not exists world (
+const createWorldTable = `create table if not exists world (
 	one     boolean primary key default true check (one),
 	digest  text   not null,
 	regions text[] not null
@@ -21,15 +21,15 @@ insert into world (digest, regions) select 'none', '{}' where not exists (select
 // loadWorld creates the tables that no migration creates, and reads the stored membership. Call it before loadHead,
 // because it recognizes a new database by the empty log_head.
 func (w *Session) loadWorld(ctx context.Context) error {
-	create := w.store.classes.sql(";", func(l *layout) string { return l.create })
-	if _, err := w.conn.Exec(ctx, worldTable+";"+voteTable+";"+create+";"+pinTable+";"+lifeTable+";"+hidingIndex+";"+erasureTable+";"+claimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
-		return unavailable("create the tables that no version of the schema has", err)
+	create := w.store.classes.joinSQL(";", func(l *tableLayout) string { return l.createSQL })
+	if _, err := w.conn.Exec(ctx, createWorldTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+lifeTable+";"+createHidingIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
+		return wrapUnavailable("create the tables that no version of the schema has", err)
 	}
 	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.world.Digest, &w.world.Regions)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
-	return unavailable("read the world", err)
+	return wrapUnavailable("read the world", err)
 }
 
 // World returns the cluster membership under which this database last led handle shards.
@@ -42,5 +42,5 @@ func (w *Session) SetWorld(ctx context.Context, world region.World) error {
 	if err == nil {
 		w.world = world
 	}
-	return unavailable("save the world", err)
+	return wrapUnavailable("save the world", err)
 }

@@ -62,7 +62,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 			g.logCommitted(c.Entry)
 		}
 	}
-	if !g.merged.empty() && store.Failed(err) {
+	if !g.merged.empty() && store.IsStatementError(err) {
 		return w.retrySeparately(ctx, g, err)
 	}
 	w.noteMergeError(g.merged, err)
@@ -85,17 +85,17 @@ func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit
 	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
 		g.entry, g.head, w.inDoubt = c.Entry, w.session.Head(), g
 		return err
-	case store.NoRoom(err):
+	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
 		w.publishState() // The region is no longer eligible to lead handles.
 		g.fail(errDiskFull)
-	case store.Refused(err) && len(g.members) > 1:
+	case store.IsDataError(err) && len(g.members) > 1:
 		return w.retryEach(ctx, g)
-	case store.Refused(err):
+	case store.IsDataError(err):
 		g.fail(fmt.Errorf("%w: %w", region.ErrRejected, err))
 	default:
-		g.fail(store.NoEffect(err))
-		if !store.Busy(err) && !store.Denied(err) {
+		g.fail(store.MarkNoEffect(err))
+		if !store.IsLockTimeout(err) && !store.IsDenied(err) {
 			return err
 		}
 	}
@@ -107,11 +107,11 @@ func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit
 func (w *Writer) retrySeparately(ctx context.Context, g *group, err error) error {
 	with := g.merged
 	g.merged = mergeBatch{}
-	if !store.Busy(err) && !store.NoRoom(err) {
+	if !store.IsLockTimeout(err) && !store.IsDiskFull(err) {
 		err = w.commitMerge(ctx, with)
 	}
 	if err := w.finishMerge(ctx, with, err); err != nil {
-		g.fail(store.NoEffect(err))
+		g.fail(store.MarkNoEffect(err))
 		return err
 	}
 	return w.appendGroup(ctx, g)
@@ -122,7 +122,7 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 	for i := range g.members {
 		if err := w.appendGroup(ctx, &group{members: g.members[i : i+1]}); err != nil {
 			rest := &group{members: g.members[i+1:]}
-			rest.fail(store.NoEffect(err))
+			rest.fail(store.MarkNoEffect(err))
 			return err
 		}
 	}

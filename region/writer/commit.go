@@ -141,7 +141,7 @@ func (w *Writer) resolveInDoubt() {
 	if g == nil {
 		return
 	}
-	wrote, err := w.session.Wrote(g.entry, g.head)
+	wrote, err := w.session.WasCommitted(g.entry, g.head)
 	switch {
 	case err != nil:
 		g.fail(fmt.Errorf("%w: %w", region.ErrUnknownOutcome, err))

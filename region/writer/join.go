@@ -81,7 +81,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		joinRows, func(rows *state.Rows, account *state.Account) error {
 			account.DropErasedConflicts(&w.erasing)
 			w.noteLostTills(rows)
-			return tx.Rows(ctx, rows, account)
+			return tx.WriteRows(ctx, rows, account)
 		})
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeade
 		if err := w.checkSameHistory(ctx, log, ours.Logs[log], p); err != nil {
 			return nil, err
 		}
-		joined, err := store.Joined(log, ours.Logs[log], p)
+		joined, err := store.MergeProgress(log, ours.Logs[log], p)
 		switch {
 		case err != nil:
 			return nil, err
@@ -150,11 +150,11 @@ func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Read
 		}
 		batch, bytes = append(batch, e), bytes+len(e.Payload)
 		if bytes >= joinBytes {
-			if err := tx.Inbox(ctx, batch); err != nil {
+			if err := tx.StoreEntries(ctx, batch); err != nil {
 				return err
 			}
 			batch, bytes = nil, 0
 		}
 	}
-	return tx.Inbox(ctx, batch)
+	return tx.StoreEntries(ctx, batch)
 }

@@ -46,7 +46,7 @@ func (r *rig) snapshot(t *testing.T) []byte {
 	t.Helper()
 	var sent bytes.Buffer
 	err := r.store.Snapshot(t.Context(), func(s *store.Snapshot) error {
-		return snapshot.Write(&sent, s.Header, s.Rows(), s.Waiting())
+		return snapshot.Write(&sent, s.Header, s.Rows(), s.UnappliedEntries())
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -222,7 +222,7 @@ func TestJoin_RefusesAHeaderOfAnotherHistory(t *testing.T) {
 		p := s.Header.Logs[eu]
 		p.Checksum = region.Checksum{1}
 		s.Header.Logs[eu] = p
-		return snapshot.Write(&sent, s.Header, s.Rows(), s.Waiting())
+		return snapshot.Write(&sent, s.Header, s.Rows(), s.UnappliedEntries())
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -26,11 +26,11 @@ func (w *Writer) merge(ctx context.Context) error {
 func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error {
 	w.answer(a, err)
 	switch {
-	case store.NoRoom(err):
+	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
-	case store.Busy(err):
+	case store.IsLockTimeout(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
-	case store.Failed(err):
+	case store.IsStatementError(err):
 		// The origin's database accepted the entry, so this one has other constraints or a fault. Local writes must
 		// continue, and the entry must not be skipped (I5).
 		w.pauseMerging("merging is paused: the database refuses an entry of a peer", err)

@@ -20,7 +20,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
 		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Cycle}, UnsyncedEpoch: head.Origin.Unmet(),
 		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
-		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.Moved()},
+		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
 	}
 }
 
@@ -91,7 +91,7 @@ func storeFlag(ctx context.Context, set func(context.Context, bool) error, store
 	if stored == value {
 		return nil
 	}
-	if err := set(ctx, value); !value || !store.NoRoom(err) {
+	if err := set(ctx, value); !value || !store.IsDiskFull(err) {
 		return err
 	}
 	return nil

@@ -34,7 +34,7 @@ type Snapshot struct {
 type Session interface {
 	ID() uuid.UUID
 	LastWriter() uuid.UUID
-	Moved() string
+	IdentityMismatch() string
 	Doubt() region.Doubt
 	World() region.World
 	Pins() region.Pins
@@ -44,14 +44,14 @@ type Session interface {
 	SetKnownPins(ctx context.Context, pins region.Pins) error
 	Head() store.Head
 	Positions() map[crdt.Origin]region.Progress
-	Wrote(e *region.Entry, head store.Head) (bool, error)
+	WasCommitted(e *region.Entry, head store.Head) (bool, error)
 
 	Fill(ctx context.Context, rows *state.Rows) error
-	Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	Sum(ctx context.Context, log crdt.Origin, seq uint64) (region.Checksum, bool, error)
+	ReadInbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (region.Checksum, bool, error)
 	Entry(ctx context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error)
 
-	Confirm(ctx context.Context) error
+	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
 	BeginJoin(ctx context.Context) (Join, error)
 	BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error
@@ -64,14 +64,14 @@ type Session interface {
 	SetStableUnmet(ctx context.Context, stable crdt.Vector) error
 	SetWorld(ctx context.Context, world region.World) error
 	Ping(ctx context.Context) error
-	Share()
+	EnableReads()
 	Close()
 }
 
 // Install is the transaction that installs a snapshot. See store.Install for its methods.
 type Join interface {
-	Rows(ctx context.Context, rows *state.Rows, account *state.Account) error
-	Inbox(ctx context.Context, entries []*region.Entry) error
+	WriteRows(ctx context.Context, rows *state.Rows, account *state.Account) error
+	StoreEntries(ctx context.Context, entries []*region.Entry) error
 	Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error
 	Rollback(ctx context.Context)
 }
@@ -90,7 +90,7 @@ func (p Postgres) Acquire(ctx context.Context, patience time.Duration) (Session,
 
 // Snapshot implements Store.
 func (p Postgres) Snapshot(ctx context.Context, use func(Snapshot) error) error {
-	return p.Store.Snapshot(ctx, func(s *store.Snapshot) error { return use(Snapshot{s.Header, s.Rows(), s.Waiting()}) })
+	return p.Store.Snapshot(ctx, func(s *store.Snapshot) error { return use(Snapshot{s.Header, s.Rows(), s.UnappliedEntries()}) })
 }
 
 type session struct{ *store.Session }

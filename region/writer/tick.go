@@ -46,7 +46,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
-		if err != nil && !store.NoRoom(err) {
+		if err != nil && !store.IsDiskFull(err) {
 			return err
 		}
 	}
@@ -87,7 +87,7 @@ func (w *Writer) storeStableUnmet(ctx context.Context) error {
 		return nil
 	}
 	stable.Join(stored)
-	if err := w.session.SetStableUnmet(ctx, stable); !store.NoRoom(err) { // If the disk is full, the next tick tries again.
+	if err := w.session.SetStableUnmet(ctx, stable); !store.IsDiskFull(err) { // If the disk is full, the next tick tries again.
 		return err
 	}
 	return nil

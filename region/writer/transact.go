@@ -26,7 +26,7 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 		}
 		cycle := state.NewCycle(w.cfg.Region, rows)
 		if floor, commit := change(cycle); commit {
-			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, Yields: true})
+			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, NoWait: true})
 		}
 		return nil
 	}}
@@ -50,10 +50,10 @@ func (w *Writer) runTask(ctx context.Context, t *task) error {
 	err := cycle(ctx, t.do)
 	t.done <- err
 	switch {
-	case store.NoRoom(err):
+	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
 		w.publishState() // The region is no longer eligible to lead handles.
-	case !store.Failed(err):
+	case !store.IsStatementError(err):
 		return err
 	}
 	return nil

@@ -48,7 +48,7 @@ func (w *Writer) refillWaiting(ctx context.Context) error {
 		if len(log.entries) > 0 || p.Applied == p.Stored || log.stopped {
 			continue
 		}
-		records, err := w.session.Inbox(ctx, origin, p.Applied+1, w.cfg.MaxWaitingBytes/2)
+		records, err := w.session.ReadInbox(ctx, origin, p.Applied+1, w.cfg.MaxWaitingBytes/2)
 		if err != nil {
 			return err
 		}

@@ -111,7 +111,7 @@ func (w *Writer) Run(ctx context.Context) error {
 		w.tracker.SetFailure(err)
 		if !down || w.session != nil {
 			what := "the database is not available; writes are refused until it is back"
-			if store.Failed(err) {
+			if store.IsStatementError(err) {
 				what = "the database refused a statement; the writer reconnects"
 			}
 			w.cfg.Logger.Warn(what, "err", err)
@@ -136,7 +136,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	actions := w.noteEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
 	defer cancel()
-	if err := session.Confirm(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
+	if err := session.ConfirmDurable(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
@@ -151,8 +151,8 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	if err := w.reload(ctx); err != nil {
 		return err
 	}
-	session.Share()    // Readers are admitted only after the tracker has this database's positions.
-	w.resolveInDoubt() // A write is acknowledged only after readers can see it.
+	session.EnableReads() // Readers are admitted only after the tracker has this database's positions.
+	w.resolveInDoubt()    // A write is acknowledged only after readers can see it.
 	if err := w.enterState(ctx, w.ownLog, actions); err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (w *Writer) reload(ctx context.Context) error {
 	}
 	w.mayApplyMore = true
 	w.setMerging(false)
-	if err := w.refillWaiting(ctx); err != nil && !store.Busy(err) { // After a lock timeout, the next merge tries again.
+	if err := w.refillWaiting(ctx); err != nil && !store.IsLockTimeout(err) { // After a lock timeout, the next merge tries again.
 		return err
 	}
 	w.publishState()

@@ -60,7 +60,7 @@ func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 		if open, err := hasInsecurePeer(ctx, cfg); open || err != nil {
 			return open, err
 		}
-		used, err := store.Used(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region})
+		used, err := store.IsInitialized(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region})
 		if err == nil {
 			return used, nil
 		}

@@ -84,8 +84,8 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	return err
 }
 
-// Confirm implements writer.Session.
-func (s *session) Confirm(ctx context.Context) error {
+// ConfirmDurable implements writer.Session.
+func (s *session) ConfirmDurable(ctx context.Context) error {
 	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
 }
 

@@ -29,14 +29,14 @@ func (s *session) BeginJoin(context.Context) (writer.Join, error) {
 	return &join{session: s}, nil
 }
 
-// Rows implements writer.Join.
-func (j *join) Rows(_ context.Context, rows *state.Rows, account *state.Account) error {
+// WriteRows implements writer.Join.
+func (j *join) WriteRows(_ context.Context, rows *state.Rows, account *state.Account) error {
 	j.changes = append(j.changes, captureChanges(rows, account))
 	return nil
 }
 
-// Inbox implements writer.Join.
-func (j *join) Inbox(_ context.Context, entries []*region.Entry) error {
+// StoreEntries implements writer.Join.
+func (j *join) StoreEntries(_ context.Context, entries []*region.Entry) error {
 	j.changes = append(j.changes, func(t *tables) { t.append(entries...) })
 	return nil
 }

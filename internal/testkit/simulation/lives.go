@@ -12,18 +12,18 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Transients implements gc.Store.
-func (d *simStore) Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
+// RecordTombstones implements gc.Store.
+func (d *simStore) RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error) {
 	parts, err := d.lifecycleRows(ctx, false)
-	slices.SortStableFunc(parts, func(a, b store.Part) int { return byName(a.Ref, b.Ref) })
-	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
+	slices.SortStableFunc(parts, func(a, b store.LifecyclePart) int { return byName(a.Ref, b.Ref) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
 	return parts[:min(len(parts), limit)], err
 }
 
-// Hidden implements gc.Store.
-func (d *simStore) Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
-	parts, err := d.Transients(ctx, after, 1<<30)
-	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return !strings.HasPrefix(p.Name, state.HiddenPart) })
+// HidingTombstones implements gc.Store.
+func (d *simStore) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error) {
+	parts, err := d.RecordTombstones(ctx, after, 1<<30)
+	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return !strings.HasPrefix(p.Name, state.HiddenPart) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
 		limit++
 	}
@@ -31,11 +31,11 @@ func (d *simStore) Hidden(ctx context.Context, after region.Ref, limit int) ([]s
 }
 
 // Ends implements gc.Store.
-func (d *simStore) Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error) {
-	order := func(a, b store.Part) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
+func (d *simStore) Ends(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error) {
+	order := func(a, b store.LifecyclePart) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
 	parts, err := d.lifecycleRows(ctx, true)
 	slices.SortFunc(parts, order)
-	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return order(p, after) <= 0 || p.Value > string(by) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return order(p, after) <= 0 || p.Value > string(by) })
 	return parts[:min(len(parts), limit)], err
 }
 
@@ -48,21 +48,21 @@ func byName(a, b region.Ref) int {
 }
 
 // lifecycleRows returns either the lifecycle rows that are expiries, or all the others.
-func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.Part, err error) {
+func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecyclePart, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range t.rows.Parts() {
 		if memrows.IsEnd(row) == ends {
-			parts = append(parts, store.Part{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
+			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
 		}
 	}
 	return parts, nil
 }
 
-// MembersOf implements gc.Store.
-func (d *simStore) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
+// ListMembers implements gc.Store.
+func (d *simStore) ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err

@@ -49,8 +49,8 @@ func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes
 	return records, nil
 }
 
-// Floors implements node.Store.
-func (d *simStore) Floors(context.Context) (crdt.Vector, error) {
+// FirstRetained implements node.Store.
+func (d *simStore) FirstRetained(context.Context) (crdt.Vector, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err

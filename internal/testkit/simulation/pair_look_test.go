@@ -34,13 +34,13 @@ func (w *pair) look(p *party) {
 	for _, row := range ledger {
 		w.tell("ledger %+v", row)
 	}
-	floors, errFloors := p.store.Floors(ctx)
+	floors, errFloors := p.store.FirstRetained(ctx)
 	w.tell("%v, floors %s, %v", failure(err), floors, failure(errFloors))
 	for _, log := range floors.Origins() {
 		from := max(1, floors[log]-uint64(w.chance.IntN(2)))
 		records, err := p.store.Log(ctx, log, from, w.chance.IntN(1000))
 		w.tell("%s from %d: %x, %v", log, from, records, failure(err))
-		sum, known, err := s.Sum(ctx, log, from)
+		sum, known, err := s.ChecksumAt(ctx, log, from)
 		w.tell("its sum there: %s, %t, %v", sum, known, failure(err))
 	}
 	w.lookAside(p)

@@ -28,7 +28,7 @@ func (w *pair) merge(p, other *party) {
 		records, err := other.store.Log(ctx, log, at.Stored+1, w.chance.IntN(400))
 		w.tell("%s from %d: %d entries, %v", log, at.Stored+1, len(records), failure(err))
 		fresh := w.decode(records)
-		waiting, err := p.session.Inbox(ctx, log, at.Applied+1, w.chance.IntN(400))
+		waiting, err := p.session.ReadInbox(ctx, log, at.Applied+1, w.chance.IntN(400))
 		w.tell("%d wait, %v", len(waiting), failure(err))
 		if len(waiting) == 0 {
 			waiting = records
@@ -92,7 +92,7 @@ func (w *pair) join(p, other *party) {
 			logs := map[crdt.Origin]region.Progress{}
 			for log, at := range theirs.Header.Logs {
 				if log.Region != p.name {
-					joined, err := store.Joined(log, ours.Header.Logs[log], at)
+					joined, err := store.MergeProgress(log, ours.Header.Logs[log], at)
 					must(w.t, err)
 					logs[log] = joined
 				}
@@ -102,13 +102,13 @@ func (w *pair) join(p, other *party) {
 			defer tx.Rollback(ctx)
 			must(w.t, state.Join(p.name, state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
 				state.JoinInput{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
-				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
+				func(rows *state.Rows, account *state.Account) error { return tx.WriteRows(ctx, rows, account) }))
 			var waiting []region.EncodedEntry
 			for r, err := range theirs.Waiting {
 				must(w.t, err)
 				waiting = append(waiting, r)
 			}
-			must(w.t, tx.Inbox(ctx, slices.DeleteFunc(w.decode(waiting), func(e *region.Entry) bool {
+			must(w.t, tx.StoreEntries(ctx, slices.DeleteFunc(w.decode(waiting), func(e *region.Entry) bool {
 				return e.Origin.Region == p.name || e.Seq <= p.session.Positions()[e.Origin].Stored
 			})))
 			switch end {
@@ -128,12 +128,12 @@ func (w *pair) join(p, other *party) {
 
 // collectFields deletes removed fields that both regions have.
 func (w *pair) collectFields(p, other *party) {
-	page, err := p.store.Tombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
+	page, err := p.store.FieldTombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
 	w.tell("%+v, %v", page, failure(err))
 	rows, c := state.NewRows(), &store.Commit{}
 	cycle := state.NewCycle(p.name, rows)
 	for _, dead := range page {
-		if !dead.Last && other.applied()[dead.Origin] >= dead.Seq {
+		if !dead.MayBeLast && other.applied()[dead.Origin] >= dead.Seq {
 			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Old: dead.Register}
 			cycle.RecordRemoval(region.Prefs, dead.Register)
 			c.Floor = max(c.Floor, dead.Stamp)
@@ -146,19 +146,19 @@ func (w *pair) collectFields(p, other *party) {
 // purgeTombstones purges some tags of deleted sets, and the tombstones that both regions have.
 func (w *pair) forgetLives(p, other *party) {
 	ctx, rows, sets := context.Background(), state.NewRows(), []string{"B", "a", "a b", "é"}
-	page, err := p.store.Transients(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
-	slices.SortFunc(page, func(a, b store.Part) int {
+	page, err := p.store.RecordTombstones(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
+	slices.SortFunc(page, func(a, b store.LifecyclePart) int {
 		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
 	})
-	hidden, errHidden := p.store.Hidden(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
-	slices.SortFunc(hidden, func(a, b store.Part) int { return cmp.Compare(a.Name, b.Name) })
+	hidden, errHidden := p.store.HidingTombstones(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
+	slices.SortFunc(hidden, func(a, b store.LifecyclePart) int { return cmp.Compare(a.Name, b.Name) })
 	w.tell("hidden %+v, %v", hidden, failure(errHidden))
-	ends, errEnds := p.store.Ends(ctx, store.Part{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
+	ends, errEnds := p.store.Ends(ctx, store.LifecyclePart{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
 	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
 	if class == region.Text {
 		after.Name = fmt.Sprintf("%s %019d", other.name, w.chance.IntN(5))
 	}
-	tags, errTags := p.store.MembersOf(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
+	tags, errTags := p.store.ListMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
 	w.tell("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
 		rows.WantForget(part.Ref)
@@ -177,7 +177,7 @@ func (w *pair) forgetLives(p, other *party) {
 }
 
 func (w *pair) collectTexts(p, other *party) {
-	keys, err := p.store.OpenTexts(context.Background(), "", 100)
+	keys, err := p.store.CollectableTexts(context.Background(), "", 100)
 	w.tell("%q, %v", keys, failure(err))
 	c := &store.Commit{Rows: state.NewRows(), Account: &state.Account{}}
 	for _, key := range keys {
@@ -210,17 +210,17 @@ func (w *pair) trim(p, other *party) {
 func (w *pair) erase(p, _ *party) {
 	ctx, id, subject := context.Background(), fmt.Sprint(w.chance.IntN(3)), region.Subject{Prefixes: []string{"a/", "1/"}, Keys: []string{w.name(), w.name()}}
 	for _, class := range slices.DeleteFunc(region.Classes(), func(c region.Class) bool { return c == region.Stock }) {
-		found, err := p.store.Remnants(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
+		found, err := p.store.FindErasable(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
 		w.tell("%s: %+v, %v", class, found, failure(err))
 	}
-	claimed, err := p.store.Claimed(ctx, subject.Spans().Claimants, region.Remnant{Claimant: "1", Key: "B"}, 2)
+	claimed, err := p.store.HandlesByClaimant(ctx, subject.Spans().Claimants, region.Remnant{Claimant: "1", Key: "B"}, 2)
 	w.tell("claimed %+v, %v", claimed, failure(err))
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.Spans(), 1000)
-	released, errReleased := p.store.Released(ctx, "B", 2)
-	left, errLeft := p.store.Leftovers(ctx)
+	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
+	left, errLeft := p.store.ErasureResidue(ctx)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.Deleting, store.Erasure{}, 10)
-	w.tell("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.Released, known.Erasure, len(open),
+	w.tell("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestRelease, known.Erasure, len(open),
 		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
 	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
 	if known.Erasure != nil {

@@ -96,7 +96,7 @@ func failure(err error) (kinds []string) {
 		}
 	}
 	if err != nil {
-		kinds = append(kinds, fmt.Sprintf("refused %t, busy %t, no room %t", store.Refused(err), store.Busy(err), store.NoRoom(err)))
+		kinds = append(kinds, fmt.Sprintf("refused %t, busy %t, no room %t", store.IsDataError(err), store.IsLockTimeout(err), store.IsDiskFull(err)))
 	}
 	return kinds
 }
@@ -125,9 +125,9 @@ func (w *pair) acquire(p *party) {
 		w.t.Fatalf("%s: %v", p.name, err)
 	}
 	w.writers[s.ID()] = len(w.writers) + 1
-	w.tell("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.Moved() != "")
-	must(w.t, s.Confirm(context.Background()))
-	s.Share()
+	w.tell("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.IdentityMismatch() != "")
+	must(w.t, s.ConfirmDurable(context.Background()))
+	s.EnableReads()
 	p.session = s
 }
 
@@ -152,7 +152,7 @@ func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
 	p.session.Close()
 	w.acquire(p)
 	if c.Entry != nil {
-		wrote, err := p.session.Wrote(c.Entry, head)
+		wrote, err := p.session.WasCommitted(c.Entry, head)
 		w.tell("wrote %t: %v", wrote, failure(err))
 	}
 }

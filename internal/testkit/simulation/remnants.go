@@ -34,7 +34,7 @@ func (d *simStore) Erasures(_ context.Context, stage region.Stage, after store.E
 	return page, nil
 }
 
-func (d *simStore) Remnants(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+func (d *simStore) FindErasable(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (d *simStore) Remnants(_ context.Context, class region.Class, spans region.
 	return found[:min(len(found), limit)], nil
 }
 
-func (d *simStore) Claimed(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
@@ -74,8 +74,8 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 	return erased, cmp.Or(err, movedOn)
 }
 
-// Resample has nothing to do: simulated databases have no planner.
-func (d *simStore) Resample(context.Context) error { return nil }
+// AnalyzeTables has nothing to do: simulated databases have no planner.
+func (d *simStore) AnalyzeTables(context.Context) error { return nil }
 
 func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
 	if c.Class != region.Handle {
@@ -85,27 +85,27 @@ func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
 	return lost+won == "" || memrows.Within(spans.Names, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
 }
 
-// Leftovers reports only released handles, because simulated clients send no idempotency keys with personal data.
-func (d *simStore) Leftovers(ctx context.Context) (store.Leftovers, error) {
-	released, err := d.Released(ctx, "", 1<<30)
+// ErasureResidue reports only released handles, because simulated clients send no idempotency keys with personal data.
+func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, error) {
+	released, err := d.ReleasedHandles(ctx, "", 1<<30)
 	first := crdt.Vector{}
 	for _, r := range released {
 		if seq, known := first[r.Origin]; !known || r.Seq < seq {
 			first[r.Origin] = r.Seq
 		}
 	}
-	return store.Leftovers{Released: first}, err
+	return store.ErasureResidue{OldestRelease: first}, err
 }
 
-// Released implements gc.Store.
-func (d *simStore) Released(_ context.Context, after string, limit int) (page []store.Part, err error) {
+// ReleasedHandles implements gc.Store.
+func (d *simStore) ReleasedHandles(_ context.Context, after string, limit int) (page []store.LifecyclePart, err error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range t.rows.Class(region.Handle) {
 		if memrows.IsRelease(row) && row.Key > after && len(page) < limit {
-			page = append(page, store.Part{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
+			page = append(page, store.LifecyclePart{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
 		}
 	}
 	return page, nil

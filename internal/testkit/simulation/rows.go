@@ -76,9 +76,9 @@ func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reserv
 // Spellings returns nil, because simulated clients use only ASCII handles.
 func (d *simStore) Spellings(string) []string { return nil }
 
-// Tombstones, OpenTexts and LoadTexts implement writer.Store.
+// Tombstones, CollectableTexts and LoadTexts implement writer.Store.
 
-func (d *simStore) Tombstones(ctx context.Context, after state.Member, limit int) (page []store.Tombstone, err error) {
+func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limit int) (page []store.FieldTombstone, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
@@ -90,15 +90,15 @@ func (d *simStore) Tombstones(ctx context.Context, after state.Member, limit int
 	}
 	for _, row := range prefs {
 		if row.Register.Null && cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.Name, after.Name)) > 0 && len(page) < limit {
-			page = append(page, store.Tombstone{
-				Field: state.Member{Key: row.Key, Name: row.Name}, Register: row.Register, Last: !set[row.Key] && last[row.Key] == row.Name,
+			page = append(page, store.FieldTombstone{
+				Field: state.Member{Key: row.Key, Name: row.Name}, Register: row.Register, MayBeLast: !set[row.Key] && last[row.Key] == row.Name,
 			})
 		}
 	}
 	return page, nil
 }
 
-func (d *simStore) OpenTexts(ctx context.Context, after string, limit int) (keys []string, err error) {
+func (d *simStore) CollectableTexts(ctx context.Context, after string, limit int) (keys []string, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err

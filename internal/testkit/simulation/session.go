@@ -134,8 +134,8 @@ func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 	return err
 }
 
-// Inbox implements writer.Session.
-func (s *session) Inbox(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+// ReadInbox implements writer.Session.
+func (s *session) ReadInbox(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	t, err := s.read()
 	if err != nil {
 		return nil, err
@@ -143,8 +143,8 @@ func (s *session) Inbox(_ context.Context, log crdt.Origin, from uint64, maxByte
 	return page(t.entriesFrom(log, from), maxBytes), nil
 }
 
-// Sum implements writer.Session.
-func (s *session) Sum(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
+// ChecksumAt implements writer.Session.
+func (s *session) ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
 	e, ok, err := s.Entry(ctx, log, seq)
 	if ok {
 		sum = e.Checksum
@@ -164,8 +164,8 @@ func (s *session) Entry(_ context.Context, log crdt.Origin, seq uint64) (*region
 	return nil, false, nil
 }
 
-// Wrote implements writer.Session.
-func (s *session) Wrote(e *region.Entry, head store.Head) (bool, error) {
+// WasCommitted implements writer.Session.
+func (s *session) WasCommitted(e *region.Entry, head store.Head) (bool, error) {
 	switch {
 	case s.head.Origin == e.Origin && s.head.Seq == e.Seq && s.head.Checksum == e.Checksum:
 		return true, nil
@@ -175,8 +175,8 @@ func (s *session) Wrote(e *region.Entry, head store.Head) (bool, error) {
 	return false, store.ErrUnknownOutcome
 }
 
-// Share implements writer.Session.
-func (s *session) Share() {
+// EnableReads implements writer.Session.
+func (s *session) EnableReads() {
 	if s.shareNumber == 0 {
 		s.disk.sessions++
 		s.shareNumber = s.disk.sessions
@@ -200,7 +200,7 @@ func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 
 func (s *session) ID() uuid.UUID                              { return s.id }
 func (s *session) LastWriter() uuid.UUID                      { return s.lastWriter }
-func (s *session) Moved() string                              { return s.moved }
+func (s *session) IdentityMismatch() string                   { return s.moved }
 func (s *session) Doubt() region.Doubt                        { return s.doubt }
 func (s *session) World() region.World                        { return s.world }
 func (s *session) Head() store.Head                           { return s.head }

@@ -250,9 +250,9 @@ func (d *simStore) Forget(_ context.Context, age time.Duration, limit int64) (de
 
 // The remaining methods of node.Store are stubs, because the simulation does not model sizes.
 
-func (d *simStore) Prune(context.Context, int64, int64) (int64, error)  { return 0, nil }
-func (d *simStore) LogSize(context.Context, crdt.Origin) (int64, error) { return 0, nil }
-func (d *simStore) Counts(context.Context) (store.Counts, error)        { return store.Counts{}, nil }
+func (d *simStore) PurgeConflicts(context.Context, int64, int64) (int64, error) { return 0, nil }
+func (d *simStore) LogSize(context.Context, crdt.Origin) (int64, error)         { return 0, nil }
+func (d *simStore) RowCounts(context.Context) (store.RowCounts, error)          { return store.RowCounts{}, nil }
 
 func (d *simStore) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
 func (d *simStore) Address() string                            { return d.name }

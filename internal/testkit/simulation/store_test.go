@@ -111,7 +111,7 @@ func TestStore_PlansWithoutTheDatabase(t *testing.T) {
 		}
 		session.Close()
 		session = acquire(t, s)
-		if wrote, err := session.Wrote(e, head); wrote || err != nil {
+		if wrote, err := session.WasCommitted(e, head); wrote || err != nil {
 			t.Errorf("wrote %t, %v", wrote, err)
 		}
 		session.Close()
@@ -141,8 +141,8 @@ func acquire(t testing.TB, s writer.Store) writer.Session {
 	t.Helper()
 	session, err := s.Acquire(t.Context(), 10*time.Second)
 	must(t, err)
-	must(t, session.Confirm(context.Background()))
-	session.Share()
+	must(t, session.ConfirmDurable(context.Background()))
+	session.EnableReads()
 	return session
 }
 

@@ -13,12 +13,12 @@ import (
 
 // valuesInSpansSQL returns a query for up to $4 distinct values of column per span that are greater than $3. from and
 // below name the array parameters with the spans' bounds. table must end with a WHERE clause.
-func spanned(table, column, from, below string) string {
+func valuesInSpansSQL(table, column, from, below string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
 }
 
-func bounds(spans []region.Span) (from, below []string) {
+func spanBounds(spans []region.Span) (from, below []string) {
 	for _, s := range spans {
 		from, below = append(from, s.From), append(below, s.Below)
 	}
@@ -27,17 +27,17 @@ func bounds(spans []region.Span) (from, below []string) {
 
 // FindErasable returns up to limit records of class within spans that still have any row, starting after the given key.
 // It matches handles by name only; see HandlesByClaimant.
-func (s *Store) Remnants(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+func (s *Store) FindErasable(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
 	if class == region.Handle {
-		return s.findRemnants(ctx, handleRemnants(), spans.Names, after, limit)
+		return s.queryErasable(ctx, erasableHandlesSQL(), spans.Names, after, limit)
 	}
-	return s.findRemnants(ctx, s.classes.of(class).remnants(), spans.Keys, after, limit)
+	return s.queryErasable(ctx, s.classes.layoutOf(class).erasableSQL(), spans.Keys, after, limit)
 }
 
 // createClaimantIndex creates the index that lets HandlesByClaimant paginate within one claimant's handles. It replaces
 // an index of older builds, which can use the new one too. If a backup or a report is reading the table, dropping the
 // old index is left to the next start.
-const claimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
+const createClaimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
 create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
 end if;
 begin drop index if exists handle_claimant; exception when lock_not_available then null; end;
@@ -45,42 +45,42 @@ end $$`
 
 // HandlesByClaimant returns up to limit handles whose claimant is within spans, ordered by claimant and name, starting
 // behind the cursor after.
-func (s *Store) Claimed(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
-	return s.findRemnants(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
+func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+	return s.queryErasable(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
 		select name, claimant from handle where claimant is not null and claimant collate "C" < high
 			and (claimant collate "C", name) > (greatest(low collate "C", $3), case when low collate "C" > $3 then '' else $4 end)
 		order by claimant collate "C", name limit $5) claimed limit $5`, spans, after.Claimant, after.Key, limit)
 }
 
 // queryErasable runs a query for records to erase. Its first two parameters are the bounds of spans.
-func (s *Store) findRemnants(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
-	from, below := bounds(spans)
+func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
+	from, below := spanBounds(spans)
 	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
 	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[region.Remnant])
-	return page, unavailable("search for what is to be erased", err)
+	return page, wrapUnavailable("search for what is to be erased", err)
 }
 
 // erasableSQL returns the query of Store.FindErasable. It marks a record as needing deletion if the record exists, has
 // an expiry, or has rows but no tombstone with which they would be garbage-collected.
-func (l *layout) remnants() string {
+func (l *tableLayout) erasableSQL() string {
 	life := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
 			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.keys, life, ends, spanned(l.table+" where true", "key", "$1", "$2"), spanned(life, "key", "$1", "$2"))
+		l.selectKeys, life, ends, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(life, "key", "$1", "$2"))
 }
 
-func handleRemnants() string {
-	return `select name, coalesce(claimant, ''), not (` + released + `) from handle where name = any(array(` +
-		spanned("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
+func erasableHandlesSQL() string {
+	return `select name, coalesce(claimant, ''), not (` + whereReleased + `) from handle where name = any(array(` +
+		valuesInSpansSQL("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
 // EraseConflicts deletes up to limit conflicts that are within spans, or concern a handle without a claimant. If any
 // erasure in ids is past its deleting stage, it deletes nothing and returns region.ErrStageChanged.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
-	keys, keysEnd := bounds(spans.Keys)
-	names, namesEnd := bounds(spans.Names)
-	claimants, claimantsEnd := bounds(spans.Claimants)
+	keys, keysEnd := spanBounds(spans.Keys)
+	names, namesEnd := spanBounds(spans.Names)
+	claimants, claimantsEnd := spanBounds(spans.Claimants)
 	movedOn := false
 	err = s.pool.QueryRow(ctx, `with moved as (select from erasure where id = any($1) and stage > 1), gone as (delete from conflicts where id = any(array(
 		select id from unnest($3::text[], $4::text[]) span(low, high) cross join lateral (
@@ -97,34 +97,34 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 	if movedOn {
 		return 0, region.ErrStageChanged
 	}
-	return erased, unavailable("erase conflicts", err)
+	return erased, wrapUnavailable("erase conflicts", err)
 }
 
 // ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
 // erasure must wait until such rows have aged out.
-type Leftovers struct {
-	Answer   time.Time   // when that key was stored, by the database's clock; zero if there is none
-	Released crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
+type ErasureResidue struct {
+	Answer        time.Time   // when that key was stored, by the database's clock; zero if there is none
+	OldestRelease crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
 }
 
 // ErasureResidue looks up the oldest idempotency key and the oldest tombstones of released handles.
-func (s *Store) Leftovers(ctx context.Context) (l Leftovers, err error) {
+func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error) {
 	var at *time.Time
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
-		l.Released, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+released+" group by origin")
+		l.OldestRelease, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereReleased+" group by origin")
 	}
 	if at != nil {
 		l.Answer = *at
 	}
-	return l, unavailable("look for old idempotency keys and released handles", err)
+	return l, wrapUnavailable("look for old idempotency keys and released handles", err)
 }
 
 // AnalyzeTables runs ANALYZE to replace the sample keys and values in pg_stats, which may include erased data. Postgres
 // keeps the old samples of an empty table.
-func (s *Store) Resample(ctx context.Context) error {
+func (s *Store) AnalyzeTables(ctx context.Context) error {
 	tables := []string{"life", "conflicts", "idempotency", "erasure"}
 	for _, class := range s.classes.all() {
-		tables = append(tables, class.about().table)
+		tables = append(tables, class.describe().table)
 	}
 	rows, _ := s.pool.Query(ctx, `select distinct c.oid::regclass::text from pg_class c join pg_stats on tablename = relname and schemaname = current_schema()
 		where (c.oid = any($1::text[]::regclass[]) or c.oid in (select relid from pg_partition_tree('entry')))
@@ -135,5 +135,5 @@ func (s *Store) Resample(ctx context.Context) error {
 			_, err = s.pool.Exec(ctx, "analyze "+table)
 		}
 	}
-	return unavailable("renew the planner's statistics", err)
+	return wrapUnavailable("renew the planner's statistics", err)
 }

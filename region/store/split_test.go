@@ -45,7 +45,7 @@ func TestCut_BoundsWhatIsKeptByBytes(t *testing.T) {
 			if bytes, err := s.LogSize(t.Context(), origin); err != nil || bytes > 2*partitionBytes {
 				t.Errorf("it takes %d bytes, %v", bytes, err)
 			}
-			floors, err := s.Floors(t.Context())
+			floors, err := s.FirstRetained(t.Context())
 			if err != nil || floors[origin] < 100 {
 				t.Errorf("it begins with %d, %v", floors[origin], err)
 			}
