@@ -65,7 +65,7 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 	var sent []string
 	for _, o := range splitIntoRequests(append(terms, terms[:10]...), pins) {
 		body := request.Erase(o.Prefixes, o.Keys).Body
-		subject, ok := api.SubjectIn(body)
+		subject, ok := api.ParseErasureSubject(body)
 		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {
 			t.Fatalf("an order of %s and %d bytes is wrong", o, len(body))
 		}

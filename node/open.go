@@ -150,11 +150,11 @@ func (n *Node) openAPI() (err error) {
 	n.api = api.New(api.Config{
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
-	}, api.Parts{
+	}, api.Backends{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.readLog, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, Count: n.eraser.Count,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, CountMatches: n.eraser.Count,
 		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
-		Stall: func() string { return n.tracker.View().WhyStalled() },
+		StallReason: func() string { return n.tracker.View().WhyStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)

@@ -70,7 +70,7 @@ func (f *flight) isGuardedByClaim() bool {
 	claimed := map[string]bool{} // by handle name, whether the handle's only line is a claim
 	f.anyLine(func(text []byte) bool {
 		if op := handleOp(text); op != "" {
-			name, ok := api.KeyIn(text)
+			name, ok := api.BatchLineKey(text)
 			name = data.Fold(name)
 			_, again := claimed[name]
 			claimed[name] = ok && !again && op == "handle.put"
@@ -127,7 +127,7 @@ func (f *flight) pinnedLines() (first, other lineProblem) {
 	n := 0
 	f.anyLine(func(text []byte) bool {
 		n++
-		key, _ := api.KeyIn(text)
+		key, _ := api.BatchLineKey(text)
 		prefix, home := f.Pins().Find(key)
 		if home == "" || home == first.Home || handleOp(text) != "" {
 			return false

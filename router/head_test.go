@@ -21,8 +21,8 @@ func (s *stage) realAPI(name string) *fakeregion.Region {
 	m := fakeregion.New(name)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return s.top }}, api.Parts{
-		Reader: m, Writer: m, Positions: m, Count: m.Count, Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return s.top }}, api.Backends{
+		Reader: m, Writer: m, Positions: m, CountMatches: m.Count, Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -97,13 +97,13 @@ func (f *flight) bodyHasPinnedKey() bool {
 		return false
 	case f.path == "/batch":
 		return f.anyLine(func(text []byte) bool {
-			key, ok := api.KeyIn(text)
+			key, ok := api.BatchLineKey(text)
 			prefix, _ := f.Pins().Find(key)
 			return !ok || prefix != "" && (f.atomic != allOrNone || handleOp(text) == "")
 		})
 	case f.path == "/read":
 		return f.anyLine(func(text []byte) bool {
-			ref, ok := api.RefIn(text)
+			ref, ok := api.ReadLineRef(text)
 			return !ok || f.Pins().Keep(ref.Class, ref.Key)
 		})
 	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
@@ -114,7 +114,7 @@ func (f *flight) bodyHasPinnedKey() bool {
 
 func (f *flight) erasesPinned() bool {
 	body, err := f.decompressedBody()
-	subject, ok := api.SubjectIn(body)
+	subject, ok := api.ParseErasureSubject(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
 		return f.Pins().Keep(data.Profile, key)
 	})

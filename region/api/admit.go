@@ -18,19 +18,19 @@ func (c *call) admit(path string) error {
 		c.req.SetConnectionClose()
 	}
 	if c.caller = caller; refusal != nil {
-		return c.turnAway(refusal)
+		return c.authProblem(refusal)
 	}
 	return nil
 }
 
-func (c *call) turnAway(r *trust.Refusal) error {
+func (c *call) authProblem(r *trust.Refusal) error {
 	if r.Status == http.StatusForbidden {
-		return forbidden.because("%s", r.Detail)
+		return problemForbidden.withDetail("%s", r.Detail)
 	}
 	for _, challenge := range trust.Challenges() {
 		c.req.Response.Header.Add("WWW-Authenticate", challenge)
 	}
-	return unauthorized.because("%s", r.Detail)
+	return problemUnauthorized.withDetail("%s", r.Detail)
 }
 
 // isForwarded reports whether another region forwarded the request. The forwarding header is ignored unless the caller

@@ -16,11 +16,11 @@ import (
 
 // Content types of responses.
 const (
-	plainJSON   = "application/json"
-	problemJSON = "application/problem+json"
-	lineJSON    = "application/x-ndjson"
-	eventStream = "text/event-stream"
-	binary      = "application/octet-stream"
+	contentJSON        = "application/json"
+	contentProblem     = "application/problem+json"
+	contentNDJSON      = "application/x-ndjson"
+	contentEventStream = "text/event-stream"
+	contentBinary      = "application/octet-stream"
 )
 
 func appendString(b []byte, s string) []byte {
@@ -52,43 +52,43 @@ func appendFields(b []byte, fields []region.Field) []byte {
 }
 
 // beginObject starts the response body with {"<name>":"<key>","<member>": and leaves the value to the caller.
-func (c *call) open(name, member string) {
+func (c *call) beginObject(name, member string) {
 	c.out = append(append(append(c.out[:0], `{"`...), name...), `":`...)
 	c.out = appendString(c.out, c.key)
 	c.out = append(append(append(c.out, `,"`...), member...), `":`...)
 }
 
 // respondValue responds with the key and its value. text must be JSON.
-func (c *call) value(text string) error {
-	c.open("key", "value")
+func (c *call) respondValue(text string) error {
+	c.beginObject("key", "value")
 	c.out = append(c.out, text...)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // respondCount responds with a counter's value.
-func (c *call) count(value string) error {
-	c.open("key", "value")
+func (c *call) respondCount(value string) error {
+	c.beginObject("key", "value")
 	c.out = appendCount(c.out, value)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // maxSafeInteger is 2^53-1, JavaScript's Number.MAX_SAFE_INTEGER.
-const maxSafe = "9007199254740991"
+const maxSafeInteger = "9007199254740991"
 
 // appendCount appends a counter's value. Beyond maxSafeInteger it adds the member "exact", with the value as a string.
 func appendCount(b []byte, value string) []byte {
 	b = append(b, value...)
 	digits := strings.TrimPrefix(value, "-")
-	if len(digits) < len(maxSafe) || len(digits) == len(maxSafe) && digits <= maxSafe {
+	if len(digits) < len(maxSafeInteger) || len(digits) == len(maxSafeInteger) && digits <= maxSafeInteger {
 		return b
 	}
 	return append(append(append(b, `,"exact":"`...), value...), '"')
 }
 
 // finishObject appends the version vector to the JSON object in c.out, closes the object, and sends it.
-func (c *call) finish(status int) error {
+func (c *call) finishObject(status int) error {
 	c.out = append(c.appendVersion(c.out), '}')
-	c.send(status, plainJSON)
+	c.send(status, contentJSON)
 	return nil
 }
 
@@ -98,31 +98,31 @@ func (c *call) appendVersion(b []byte) []byte {
 }
 
 // respondMinimal responds with 204 to a write that has "Prefer: return=minimal".
-func (c *call) done() error {
-	c.head(http.StatusNoContent, "")
+func (c *call) respondMinimal() error {
+	c.setHeaders(http.StatusNoContent, "")
 	c.req.Response.Header.Set("Preference-Applied", "return=minimal")
 	return nil
 }
 
 // encodedVector is a version vector together with its encoding as a header value.
-type spelled struct {
+type encodedVector struct {
 	vector crdt.Vector
 	value  string
 }
 
 // setVersion sets the version vector of the response. The last encoding is cached, because the vector changes only once
 // per commit and most responses share it.
-func (c *call) at(v crdt.Vector) {
-	last := c.api.spelled.Load()
+func (c *call) setVersion(v crdt.Vector) {
+	last := c.api.lastVector.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
-		last = &spelled{v, c.api.Positions.Shorten(v).String()}
-		c.api.spelled.Store(last)
+		last = &encodedVector{v, c.api.Positions.Shorten(v).String()}
+		c.api.lastVector.Store(last)
 	}
 	c.version = last
 }
 
 // setHeaders sets the status, Content-Type and X-Version-Vector of the response.
-func (c *call) head(status int, contentType string) {
+func (c *call) setHeaders(status int, contentType string) {
 	c.req.SetStatusCode(status)
 	c.req.SetContentType(contentType)
 	if c.version != nil {
@@ -132,7 +132,7 @@ func (c *call) head(status int, contentType string) {
 
 // send sends c.out as the response body.
 func (c *call) send(status int, contentType string) {
-	c.head(status, contentType)
+	c.setHeaders(status, contentType)
 	if len(c.out) == 0 || c.out[len(c.out)-1] == '}' {
 		c.out = append(c.out, '\n')
 	}
@@ -150,7 +150,7 @@ func (c *call) send(status int, contentType string) {
 
 // respondJSON responds with v as JSON, without HTML escaping. It uses reflection, which is too slow for reads and
 // writes of records.
-func (c *call) encode(v any) error {
+func (c *call) respondJSON(v any) error {
 	out := bytes.NewBuffer(c.out[:0])
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
@@ -158,6 +158,6 @@ func (c *call) encode(v any) error {
 		return err
 	}
 	c.out = out.Bytes()
-	c.send(http.StatusOK, plainJSON)
+	c.send(http.StatusOK, contentJSON)
 	return nil
 }

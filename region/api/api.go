@@ -78,7 +78,7 @@ type Config struct {
 	// about 64 KiB. Defaults to 30s.
 	ChunkTimeout time.Duration
 	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
-	Batches int
+	MaxConcurrentBatches int
 	// OnGap, if set, is called when a peer reports that entry seq is missing from this region's stream.
 	OnGap func(seq uint64)
 	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
@@ -95,7 +95,7 @@ func (c Config) withDefaults() Config {
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, httpserver.IdleTimeout)
 	c.ChunkTimeout = cmp.Or(c.ChunkTimeout, 30*time.Second)
-	c.Batches = cmp.Or(c.Batches, 16)
+	c.MaxConcurrentBatches = cmp.Or(c.MaxConcurrentBatches, 16)
 	if c.OnGap == nil {
 		c.OnGap = func(uint64) {}
 	}
@@ -109,7 +109,7 @@ func (c Config) withDefaults() Config {
 }
 
 // Backends are the components of a region that the API calls to serve requests.
-type Parts struct {
+type Backends struct {
 	Writer    Writer
 	Reader    Reader
 	Positions Positions
@@ -122,16 +122,16 @@ type Parts struct {
 	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	// Snapshot writes the region's state to w in the format of package snapshot. An error before the first write
 	// becomes an error response. A later error truncates the snapshot, and the peer starts over.
-	Snapshot func(ctx context.Context, peer string, w io.Writer) error
-	Status   func(context.Context) (region.Status, error)
-	World    func() region.WorldStatus
-	Stall    func() string // returns why merges keep failing, or ""; may be nil
+	Snapshot    func(ctx context.Context, peer string, w io.Writer) error
+	Status      func(context.Context) (region.Status, error)
+	World       func() region.WorldStatus
+	StallReason func() string // returns why merges keep failing, or ""; may be nil
 	// Erasure returns the progress of the erasure with the given ID.
 	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
 	// Erasures returns the first unfinished erasures, and reports whether there are more.
 	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
 	// CountMatches counts the records and handles that an erasure would match in this region.
-	Count func(context.Context, region.Subject) (region.Matched, error)
+	CountMatches func(context.Context, region.Subject) (region.Matched, error)
 	// Releaser returns the name of the region that may release frozen stock.
 	Releaser func() string
 	// Freeze freezes this region's escrow account, and returns the name of the frozen account.
@@ -140,34 +140,34 @@ type Parts struct {
 
 // API serves the HTTP requests to a region.
 type API struct {
-	Parts
-	cfg       Config
-	routes    map[shape]*resource
-	nowhere   *resource // placeholder under which requests without a route are counted
-	calls     sync.Pool
-	deadlines *deadlines
-	serving   context.Context         // cancelled when the region begins to shut down
-	spelled   atomic.Pointer[spelled] // cached encoding of the last response's version vector
-	metrics   *metrics
-	tracer    *trace.Tracer
-	batches   chan struct{} // semaphore that limits concurrent batch commits
-	donations chan struct{} // semaphore that limits concurrent snapshot transfers
+	Backends
+	cfg           Config
+	routes        map[routeKey]*resource
+	unmatched     *resource // placeholder under which requests without a route are counted
+	calls         sync.Pool
+	deadlines     *deadlineCache
+	serving       context.Context               // cancelled when the region begins to shut down
+	lastVector    atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
+	metrics       *metrics
+	tracer        *trace.Tracer
+	batchSlots    chan struct{} // semaphore that limits concurrent batch commits
+	snapshotSlots chan struct{} // semaphore that limits concurrent snapshot transfers
 }
 
 // New returns an API and registers its metrics. Call Run to serve requests.
-func New(cfg Config, parts Parts) *API {
+func New(cfg Config, parts Backends) *API {
 	cfg = cfg.withDefaults()
 	a := &API{
-		Parts: parts, cfg: cfg,
-		deadlines: newDeadlines(context.Background()),
-		serving:   context.Background(),
-		metrics:   newMetrics(cfg.Registerer),
-		tracer:    trace.New(cfg.Logger),
-		batches:   make(chan struct{}, cfg.Batches),
-		donations: make(chan struct{}, maxDonations),
+		Backends: parts, cfg: cfg,
+		deadlines:     newDeadlineCache(context.Background()),
+		serving:       context.Background(),
+		metrics:       newMetrics(cfg.Registerer),
+		tracer:        trace.New(cfg.Logger),
+		batchSlots:    make(chan struct{}, cfg.MaxConcurrentBatches),
+		snapshotSlots: make(chan struct{}, maxSnapshotTransfers),
 	}
 	a.calls.New = func() any { return &call{api: a} }
-	a.routes, a.nowhere = a.table(), &resource{answered: a.metrics.answered("other")}
+	a.routes, a.unmatched = a.buildRoutes(), &resource{answered: a.metrics.answered("other")}
 	return a
 }
 
@@ -175,7 +175,7 @@ func New(cfg Config, parts Parts) *API {
 const accountsTimeout = time.Minute
 
 func (a *API) timeout(op *operation) time.Duration {
-	if op.touch == accounts {
+	if op.kind == accounts {
 		return accountsTimeout
 	}
 	return a.cfg.Timeout
@@ -185,8 +185,8 @@ func (a *API) peers() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
 
 // ServeRequest handles one HTTP request.
 func (a *API) Answer(req *fasthttp.RequestCtx) {
-	c := a.begin(req, req.Time())
-	defer c.rescue()
+	c := a.beginCall(req, req.Time())
+	defer c.recoverPanic()
 	err := c.route()
 	if err == nil {
 		err = c.run()
@@ -194,7 +194,7 @@ func (a *API) Answer(req *fasthttp.RequestCtx) {
 	if err != nil {
 		c.fail(err)
 	}
-	if !c.streams {
+	if !c.streaming {
 		c.end(false)
 	}
 }

@@ -37,11 +37,11 @@ func newAPI(t testing.TB, m *fakeregion.Region, onGap func(uint64)) *api.API {
 
 func assemble(t testing.TB, m *fakeregion.Region, cfg api.Config, snapshot func(context.Context, string, io.Writer) error) *api.API {
 	t.Helper()
-	return build(t, m, cfg, func(p *api.Parts) { p.Snapshot = snapshot })
+	return build(t, m, cfg, func(p *api.Backends) { p.Snapshot = snapshot })
 }
 
 // build makes an API of m, but for what change changes.
-func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.Parts)) *api.API {
+func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.Backends)) *api.API {
 	t.Helper()
 	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: m, Reader: m, Positions: m})
 	reg := prometheus.NewRegistry()
@@ -49,8 +49,8 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 	if cfg.Topology == nil {
 		cfg.Topology = world
 	}
-	parts := api.Parts{
-		Writer: m, Reader: m, Positions: m, Count: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
+	parts := api.Backends{
+		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
 		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}
 	change(&parts)

@@ -14,7 +14,7 @@ import (
 
 // smallBatchBytes is the body size up to which an atomic batch needs no batch slot. Parsed lines take about twenty
 // times as much memory as the body.
-const smallBatch = 4 << 10
+const smallBatchBytes = 4 << 10
 
 // isAtomic reports whether the batch request has ?atomic=true.
 func (c *call) isAtomic() (bool, error) {
@@ -22,68 +22,68 @@ func (c *call) isAtomic() (bool, error) {
 		return false, nil
 	}
 	values := c.req.QueryArgs().PeekMulti("atomic")
-	atomic, err := strconv.ParseBool(joined(values))
+	atomic, err := strconv.ParseBool(joinValues(values))
 	if err != nil { // Ignoring a misspelled parameter would silently lose atomicity.
-		return false, malformed.because("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
+		return false, problemMalformed.withDetail("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
 	}
 	return atomic, nil
 }
 
 // serveAtomic commits all lines in one log entry, or rejects them all (I15).
-func (b *batch) atomically() error {
-	if len(b.rest) > smallBatch {
-		if err := b.turn(); err != nil {
+func (b *batch) serveAtomic() error {
+	if len(b.unparsed) > smallBatchBytes {
+		if err := b.acquireSlot(); err != nil {
 			return err
 		}
-		defer func() { <-b.api.batches }()
+		defer func() { <-b.api.batchSlots }()
 	}
-	if b.next(region.MaxBatchLines); len(b.rest) > 0 {
-		return tooLarge.because("Send at most %d lines in an atomic batch.", region.MaxBatchLines)
+	if b.nextChunk(region.MaxBatchLines); len(b.unparsed) > 0 {
+		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchLines)
 	}
-	all, err := b.asOne()
+	all, err := b.atomicWrite()
 	if err != nil {
 		return err
 	}
 	var result region.Result
-	err = b.api.Rights.Sell(b.ctx, all.Lines, time.Now().Add(b.cond.ackWait), func() (err error) {
-		result, err = b.commitAsOne(all)
+	err = b.api.Rights.Sell(b.ctx, all.Lines, time.Now().Add(b.options.ackWait), func() (err error) {
+		result, err = b.commitAtomic(all)
 		return err
 	})
 	if err == nil {
-		err = b.waitFor(&result) // Needed even with handles: with a witness, their quorum may include no peer.
+		err = b.waitForAck(&result) // Needed even with handles: with a witness, their quorum may include no peer.
 	}
 	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {
-		return b.refusal(refusal.Line, refusal.Err)
+		return b.lineProblem(refusal.Line, refusal.Err)
 	}
 	if result.Vector != nil {
-		b.committed(result.Vector, result.Replayed)
+		b.setCommitHeaders(result.Vector, result.Replayed)
 	}
 	if err != nil {
 		return err
 	}
 	for i, value := range result.Values() {
-		b.lines[i].res = region.Result{Value: value, Replayed: result.Replayed}
+		b.lines[i].result = region.Result{Value: value, Replayed: result.Replayed}
 	}
 	b.answers()
-	b.call.send(http.StatusOK, lineJSON)
+	b.call.send(http.StatusOK, contentNDJSON)
 	return nil
 }
 
 // atomicWrite combines the lines into one write. It fails if any line is invalid or cannot be written in this region.
-func (b *batch) asOne() (region.Write, error) {
-	b.identifyAs("POST /batch?atomic=true")
-	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Idempotency: b.cond.once, Awaited: b.cond.ack.byPeers()}
+func (b *batch) atomicWrite() (region.Write, error) {
+	b.hashRequestAs("POST /batch?atomic=true")
+	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Idempotency: b.options.idempotency, Awaited: b.options.ack.needsPeers()}
 	size := 0
 	for i := range b.lines {
 		if err := b.lines[i].err; err != nil {
-			return all, b.refusal(i, err)
+			return all, b.lineProblem(i, err)
 		}
 		w := &all.Lines[i]
-		*w = b.lines[i].w
-		w.Awaited, size = all.Awaited, size+leastSize(w)
+		*w = b.lines[i].write
+		w.Awaited, size = all.Awaited, size+minEncodedSize(w)
 	}
-	if b.cond.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
-		return all, malformed.because("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
+	if b.options.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
+		return all, problemMalformed.withDetail("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
 	}
 	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.
 		return all, region.ErrLargeBatch
@@ -92,7 +92,7 @@ func (b *batch) asOne() (region.Write, error) {
 }
 
 // minEncodedSize estimates a lower bound of the bytes that w occupies in a log entry.
-func leastSize(w *region.Write) int {
+func minEncodedSize(w *region.Write) int {
 	const perField = 10
 	n := len(w.Member) + len(w.Value)
 	for _, f := range w.Fields {
@@ -105,35 +105,35 @@ func leastSize(w *region.Write) int {
 func (b *batch) checkHome() error {
 	pins, first, home := b.api.cfg.Topology().Pins, 0, ""
 	for i := range b.lines {
-		w := &b.lines[i].w
+		w := &b.lines[i].write
 		switch _, at := pins.Find(w.Key); {
 		case at == "" || at == home || !w.Class().Pinnable():
 		case home == "":
 			first, home = i, at
 		default:
-			return b.refusal(i, impossible.because("Send two batches: this key is pinned to %s, and the key of line %d to %s.", at, first+1, home))
+			return b.lineProblem(i, problemInvalid.withDetail("Send two batches: this key is pinned to %s, and the key of line %d to %s.", at, first+1, home))
 		}
 	}
 	if home == "" || home == b.api.cfg.Region {
 		return nil
 	}
-	return b.refusal(first, b.api.stays(b.lines[first].w.Key))
+	return b.lineProblem(first, b.api.stays(b.lines[first].write.Key))
 }
 
-func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
+func (b *batch) commitAtomic(all region.Write) (region.Result, error) {
 	if all.HasHandles() {
-		return b.api.Handles.Commit(b.ctx, all, handles.AckOptions{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
+		return b.api.Handles.Commit(b.ctx, all, handles.AckOptions{All: b.options.ack == ackAll, Wait: b.options.ackWait})
 	}
 	return b.api.Writer.Do(b.ctx, all)
 }
 
 // lineProblem returns the problem for an atomic batch whose line i (zero-based) failed with err.
-func (b *batch) refusal(i int, err error) *problem {
+func (b *batch) lineProblem(i int, err error) *problem {
 	if denied, ok := errors.AsType[*region.HandleDeniedError](err); ok {
 		shown := b.api.Positions.Vector().Clone()
 		shown.Join(denied.Result.Position.Vector())
-		b.at(shown)
-		err = b.denial(denied.Name, denied.Result, claim{b.lines[i].w.Op, b.lines[i].w.Value})
+		b.setVersion(shown)
+		err = b.outcomeProblem(denied.Name, denied.Result, claim{b.lines[i].write.Op, b.lines[i].write.Value})
 	}
 	p := b.asProblem(err)
 	p.line, p.id = i+1, b.lines[i].id

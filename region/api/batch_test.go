@@ -23,8 +23,8 @@ import (
 func TestAPI_BatchThatBreaksOff(t *testing.T) {
 	m := panicking{fakeregion.New("us")}
 	var said logtest.Log
-	cfg := api.Config{Batches: 1, Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(&said, nil))}
-	base := listen(t, build(t, m.Region, cfg, func(p *api.Parts) { p.Writer = m }))
+	cfg := api.Config{MaxConcurrentBatches: 1, Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(&said, nil))}
+	base := listen(t, build(t, m.Region, cfg, func(p *api.Backends) { p.Writer = m }))
 	const good, sick, times = `{"op":"counter.incr","key":"a"}`, `{"op":"counter.incr","key":"sick"}`, 3
 	for range times {
 		client, body := connect(t, base), strings.Repeat(good+"\n", 1000)+sick
@@ -77,7 +77,7 @@ func TestAPI_BatchLastLineHasTheVectorOfAll(t *testing.T) {
 // A vector covers what an earlier line has shown, also of another log.
 func TestAPI_BatchVectorsAddUp(t *testing.T) {
 	m := fakeregion.New("us")
-	base := listen(t, build(t, m, api.Config{}, func(p *api.Parts) { p.Writer = scattered{m} }))
+	base := listen(t, build(t, m, api.Config{}, func(p *api.Backends) { p.Writer = scattered{m} }))
 	_, body := ask(t, base, "POST /batch", lines(`{"op":"counter.incr","key":"us"}`, `{"op":"counter.incr","key":"eu"}`))
 	if !strings.HasSuffix(body, `"version_vector":"eu=1,us=1"}`+"\n") {
 		t.Errorf("got %s", body)
@@ -98,7 +98,7 @@ func (scattered) DoAll(_ context.Context, ws []region.Write) ([]region.Result, [
 // A batch gives its place to the next one, whatever comes of it.
 func TestAPI_BatchesTakeTurns(t *testing.T) {
 	m := panicking{fakeregion.New("us")}
-	base := listen(t, build(t, m.Region, api.Config{Batches: 1, Timeout: time.Second}, func(p *api.Parts) { p.Writer = m }))
+	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
 	const good, sick = `{"op":"counter.incr","key":"a"}`, `{"op":"counter.incr","key":"sick"}`
 	for _, c := range []struct {
 		body, problem string
@@ -113,7 +113,7 @@ func TestAPI_BatchesTakeTurns(t *testing.T) {
 // database.
 func TestAPI_TooManyBatches(t *testing.T) {
 	m := standing{fakeregion.New("us"), make(chan struct{}), make(chan struct{})}
-	base := listen(t, build(t, m.Region, api.Config{Batches: 1, Timeout: time.Second}, func(p *api.Parts) { p.Writer = m }))
+	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
 	const good = `{"op":"counter.incr","key":"a"}`
 	ended := make(chan error)
 	go func() {
@@ -131,7 +131,7 @@ func TestAPI_TooManyBatches(t *testing.T) {
 
 // A client that sends a batch slowly, or does not read the results, does not block other batches.
 func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{Batches: 1, Timeout: time.Second}, func(*api.Parts) {}))
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(*api.Backends) {}))
 	connect(t, base).send(t, "POST /batch HTTP/1.1\r\nContent-Length: 100\r\n"+end+"{")
 	body := strings.Repeat("{}\n", maxLines)
 	reader := connect(t, base)

@@ -13,7 +13,7 @@ import (
 var byteOrderMark = []byte("\ufeff")
 
 // bodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
-func limit(edit bool) int {
+func bodyLimit(edit bool) int {
 	if edit {
 		return region.MaxEditBytes
 	}
@@ -22,31 +22,31 @@ func limit(edit bool) int {
 
 // readBody reads the whole body into c.body and decompresses it. limit applies both before and after decompression.
 func (c *call) readBody(limit int) error {
-	packed, err := c.packed()
+	packed, err := c.isGzipped()
 	if err != nil {
 		return err
 	}
-	c.raw, err = httpserver.ReadBody(c.req, c.raw, limit)
+	c.body, err = httpserver.ReadBody(c.req, c.body, limit)
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
-		return tooLarge.because("Send at most %d bytes.", limit)
+		return problemTooLarge.withDetail("Send at most %d bytes.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return noRoom()
+		return requestMemoryProblem()
 	case err != nil:
-		return unreadable(err)
+		return readErrorProblem(err)
 	}
-	if packed && len(c.raw) > 0 {
-		if err := c.unpack(limit); err != nil {
+	if packed && len(c.body) > 0 {
+		if err := c.decompress(limit); err != nil {
 			return err
 		}
 	}
-	c.raw = bytes.TrimPrefix(c.raw, byteOrderMark)
+	c.body = bytes.TrimPrefix(c.body, byteOrderMark)
 	return nil
 }
 
 // isGzipped reports whether the body is compressed with gzip. It returns an error for any other encoding.
-func (c *call) packed() (bool, error) {
-	encoding := joined(c.req.Request.Header.PeekAll("Content-Encoding"))
+func (c *call) isGzipped() (bool, error) {
+	encoding := joinValues(c.req.Request.Header.PeekAll("Content-Encoding"))
 	switch strings.ToLower(encoding) {
 	case "", "identity":
 		return false, nil
@@ -54,49 +54,49 @@ func (c *call) packed() (bool, error) {
 		return true, nil
 	}
 	c.req.Response.Header.Set("Accept-Encoding", "gzip")
-	return false, badEncoding.because("Send the body with Content-Encoding: gzip or without one, not with %.32q.", encoding)
+	return false, problemBadEncoding.withDetail("Send the body with Content-Encoding: gzip or without one, not with %.32q.", encoding)
 }
 
 // decompress replaces the gzipped body by its decompressed content.
-func (c *call) unpack(limit int) error {
-	body, err := httpserver.Gunzip(c.req, c.doc, c.raw, limit)
-	c.raw, c.doc = body, c.raw[:0]
+func (c *call) decompress(limit int) error {
+	body, err := httpserver.Gunzip(c.req, c.compactBody, c.body, limit)
+	c.body, c.compactBody = body, c.body[:0]
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
-		return tooLarge.because("Send at most %d bytes, counted before they are compressed.", limit)
+		return problemTooLarge.withDetail("Send at most %d bytes, counted before they are compressed.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return noRoom()
+		return requestMemoryProblem()
 	case err != nil:
-		return malformed.because("Send a whole gzip file, or no Content-Encoding: %.200v.", err)
+		return problemMalformed.withDetail("Send a whole gzip file, or no Content-Encoding: %.200v.", err)
 	}
 	return nil
 }
 
-func noRoom() error {
-	return busy.because("Nothing was written: other requests fill the memory, try again in a second.")
+func requestMemoryProblem() error {
+	return problemBusy.withDetail("Nothing was written: other requests fill the memory, try again in a second.")
 }
 
 // responseMemoryProblem returns the problem for a request that was executed, but whose response exceeds the server's
 // memory budget.
 func (c *call) noRoomToAnswer() error {
-	if c.op.touch < writeBatch {
-		return noRoom()
+	if c.op.kind < kindBatch {
+		return requestMemoryProblem()
 	}
-	return unknown.because("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
+	return problemUnknownOutcome.withDetail("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 }
 
 // hashRequest fingerprints a request that has an idempotency key, so that reuse of the key for another request is
 // detected.
-func (c *call) identify() {
-	if c.cond.once.Key != "" {
-		c.identifyAs(c.method() + " " + c.uri)
+func (c *call) hashRequest() {
+	if c.options.idempotency.Key != "" {
+		c.hashRequestAs(c.method() + " " + c.uri)
 	}
 }
 
 // hashRequestAs binds the idempotency key to the given request line, the body, X-Expires and If-Match.
-func (c *call) identifyAs(request string) {
-	if c.cond.once.Key != "" {
-		c.cond.once.Hash = region.Checksum{}.Next([]byte(request)).Next(c.raw)
-		c.cond.once.Flags = region.RequestFlagsOf(c.cond.expires, c.cond.mustExist)
+func (c *call) hashRequestAs(request string) {
+	if c.options.idempotency.Key != "" {
+		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(request)).Next(c.body)
+		c.options.idempotency.Flags = region.RequestFlagsOf(c.options.expires, c.options.mustExist)
 	}
 }

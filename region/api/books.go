@@ -17,7 +17,7 @@ func (c *call) getDigest() error {
 	if err != nil {
 		return err
 	}
-	class, bucket, err := digestScope(query)
+	class, bucket, err := parseDigestScope(query)
 	if err != nil {
 		return err
 	}
@@ -26,16 +26,16 @@ func (c *call) getDigest() error {
 		return err
 	}
 	if class == 0 {
-		c.api.metrics.compared.last.Store(&digest)
+		c.api.metrics.digests.last.Store(&digest)
 	}
 	c.accounts(digest.Vector)
-	return c.encode(digest)
+	return c.respondJSON(digest)
 }
 
-func digestScope(query url.Values) (class region.Class, bucket int, err error) {
+func parseDigestScope(query url.Values) (class region.Class, bucket int, err error) {
 	if name := query.Get("class"); name != "" {
 		if class = region.ClassNamed(name); class == 0 {
-			return 0, 0, malformed.because("Use a ?class= of %v, not %.32q.", region.Classes(), name)
+			return 0, 0, problemMalformed.withDetail("Use a ?class= of %v, not %.32q.", region.Classes(), name)
 		}
 	}
 	if !query.Has("bucket") {
@@ -43,18 +43,18 @@ func digestScope(query url.Values) (class region.Class, bucket int, err error) {
 	}
 	bucket, err = strconv.Atoi(query.Get("bucket"))
 	if err != nil || bucket < 0 || bucket >= region.DigestBuckets || class == 0 {
-		return 0, 0, malformed.because("Use ?class=…&bucket=N with N from 0 to %d.", region.DigestBuckets-1)
+		return 0, 0, problemMalformed.withDetail("Use ?class=…&bucket=N with N from 0 to %d.", region.DigestBuckets-1)
 	}
 	return class, bucket, nil
 }
 
 func (c *call) getLedger() error {
-	c.at(c.api.Positions.Vector())
+	c.setVersion(c.api.Positions.Vector())
 	rows, err := c.api.Books.Ledger(c.ctx)
 	if err != nil {
 		return err
 	}
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		Region string             `json:"region"`
 		Vector string             `json:"version_vector"`
 		Ledger []region.LedgerRow `json:"ledger"`
@@ -68,13 +68,13 @@ func (c *call) getStatus() error {
 		return err
 	}
 	c.accounts(status.Vector)
-	return c.encode(status)
+	return c.respondJSON(status)
 }
 
 // setVersionFromText sets the response's X-Version-Vector from the text form of a vector.
 func (c *call) accounts(vector string) {
 	if v, err := crdt.ParseVector(vector); err == nil {
-		c.at(v)
+		c.setVersion(v)
 	}
 }
 
@@ -85,13 +85,13 @@ func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa
 func (c *call) getHealth() error {
 	c.tellFormat()
 	c.out = append(appendString(append(c.out, `{"region":`...), c.api.cfg.Region), `,"alive":true}`...)
-	c.send(http.StatusOK, plainJSON)
+	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
 func (c *call) getDescription() error {
 	c.out = append(c.out, openapi.JSON()...)
-	c.send(http.StatusOK, plainJSON)
+	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
@@ -106,14 +106,14 @@ func (c *call) getReady() error {
 	}
 	ok, reason := c.api.Positions.Ready()
 	if !ok {
-		return notReady.because("Try another region, or this one later: %s (unreachable peers: %v).", reason, silent)
+		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, silent)
 	}
 	c.tellPins()
 	stalled := ""
-	if c.api.Stall != nil {
-		stalled = c.api.Stall()
+	if c.api.StallReason != nil {
+		stalled = c.api.StallReason()
 	}
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		Region   string   `json:"region"`
 		Ready    bool     `json:"ready"`
 		Isolated bool     `json:"isolated"` // whether all peers are unreachable

@@ -28,29 +28,29 @@ type call struct {
 	trace    *trace.Request // nil if the request is not traced
 	problem  string         // name of the problem type, if the request failed
 
-	uri      string // path and query, as sent
-	key      string
-	claim    claim
-	cond     conditions
-	version  *spelled // X-Version-Vector, once known
-	replaced uint64   // value of Positions.Replacements before any data was read
-	streams  bool     // whether the response is streamed; closing the stream then ends the call
-	release  func()   // called when the call ends; may be nil
+	uri          string // path and query, as sent
+	key          string
+	claim        claim
+	options      requestOptions
+	version      *encodedVector // X-Version-Vector, once known
+	replacements uint64         // value of Positions.Replacements before any data was read
+	streaming    bool           // whether the response is streamed; closing the stream then ends the call
+	cleanup      func()         // called when the call ends; may be nil
 
-	raw []byte // request body, decompressed
-	doc []byte // request body as compact JSON
-	out []byte // response body
+	body        []byte // request body, decompressed
+	compactBody []byte // request body as compact JSON
+	out         []byte // response body
 }
 
 const (
-	keptBuffer   = 128 << 10 // capacity above which a buffer is not reused
-	copiedAnswer = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
+	maxPooledBuffer = 128 << 10 // capacity above which a buffer is not reused
+	copiedAnswer    = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
 )
 
 // beginCall takes a call from the pool, and sets the headers that every response has.
-func (a *API) begin(req *fasthttp.RequestCtx, start time.Time) *call {
+func (a *API) beginCall(req *fasthttp.RequestCtx, start time.Time) *call {
 	c := a.calls.Get().(*call)
-	c.req, c.ctx, c.start, c.resource = req, a.deadlines.parent, start, a.nowhere
+	c.req, c.ctx, c.start, c.resource = req, a.deadlines.parent, start, a.unmatched
 	req.Response.Header.Set("X-Served-By", a.cfg.Region)
 	req.Response.Header.Set("Cache-Control", "no-store")
 	a.origins().SetCORSHeaders(req)
@@ -60,8 +60,8 @@ func (a *API) begin(req *fasthttp.RequestCtx, start time.Time) *call {
 // end records the call's metrics and returns it to the pool. A call that panicked is not reused, because its buffers
 // may still be in use.
 func (c *call) end(panicked bool) {
-	if c.release != nil {
-		c.release()
+	if c.cleanup != nil {
+		c.cleanup()
 	}
 	c.endTrace()
 	if c.op != nil && c.op.latency != nil {
@@ -77,7 +77,7 @@ func (c *call) end(panicked bool) {
 }
 
 // recoverPanic turns a handler's panic into an error response. It must be deferred.
-func (c *call) rescue() {
+func (c *call) recoverPanic() {
 	if p := recover(); p != nil {
 		c.fail(fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
 		c.end(true)
@@ -86,12 +86,12 @@ func (c *call) rescue() {
 
 func (c *call) reset() {
 	kept := func(b []byte) []byte {
-		if cap(b) > keptBuffer {
+		if cap(b) > maxPooledBuffer {
 			return nil
 		}
 		return b[:0]
 	}
-	*c = call{api: c.api, raw: kept(c.raw), doc: kept(c.doc), out: kept(c.out)}
+	*c = call{api: c.api, body: kept(c.body), compactBody: kept(c.compactBody), out: kept(c.out)}
 }
 
 func (c *call) method() string { return string(c.req.Method()) }
@@ -99,39 +99,39 @@ func (c *call) method() string { return string(c.req.Method()) }
 // run checks the operation's preconditions, cheapest first, and then executes the operation.
 func (c *call) run() error {
 	op := c.op
-	if op.touch == nothing {
+	if op.kind == kindUnchecked {
 		return op.handle(c)
 	}
-	if op.touch >= readLines {
-		if err := c.mayPost(); err != nil {
+	if op.kind >= kindReadWithBody {
+		if err := c.checkOriginAndType(); err != nil {
 			return err
 		}
 	}
-	if err := c.ready(); err != nil {
+	if err := c.checkReady(); err != nil {
 		return err
 	}
-	if err := c.parseConditions(op.touch >= writeBatch); err != nil {
+	if err := c.parseOptions(op.kind >= kindBatch); err != nil {
 		return err
 	}
-	if op.touch >= readLines {
-		if err := c.receive(); err != nil {
+	if op.kind >= kindReadWithBody {
+		if err := c.receiveBody(); err != nil {
 			return err
 		}
 	}
-	c.ctx = c.trace.AddToContext(c.api.deadlines.after(c.api.timeout(op)+c.cond.patience(), c.start))
-	err := c.perform(op)
-	if op.touch < writeBatch && !op.atOwner {
-		return c.upToDate(err)
+	c.ctx = c.trace.AddToContext(c.api.deadlines.withTimeout(c.api.timeout(op)+c.options.patience(), c.start))
+	err := c.execute(op)
+	if op.kind < kindBatch && !op.runsAtOwner {
+		return c.failIfRolledBack(err)
 	}
 	return err
 }
 
 // checkReady returns an error if the operation needs a ready region and the region is not ready.
-func (c *call) ready() error {
-	c.replaced = c.api.Positions.Replacements() // Read this first: Ready already accounts for any earlier replacement.
-	if c.op.touch >= readState {
+func (c *call) checkReady() error {
+	c.replacements = c.api.Positions.Replacements() // Read this first: Ready already accounts for any earlier replacement.
+	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
-			return notReady.because("Try another region, or this one later: %s.", reason)
+			return problemNotReady.withDetail("Try another region, or this one later: %s.", reason)
 		}
 	}
 	return nil
@@ -139,60 +139,60 @@ func (c *call) ready() error {
 
 // receiveBody reads the request body. It then restarts the request's timeout and checks readiness again, because a slow
 // client may have taken long.
-func (c *call) receive() error {
-	most := limit(c.op.touch == writeText)
-	if c.op.touch <= writeBatch {
-		most = maxBatch
+func (c *call) receiveBody() error {
+	maxBytes := bodyLimit(c.op.kind == kindTextEdit)
+	if c.op.kind <= kindBatch {
+		maxBytes = maxBatchBytes
 	}
-	if err := c.readBody(most); err != nil {
+	if err := c.readBody(maxBytes); err != nil {
 		return err
 	}
 	c.start = time.Now()
-	return c.ready()
+	return c.checkReady()
 }
 
 // failIfRolledBack returns not-ready if the database was rolled back during a read, and err otherwise.
-func (c *call) upToDate(err error) error {
-	if c.outdated() {
-		return notReady.because("The region's database was rolled back during the request: try another region, or this one later.")
+func (c *call) failIfRolledBack(err error) error {
+	if c.rolledBack() {
+		return problemNotReady.withDetail("The region's database was rolled back during the request: try another region, or this one later.")
 	}
 	return err
 }
 
 // rolledBack reports whether the database was replaced during the request. The data read may then be older than the
 // response's version vector.
-func (c *call) outdated() bool { return c.api.Positions.Replacements() != c.replaced }
+func (c *call) rolledBack() bool { return c.api.Positions.Replacements() != c.replacements }
 
 // execute waits for the client's X-Min-Version-Vector, and then calls the operation's handler.
-func (c *call) perform(op *operation) error {
-	if !op.atOwner {
-		if err := c.catchUp(); err != nil {
+func (c *call) execute(op *operation) error {
+	if !op.runsAtOwner {
+		if err := c.waitForMinVector(); err != nil {
 			return err
 		}
-		if op.touch == readState {
-			c.at(c.api.Positions.Vector()) // Take the vector before the read, so that the data is at least as new.
+		if op.kind == kindRead {
+			c.setVersion(c.api.Positions.Vector()) // Take the vector before the read, so that the data is at least as new.
 		}
 	}
-	if op.touch >= writeState {
-		c.identify()
+	if op.kind >= kindWrite {
+		c.hashRequest()
 	}
 	return op.handle(c)
 }
 
 // checkOriginAndType rejects cross-origin requests from sites that are not allowed, and content types other than JSON.
-func (c *call) mayPost() error {
+func (c *call) checkOriginAndType() error {
 	if err := c.api.origins().Check(c.req); err != nil {
-		return crossOrigin.because("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)
+		return problemCrossOrigin.withDetail("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)
 	}
-	if !acceptable(c.req.Request.Header.ContentType()) {
-		return wrongType.because("Send JSON, with Content-Type: application/json or none.")
+	if !isJSONType(c.req.Request.Header.ContentType()) {
+		return problemContentType.withDetail("Send JSON, with Content-Type: application/json or none.")
 	}
 	return nil
 }
 
 // isJSONType reports whether a body of contentType is read as JSON. Besides the JSON types it accepts a missing type,
 // and the defaults of curl and fetch.
-func acceptable(contentType []byte) bool {
+func isJSONType(contentType []byte) bool {
 	switch string(contentType) {
 	case "", "application/json", "application/x-www-form-urlencoded":
 		return true
@@ -210,20 +210,20 @@ func acceptable(contentType []byte) bool {
 
 // waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region in the
 // vector is an error only after the wait, because a newly added region may not have reported yet.
-func (c *call) catchUp() error {
-	if c.cond.min == nil || c.api.Positions.Vector().Covers(c.cond.min) {
+func (c *call) waitForMinVector() error {
+	if c.options.minVector == nil || c.api.Positions.Vector().Covers(c.options.minVector) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, c.cond.vectorWait)
+	ctx, cancel := context.WithTimeout(c.ctx, c.options.vectorWait)
 	defer cancel()
-	if err := c.api.Positions.WaitApplied(ctx, c.cond.min); err != nil {
-		for _, log := range c.cond.min.Origins() {
-			if c.cond.min[log] > 0 && !c.api.Positions.RegionExists(log.Region) {
+	if err := c.api.Positions.WaitApplied(ctx, c.options.minVector); err != nil {
+		for _, log := range c.options.minVector.Origins() {
+			if c.options.minVector[log] > 0 && !c.api.Positions.RegionExists(log.Region) {
 				return badVector(fmt.Errorf("there is no region %.32q", log.Region))
 			}
 		}
-		c.at(c.api.Positions.Vector())
-		return notCaughtUp.because("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.version.value)
+		c.setVersion(c.api.Positions.Vector())
+		return problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.version.value)
 	}
 	return nil
 }

@@ -30,15 +30,15 @@ func ParseChanges(raw string) (prefixes []string, after string, err error) {
 	}
 	for name := range query {
 		if !slices.Contains([]string{"prefix", "after", "lastEventId", "ticket", "_"}, name) {
-			return nil, "", malformed.because("The feed has the parameters prefix, after, lastEventId and ticket, not %.32q.", name)
+			return nil, "", problemMalformed.withDetail("The feed has the parameters prefix, after, lastEventId and ticket, not %.32q.", name)
 		}
 	}
 	prefixes = query["prefix"]
 	switch {
 	case len(query["after"]) > 1 || len(query["lastEventId"]) > 1:
-		return nil, "", malformed.because("Send ?after= and ?lastEventId= at most once each.")
-	case len(prefixes) > maxPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isText(p) }):
-		return nil, "", malformed.because("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxPrefixes, maxText)
+		return nil, "", problemMalformed.withDetail("Send ?after= and ?lastEventId= at most once each.")
+	case len(prefixes) > maxPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isValidName(p) }):
+		return nil, "", problemMalformed.withDetail("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxPrefixes, maxNameBytes)
 	case len(prefixes) == 0:
 		prefixes = []string{""}
 	}
@@ -52,23 +52,23 @@ func (c *call) getChanges() error {
 		return err
 	}
 	if c.req.IsHead() {
-		c.head(http.StatusOK, eventStream)
+		c.setHeaders(http.StatusOK, contentEventStream)
 		return nil
 	}
 	if !httpserver.BeginStream(c.req, 1) {
-		return busy.because("The region has too many watchers. Try again in a second, here or in another region.")
+		return problemBusy.withDetail("The region has too many watchers. Try again in a second, here or in another region.")
 	}
 	c.awaitTold(told)
 	w := c.api.Feed.Watch(prefixes)
-	c.release, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(eventStream))
+	c.cleanup, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
 	if err := c.resume(w, told); err != nil {
 		return err
 	}
-	c.at(w.StartVector())
-	c.head(http.StatusOK, eventStream)
+	c.setVersion(w.StartVector())
+	c.setHeaders(http.StatusOK, contentEventStream)
 	c.req.Response.Header.Set("X-Accel-Buffering", "no")
 	pins := c.pinsUnder(prefixes)
-	start, check := c.describeFeed(pins), func() error { return c.mayWatch(prefixes, pins) }
+	start, check := c.describeFeed(pins), func() error { return c.recheckWatch(prefixes, pins) }
 	c.stream(func(to io.Writer) error { return w.Send(c.api.serving, to, start, check) })
 	return nil
 }
@@ -78,7 +78,7 @@ func (c *call) getChanges() error {
 func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 	head := &c.req.Request.Header
 	if !head.IsHTTP11() {
-		return nil, nil, malformed.because("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
+		return nil, nil, problemMalformed.withDetail("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
 	}
 	_, query, _ := strings.Cut(c.uri, "?")
 	prefixes, after, err := ParseChanges(query)
@@ -86,7 +86,7 @@ func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 		return prefixes, nil, err
 	}
 	if told, err = feed.ParseID(after); err != nil {
-		return nil, nil, malformed.because("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
+		return nil, nil, problemMalformed.withDetail("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
 	}
 	return prefixes, told, nil
 }
@@ -95,7 +95,7 @@ func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 // Otherwise the feed would deliver them again.
 func (c *call) awaitTold(told crdt.Vector) {
 	if !c.api.Positions.Vector().Covers(told) {
-		ctx, cancel := context.WithTimeout(c.api.serving, c.cond.vectorWait)
+		ctx, cancel := context.WithTimeout(c.api.serving, c.options.vectorWait)
 		defer cancel()
 		_ = c.api.Positions.WaitApplied(ctx, told) // A timeout only causes duplicate events.
 	}
@@ -107,7 +107,7 @@ func (c *call) resume(w *feed.Watcher, told crdt.Vector) error {
 	}
 	err := w.Resume(c.ctx, told)
 	if errors.Is(err, region.ErrTrimmed) {
-		return trimmed.because("This region no longer keeps all entries after that vector. List the records, and resume from the list's vector.")
+		return problemLogTrimmed.withDetail("This region no longer keeps all entries after that vector. List the records, and resume from the list's vector.")
 	}
 	return err
 }
@@ -126,14 +126,14 @@ func (c *call) describeFeed(pins region.Pins) []byte {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
 	}
 	start := appendString([]byte(`{"version_vector":`), c.version.value)
-	return append(c.appendElsewhere(start, pins), '}')
+	return append(c.appendRemotePins(start, pins), '}')
 }
 
 // recheckWatch returns an error if a running feed must end: the pins under its prefixes have changed, the caller is no
 // longer authorized, or the region is not ready.
-func (c *call) mayWatch(prefixes []string, pins region.Pins) error {
+func (c *call) recheckWatch(prefixes []string, pins region.Pins) error {
 	if !maps.Equal(pins, c.pinsUnder(prefixes)) {
 		return errors.New("the pins have changed")
 	}
-	return cmp.Or(c.admit("/changes"), c.ready())
+	return cmp.Or(c.admit("/changes"), c.checkReady())
 }

@@ -25,7 +25,7 @@ func (r *restless) Replacements() uint64 { return r.replacements.Add(1) }
 // The refusal takes the place of a feed that was about to be sent, and its watcher is released.
 func TestChanges_AreRefusedIfTheDatabaseIsReplacedMeanwhile(t *testing.T) {
 	m, metrics := fakeregion.New("us"), prometheus.NewRegistry()
-	base := listen(t, build(t, m, api.Config{}, func(p *api.Parts) {
+	base := listen(t, build(t, m, api.Config{}, func(p *api.Backends) {
 		p.Positions, p.Feed = &restless{Region: m}, feed.New(feed.Config{Registerer: metrics})
 	}))
 	resp, body := ask(t, base, "GET /changes", "")

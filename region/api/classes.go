@@ -27,24 +27,24 @@ type Reader interface {
 // classRoutes returns the routes that read and write single records.
 func classRoutes() []route {
 	return []route{
-		{"GET", "/profile/{key}", readState, (*call).getProfile},
-		{"PUT", "/profile/{key}", writeState, (*call).putProfile},
-		{"GET", "/counter/{key}", readState, (*call).getCounter},
-		{"POST", "/counter/{key}/incr", writeState, func(c *call) error { return c.addToCounter(1) }},
-		{"POST", "/counter/{key}/decr", writeState, func(c *call) error { return c.addToCounter(-1) }},
-		{"GET", "/tags/{key}", readState, (*call).getTags},
-		{"POST", "/tags/{key}/add", writeState, func(c *call) error { return c.changeTags(region.AddTag) }},
-		{"POST", "/tags/{key}/remove", writeState, func(c *call) error { return c.changeTags(region.RemoveTag) }},
-		{"GET", "/prefs/{key}", readState, (*call).getPrefs},
-		{"PATCH", "/prefs/{key}", writeState, (*call).patchPrefs},
-		{"GET", "/text/{key}", readState, (*call).getText},
-		{"POST", "/text/{key}/splice", writeText, (*call).spliceText},
-		{"GET", "/handle/{name}", readState, (*call).getHandle},
-		{"PUT", "/handle/{name}", writeState, (*call).putHandle},
-		{"DELETE", "/handle/{name}", writeState, (*call).deleteHandle},
-		{"GET", "/stock/{key}", readState, (*call).getStock},
-		{"POST", "/stock/{key}/add", writeState, func(c *call) error { return c.changeStock(region.AddStock) }},
-		{"POST", "/stock/{key}/take", writeState, func(c *call) error { return c.changeStock(region.TakeStock) }},
+		{"GET", "/profile/{key}", kindRead, (*call).getProfile},
+		{"PUT", "/profile/{key}", kindWrite, (*call).putProfile},
+		{"GET", "/counter/{key}", kindRead, (*call).getCounter},
+		{"POST", "/counter/{key}/incr", kindWrite, func(c *call) error { return c.addToCounter(1) }},
+		{"POST", "/counter/{key}/decr", kindWrite, func(c *call) error { return c.addToCounter(-1) }},
+		{"GET", "/tags/{key}", kindRead, (*call).getTags},
+		{"POST", "/tags/{key}/add", kindWrite, func(c *call) error { return c.changeTags(region.AddTag) }},
+		{"POST", "/tags/{key}/remove", kindWrite, func(c *call) error { return c.changeTags(region.RemoveTag) }},
+		{"GET", "/prefs/{key}", kindRead, (*call).getPrefs},
+		{"PATCH", "/prefs/{key}", kindWrite, (*call).patchPrefs},
+		{"GET", "/text/{key}", kindRead, (*call).getText},
+		{"POST", "/text/{key}/splice", kindTextEdit, (*call).spliceText},
+		{"GET", "/handle/{name}", kindRead, (*call).getHandle},
+		{"PUT", "/handle/{name}", kindWrite, (*call).putHandle},
+		{"DELETE", "/handle/{name}", kindWrite, (*call).deleteHandle},
+		{"GET", "/stock/{key}", kindRead, (*call).getStock},
+		{"POST", "/stock/{key}/add", kindWrite, func(c *call) error { return c.changeStock(region.AddStock) }},
+		{"POST", "/stock/{key}/take", kindWrite, func(c *call) error { return c.changeStock(region.TakeStock) }},
 	}
 }
 
@@ -64,11 +64,11 @@ const (
 	lineClaimant
 	lineExpires
 	lineIfMatch
-	lineMembers
+	numLineMembers
 )
 
-func readLine(doc []byte) (values, error) {
-	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match")
+func parseLineMembers(doc []byte) (memberValues, error) {
+	return parseObject(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match")
 }
 
 // lineOps lists the operations that parseOp accepts, for error messages.
@@ -76,27 +76,27 @@ const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove,
 
 // parseOp builds the write for a batch line's operation, and removes the members that it uses from in. w.Op is 0 if op
 // is unknown.
-func opWrite(op []byte, in *values) (w region.Write, err error) {
+func parseOp(op []byte, in *memberValues) (w region.Write, err error) {
 	switch string(op) {
 	case `"counter.incr"`, `"counter.decr"`:
 		w.Op = region.IncrCounter
-		if w.By, err = step(in.take(lineBy)); string(op) == `"counter.decr"` {
+		if w.By, err = parseAmount(in.take(lineBy)); string(op) == `"counter.decr"` {
 			w.By = -w.By
 		}
 	case `"profile.put"`:
 		if w.Op, w.Value = region.PutProfile, string(in.take(lineValue)); w.Value == "" {
-			err = impossible.because(`Send "value": any JSON value.`)
+			err = problemInvalid.withDetail(`Send "value": any JSON value.`)
 		}
 	case `"prefs.patch"`:
 		w.Op = region.PatchPrefs
-		w.Fields, err = patch(in.take(lineValue))
+		w.Fields, err = parsePatch(in.take(lineValue))
 	case `"tags.add"`, `"tags.remove"`:
 		if w.Op = region.AddTag; string(op) == `"tags.remove"` {
 			w.Op = region.RemoveTag
 		}
-		w.Member, err = named("tag", in.take(lineTag))
+		w.Member, err = parseName("tag", in.take(lineTag))
 	case `"text.splice"`:
-		w, err = splice(in.take(lineAt), in.take(lineDelete), in.take(lineInsert), in.take(lineSeen))
+		w, err = parseSplice(in.take(lineAt), in.take(lineDelete), in.take(lineInsert), in.take(lineSeen))
 	case `"stock.add"`, `"stock.take"`:
 		if w.Op = region.AddStock; string(op) == `"stock.take"` {
 			w.Op = region.TakeStock
@@ -106,10 +106,10 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 		if w.Op = region.ClaimHandle; string(op) == `"handle.delete"` {
 			w.Op = region.ReleaseHandle
 		}
-		w.Value, err = named("claimant", in.take(lineClaimant))
+		w.Value, err = parseName("claimant", in.take(lineClaimant))
 	default:
-		if w.RecordClass = deletionOf(op); w.RecordClass == 0 {
-			return w, impossible.because(`Send "op" as %s.`, lineOps)
+		if w.RecordClass = parseDeleteOp(op); w.RecordClass == 0 {
+			return w, problemInvalid.withDetail(`Send "op" as %s.`, lineOps)
 		}
 		w.Op = region.DeleteRecord
 	}
@@ -119,7 +119,7 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 // appendItem appends the JSON members that a GET of the record returns, except key and version_vector.
 func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	if item.Exists && item.Expires != "" {
-		b = appendString(append(b, `,"expires":`...), shown(item.Expires))
+		b = appendString(append(b, `,"expires":`...), formatExpiry(item.Expires))
 	}
 	switch item.Class {
 	case region.Profile:
@@ -145,14 +145,14 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 
 // absentProblem returns the 404 problem for a record that does not exist, or nil if such a record of its class reads as
 // empty.
-func (c *call) missing(ref region.Ref) error {
+func (c *call) absentProblem(ref region.Ref) error {
 	switch ref.Class {
 	case region.Profile:
-		return absent.because("PUT a value first, or wait for the region that did with X-Min-Version-Vector.")
+		return problemAbsent.withDetail("PUT a value first, or wait for the region that did with X-Min-Version-Vector.")
 	case region.Prefs:
-		return absent.because("PATCH a field first, or wait for the region that did with X-Min-Version-Vector.")
+		return problemAbsent.withDetail("PATCH a field first, or wait for the region that did with X-Min-Version-Vector.")
 	case region.Handle:
-		p := absent.because("PUT a claimant to claim the handle.")
+		p := problemAbsent.withDetail("PUT a claimant to claim the handle.")
 		p.owner = c.api.Handles.Owner(ref.Key)
 		return p
 	}
@@ -160,7 +160,7 @@ func (c *call) missing(ref region.Ref) error {
 }
 
 // reapplyLostWrite submits the losing write of a conflict as a new write. A lost text is appended to the current text.
-func (c *call) rewrite(lost region.Conflict) error {
+func (c *call) reapplyLostWrite(lost region.Conflict) error {
 	switch region.ClassNamed(lost.Class) {
 	case region.Profile:
 		return c.replaceProfile(string(lost.Lost.Value))
@@ -169,5 +169,5 @@ func (c *call) rewrite(lost region.Conflict) error {
 	case region.Text:
 		return c.appendText(lost.Lost.Value)
 	}
-	return impossible.because("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
+	return problemInvalid.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
 }

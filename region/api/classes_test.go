@@ -12,7 +12,7 @@ import (
 func TestClasses_HaveRoutes(t *testing.T) {
 	reads, writes := map[string]bool{}, map[string]bool{}
 	for _, r := range classRoutes() {
-		if s, _ := split(r.path); r.touch == readState {
+		if s, _ := splitPath(r.path); r.kind == kindRead {
 			reads[s.root] = true
 		} else {
 			writes[s.root] = true
@@ -28,7 +28,7 @@ func TestClasses_HaveRoutes(t *testing.T) {
 func TestClasses_HaveLinesInABatch(t *testing.T) {
 	has := map[region.Class]bool{region.Handle: true}
 	for _, op := range regexp.MustCompile(`\w+\.\w+`).FindAllString(lineOps, -1) {
-		w, _ := opWrite([]byte(strconv.Quote(op)), &values{})
+		w, _ := parseOp([]byte(strconv.Quote(op)), &memberValues{})
 		if has[w.Op.Class()] = true; !strings.HasPrefix(op, w.Op.Class().String()+".") {
 			t.Errorf("%s makes a write with op %d", op, w.Op)
 		}

@@ -13,34 +13,34 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	return result, c.waitFor(&result)
+	return result, c.waitForAck(&result)
 }
 
 // commitLocally commits w in this region, without waiting for peers.
 func (c *call) commitLocally(w region.Write) (region.Result, error) {
-	w.Key, w.Idempotency, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
-	w.Expires, w.MustExist = c.cond.expires, c.cond.mustExist
+	w.Key, w.Idempotency, w.Awaited = c.key, c.options.idempotency, c.options.ack.needsPeers()
+	w.Expires, w.MustExist = c.options.expires, c.options.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
 	if err != nil {
 		return result, err
 	}
-	c.committed(result.Vector, result.Replayed)
+	c.setCommitHeaders(result.Vector, result.Replayed)
 	c.tellExpiry(result.Expires)
 	return result, nil
 }
 
 // waitForAck waits until the peers required by X-Ack have stored a write.
-func (c *call) waitFor(result *region.Result) error {
-	if !c.cond.ack.byPeers() {
+func (c *call) waitForAck(result *region.Result) error {
+	if !c.options.ack.needsPeers() {
 		return nil
 	}
 	entries := crdt.Vector{}
-	c.dependsOn(entries, result)
+	c.addRequiredEntries(entries, result)
 	return c.waitStored(entries)
 }
 
-func (c *call) committed(v crdt.Vector, replayed bool) {
-	c.at(v)
+func (c *call) setCommitHeaders(v crdt.Vector, replayed bool) {
+	c.setVersion(v)
 	if replayed {
 		c.req.Response.Header.Set("Idempotency-Replayed", "true")
 	}
@@ -49,7 +49,7 @@ func (c *call) committed(v crdt.Vector, replayed bool) {
 // addRequiredEntries adds to v the log entries that peers must store for r to survive the loss of this region. Normally
 // that is the write's own entry. A no-op, such as removing an absent tag, has no entry but may depend on any earlier
 // local write, so all of this region's entries are required. Entries from other regions already exist at their origin.
-func (c *call) dependsOn(v crdt.Vector, r *region.Result) {
+func (c *call) addRequiredEntries(v crdt.Vector, r *region.Result) {
 	if p := r.Position; p != (region.Position{}) {
 		v[p.Origin] = max(v[p.Origin], p.Seq)
 		return
@@ -63,20 +63,20 @@ func (c *call) dependsOn(v crdt.Vector, r *region.Result) {
 
 // waitStored waits until the peers required by X-Ack have stored all entries up to v.
 func (c *call) waitStored(v crdt.Vector) error {
-	if !c.cond.ack.byPeers() {
+	if !c.options.ack.needsPeers() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, c.cond.ackWait)
+	ctx, cancel := context.WithTimeout(c.ctx, c.options.ackWait)
 	defer cancel()
-	if err := c.api.Positions.WaitStored(ctx, v, c.cond.ack == ackAll); err != nil {
-		if c.outdated() {
-			return unknown.because("The region's database was rolled back, and may lack the write: read the key later.")
+	if err := c.api.Positions.WaitStored(ctx, v, c.options.ack == ackAll); err != nil {
+		if c.rolledBack() {
+			return problemUnknownOutcome.withDetail("The region's database was rolled back, and may lack the write: read the key later.")
 		}
 		who := "no peer has"
-		if c.cond.ack == ackAll {
+		if c.options.ack == ackAll {
 			who = "not every peer has"
 		}
-		return notConfirmed.because("The write took effect here, but %s stored it in time: read the key later.", who)
+		return problemNotAcknowledged.withDetail("The write took effect here, but %s stored it in time: read the key later.", who)
 	}
 	return nil
 }

@@ -20,33 +20,33 @@ func (c *call) getConflicts() error {
 	if err != nil {
 		return err
 	}
-	before, limit, err := c.conflictsPage(query)
+	before, limit, err := c.parseConflictsPage(query)
 	if err != nil {
 		return err
 	}
-	c.at(c.api.Positions.Vector())
+	c.setVersion(c.api.Positions.Vector())
 	conflicts, err := c.api.Books.Conflicts(c.ctx, before, limit)
 	if err != nil {
 		return err
 	}
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		Region    string            `json:"region"`
 		Vector    string            `json:"version_vector"`
 		Conflicts []region.Conflict `json:"conflicts"`
 	}{c.api.cfg.Region, c.version.value, append([]region.Conflict{}, conflicts...)})
 }
 
-func (c *call) conflictsPage(query url.Values) (before int64, limit int, err error) {
+func (c *call) parseConflictsPage(query url.Values) (before int64, limit int, err error) {
 	before, limit = math.MaxInt64, defaultConflicts
 	if query.Get("limit") != "" {
 		if limit, err = strconv.Atoi(query.Get("limit")); err != nil || limit < 1 || limit > maxConflicts {
-			return 0, 0, malformed.because("Use a ?limit= from 1 to %d.", maxConflicts)
+			return 0, 0, problemMalformed.withDetail("Use a ?limit= from 1 to %d.", maxConflicts)
 		}
 	}
 	if query.Has("before") {
 		id, err := region.ParseConflictID(query.Get("before"))
 		if err != nil || id.Region != c.api.cfg.Region {
-			return 0, 0, malformed.because("Use the id of the last conflict of the page before, by the same region, as ?before=: this is %s.", c.api.cfg.Region)
+			return 0, 0, problemMalformed.withDetail("Use the id of the last conflict of the page before, by the same region, as ?before=: this is %s.", c.api.cfg.Region)
 		}
 		before = id.Number
 	}
@@ -55,12 +55,12 @@ func (c *call) conflictsPage(query url.Values) (before int64, limit int, err err
 
 // restoreConflict submits the losing write of a conflict again, so that it replaces the winner.
 func (c *call) restoreConflict() error {
-	lost, err := c.conflict()
+	lost, err := c.lookupConflict()
 	if err != nil {
 		return err
 	}
 	c.key = lost.Key
-	return c.rewrite(lost)
+	return c.reapplyLostWrite(lost)
 }
 
 // lostFields returns the prefs field that lost a conflict or, if the write lost to a deletion, all fields of that
@@ -69,28 +69,28 @@ func lostFields(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
 		return []region.Field{fieldOf(lost.Field, lost.Lost.Value)}
 	}
-	for raw, value := range members(lost.Lost.Value) {
-		name, _ := nameIn(raw)
+	for raw, value := range objectMembers(lost.Lost.Value) {
+		name, _ := unquoteName(raw)
 		fields = append(fields, fieldOf(name, value))
 	}
 	return fields
 }
 
 // lookupConflict returns the conflict whose ID is in the request path.
-func (c *call) conflict() (region.Conflict, error) {
+func (c *call) lookupConflict() (region.Conflict, error) {
 	id, err := region.ParseConflictID(c.key)
 	if err != nil {
-		return region.Conflict{}, malformed.because("Use the id of a conflict of GET /conflicts, such as us-17, not %.40q.", c.key)
+		return region.Conflict{}, problemMalformed.withDetail("Use the id of a conflict of GET /conflicts, such as us-17, not %.40q.", c.key)
 	}
 	if id.Region != c.api.cfg.Region {
-		return region.Conflict{}, absent.because("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
+		return region.Conflict{}, problemAbsent.withDetail("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
 	}
 	found, err := c.api.Books.Conflicts(c.ctx, id.Number+1, 1)
 	if err != nil {
 		return region.Conflict{}, err
 	}
 	if len(found) == 0 || found[0].ID != id {
-		return region.Conflict{}, absent.because("Use an id of GET /conflicts of this region; the oldest are dropped, and each region has those of its own writes.")
+		return region.Conflict{}, problemAbsent.withDetail("Use an id of GET /conflicts of this region; the oldest are dropped, and each region has those of its own writes.")
 	}
 	return found[0], nil
 }

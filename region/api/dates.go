@@ -14,10 +14,10 @@ func parseExpiry(name, value string) (region.Expiry, error) {
 	}
 	t, ok := parseTime(value)
 	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {
-		return "", malformed.because("Send %s as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
+		return "", problemMalformed.withDetail("Send %s as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
 	}
 	if t.Unix() < 0 { // such as the zero time of Go
-		return "", malformed.because("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
+		return "", problemMalformed.withDetail("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
 	}
 	return region.ExpiryAt(t), nil
 }
@@ -26,7 +26,7 @@ func parseExpiry(name, value string) (region.Expiry, error) {
 // abbreviation such as CST, or a year of two digits.
 func parseTime(value string) (time.Time, bool) {
 	value = strings.ToUpper(value)
-	if t, err := time.Parse(time.RFC3339, value); err == nil || len(value) > maxText {
+	if t, err := time.Parse(time.RFC3339, value); err == nil || len(value) > maxNameBytes {
 		return t, err == nil
 	}
 	for _, comment := range []string{"[", " (", " M="} { // Java and JavaScript append the zone's name, and Go its monotonic clock

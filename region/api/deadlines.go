@@ -7,36 +7,36 @@ import (
 )
 
 // deadlineGranularity is how long one context is reused, and hence the most by which a deadline is late.
-const tick = time.Second
+const deadlineGranularity = time.Second
 
 // deadlineCache provides contexts with timeouts. Requests that start within deadlineGranularity share a context, so
 // that most requests allocate no context or timer.
-type deadlines struct {
+type deadlineCache struct {
 	parent context.Context
 
-	mu     sync.Mutex
-	shared map[time.Duration]shared // has few entries, because waits are whole seconds
+	mu        sync.Mutex
+	byTimeout map[time.Duration]sharedDeadline // has few entries, because waits are whole seconds
 }
 
-type shared struct {
-	ctx  context.Context
-	last time.Time // last time at which ctx may be handed out
+type sharedDeadline struct {
+	ctx        context.Context
+	reuseUntil time.Time // last time at which ctx may be handed out
 }
 
-func newDeadlines(parent context.Context) *deadlines {
-	return &deadlines{parent: parent, shared: map[time.Duration]shared{}}
+func newDeadlineCache(parent context.Context) *deadlineCache {
+	return &deadlineCache{parent: parent, byTimeout: map[time.Duration]sharedDeadline{}}
 }
 
 // withTimeout returns a context that expires no earlier than now+timeout, or when the parent is cancelled.
-func (d *deadlines) after(timeout time.Duration, now time.Time) context.Context {
+func (d *deadlineCache) withTimeout(timeout time.Duration, now time.Time) context.Context {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	s, ok := d.shared[timeout]
-	if !ok || now.After(s.last) {
-		ctx, cancel := context.WithDeadline(d.parent, now.Add(timeout+tick))
+	s, ok := d.byTimeout[timeout]
+	if !ok || now.After(s.reuseUntil) {
+		ctx, cancel := context.WithDeadline(d.parent, now.Add(timeout+deadlineGranularity))
 		_ = cancel // The context is shared, so only its deadline may cancel it.
-		s = shared{ctx, now.Add(tick)}
-		d.shared[timeout] = s
+		s = sharedDeadline{ctx, now.Add(deadlineGranularity)}
+		d.byTimeout[timeout] = s
 	}
 	return s.ctx
 }

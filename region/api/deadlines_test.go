@@ -10,15 +10,15 @@ import (
 func TestDeadlines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		parent, cancel := context.WithCancel(t.Context())
-		d := newDeadlines(parent)
-		first := d.after(3*time.Second, time.Now())
-		time.Sleep(tick)
-		if d.after(3*time.Second, time.Now()) != first {
+		d := newDeadlineCache(parent)
+		first := d.withTimeout(3*time.Second, time.Now())
+		time.Sleep(deadlineGranularity)
+		if d.withTimeout(3*time.Second, time.Now()) != first {
 			t.Error("got another context within a tick")
 		}
-		other := d.after(4*time.Second, time.Now())
+		other := d.withTimeout(4*time.Second, time.Now())
 		time.Sleep(time.Nanosecond)
-		next := d.after(3*time.Second, time.Now())
+		next := d.withTimeout(3*time.Second, time.Now())
 		if next == first || other == first {
 			t.Error("got the same context for another deadline")
 		}

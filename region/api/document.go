@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	maxText  = 256 // size limit of a key, tag, field name or claimant
-	maxDepth = 64  // nesting limit of JSON arrays and objects
+	maxNameBytes = 256 // size limit of a key, tag, field name or claimant
+	maxDepth     = 64  // nesting limit of JSON arrays and objects
 )
 
 // isValidName reports whether s is 1 to maxNameBytes of UTF-8 without control characters.
-func isText(s string) bool {
-	if s == "" || len(s) > maxText || !utf8.ValidString(s) {
+func isValidName(s string) bool {
+	if s == "" || len(s) > maxNameBytes || !utf8.ValidString(s) {
 		return false
 	}
 	for _, r := range s {
@@ -29,40 +29,40 @@ func isText(s string) bool {
 
 // checkKey refuses keys that could not be stored, shown or put into a URL.
 func checkKey(key string) error {
-	if !isText(key) {
-		return badKey.because("Use a key of 1 to %d bytes of UTF-8 without control characters.", maxText)
+	if !isValidName(key) {
+		return problemBadKey.withDetail("Use a key of 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 	}
 	if key == "." || key == ".." {
-		return badKey.because("Use a key other than . and .., which URLs cannot carry.")
+		return problemBadKey.withDetail("Use a key other than . and .., which URLs cannot carry.")
 	}
 	return nil
 }
 
 // compactJSON validates src as a single JSON value without duplicate members or invalid UTF-8, and appends it to dst
 // without white space. Numbers, escapes and the order of members are preserved.
-func document(dst, src []byte) ([]byte, error) {
+func compactJSON(dst, src []byte) ([]byte, error) {
 	if len(bytes.TrimSpace(src)) == 0 {
-		return dst, malformed.because("Send a JSON body.")
+		return dst, problemMalformed.withDetail("Send a JSON body.")
 	}
 	doc, err := jsontext.AppendFormat(dst, src, jsontext.PreserveRawStrings(true))
 	if err != nil {
-		return dst, malformed.because("Send one valid JSON text: %.200v.", err)
+		return dst, problemMalformed.withDetail("Send one valid JSON text: %.200v.", err)
 	}
-	if _, depth := scan(doc[len(dst):]); depth > maxDepth {
-		return dst, malformed.because("Nest arrays and objects at most %d deep.", maxDepth)
+	if _, depth := scanValue(doc[len(dst):]); depth > maxDepth {
+		return dst, problemMalformed.withDetail("Nest arrays and objects at most %d deep.", maxDepth)
 	}
 	return doc, nil
 }
 
 // objectMembers iterates over the members of a valid, compact JSON object. The names keep their quotes and escapes.
-func members(object []byte) iter.Seq2[[]byte, []byte] {
+func objectMembers(object []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		rest := object[1:]
 		for len(rest) > 1 { // more than the closing brace
-			n, _ := scan(rest)
+			n, _ := scanValue(rest)
 			name := rest[:n]
 			rest = rest[n+1:]
-			n, _ = scan(rest)
+			n, _ = scanValue(rest)
 			if !yield(name, rest[:n]) {
 				return
 			}
@@ -72,7 +72,7 @@ func members(object []byte) iter.Seq2[[]byte, []byte] {
 }
 
 // scanValue returns the length and nesting depth of the first JSON value in b, which must be valid and compact.
-func scan(b []byte) (length, deepest int) {
+func scanValue(b []byte) (length, deepest int) {
 	level, quoted := 0, false
 	for i := 0; i < len(b); i++ {
 		switch ch := b[i]; {
@@ -99,7 +99,7 @@ func scan(b []byte) (length, deepest int) {
 }
 
 // unquoteName decodes a raw JSON string, and reports whether it is a valid name.
-func nameIn(raw []byte) (string, bool) {
+func unquoteName(raw []byte) (string, bool) {
 	if len(raw) < 2 || raw[0] != '"' {
 		return "", false
 	}
@@ -111,5 +111,5 @@ func nameIn(raw []byte) (string, bool) {
 		}
 		s = string(b)
 	}
-	return s, isText(s)
+	return s, isValidName(s)
 }

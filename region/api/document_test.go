@@ -16,14 +16,14 @@ func FuzzDocument(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {
-		doc, err := document(nil, src)
+		doc, err := compactJSON(nil, src)
 		if err != nil {
 			return
 		}
 		if !json.Valid(src) || !json.Valid(doc) {
 			t.Fatalf("%q was taken, as %q", src, doc)
 		}
-		if n, _ := scan(doc); n != len(doc) {
+		if n, _ := scanValue(doc); n != len(doc) {
 			t.Fatalf("the value in %q ends at %d", doc, n)
 		}
 		if doc[0] != '{' {
@@ -34,7 +34,7 @@ func FuzzDocument(f *testing.F) {
 			t.Fatal(err)
 		}
 		count := 0
-		for raw, value := range members(doc) {
+		for raw, value := range objectMembers(doc) {
 			var name string
 			if err := json.Unmarshal(raw, &name); err != nil {
 				t.Fatalf("%q in %q: %v", raw, doc, err)

@@ -14,16 +14,16 @@ import (
 
 // orderErasure serves POST /erasures. It commits an erasure order, which every region then executes (I17).
 func (c *call) orderErasure() error {
-	if c.cond.expires != "" || c.cond.mustExist {
-		return impossible.because("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
+	if c.options.expires != "" || c.options.mustExist {
+		return problemInvalid.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
 	}
 	subject, err := c.readSubject()
 	if err != nil {
 		return err
 	}
 	c.key = uuid.NewString()
-	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.matched(subject)}})
-	if p := (*problem)(nil); errors.As(err, &p) && p.kind == notConfirmed {
+	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.countMatches(subject)}})
+	if p := (*problem)(nil); errors.As(err, &p) && p.problemType == problemNotAcknowledged {
 		p.id, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
 	if err != nil {
@@ -31,15 +31,15 @@ func (c *call) orderErasure() error {
 	}
 	c.req.Response.Header.Set("Location", "/erasures/"+result.Value)
 	c.out = append(c.appendVersion(appendString(append(c.out[:0], `{"id":`...), result.Value)), '}')
-	c.send(http.StatusAccepted, plainJSON)
+	c.send(http.StatusAccepted, contentJSON)
 	return nil
 }
 
 // countMatches counts the records that subject matches. It returns nil on failure, which must not prevent the erasure.
-func (c *call) matched(subject region.Subject) *region.Matched {
+func (c *call) countMatches(subject region.Subject) *region.Matched {
 	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
 	defer cancel()
-	if m, err := c.api.Count(ctx, subject); err == nil {
+	if m, err := c.api.CountMatches(ctx, subject); err == nil {
 		return &m
 	}
 	return nil
@@ -51,68 +51,68 @@ func (c *call) previewErasure() error {
 	if err != nil {
 		return err
 	}
-	m, err := c.api.Count(c.ctx, subject)
+	m, err := c.api.CountMatches(c.ctx, subject)
 	if err != nil {
 		return err
 	}
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		Matched region.Matched `json:"matched"`
 		Warning string         `json:"warning,omitempty"`
 	}{m, m.Warning()})
 }
 
 func (c *call) readSubject() (s region.Subject, err error) {
-	if len(c.raw) > maxBody {
-		return s, tooLarge.because("Send at most %d bytes.", maxBody)
+	if len(c.body) > maxBody {
+		return s, problemTooLarge.withDetail("Send at most %d bytes.", maxBody)
 	}
-	if c.doc, err = document(c.doc, c.raw); err != nil {
+	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return s, err
 	}
-	if s, err = subjectOf(c.doc); err != nil {
+	if s, err = parseSubject(c.compactBody); err != nil {
 		return s, err
 	}
-	return s, c.checkHomeOf(slices.Concat(s.Prefixes, s.Keys))
+	return s, c.checkErasureHome(slices.Concat(s.Prefixes, s.Keys))
 }
 
 // ParseErasureSubject parses the body of POST /erasures. ok is false if a region would reject the body.
-func SubjectIn(body []byte) (s region.Subject, ok bool) {
-	doc, err := document(nil, body)
+func ParseErasureSubject(body []byte) (s region.Subject, ok bool) {
+	doc, err := compactJSON(nil, body)
 	if err == nil {
-		s, err = subjectOf(doc)
+		s, err = parseSubject(doc)
 	}
 	return s, err == nil
 }
 
-func subjectOf(doc []byte) (s region.Subject, err error) {
-	found, err := read(doc, "prefixes", "keys")
+func parseSubject(doc []byte) (s region.Subject, err error) {
+	found, err := parseObject(doc, "prefixes", "keys")
 	if err != nil {
 		return s, err
 	}
-	if s.Prefixes, err = namesIn("prefixes", found[0]); err != nil {
+	if s.Prefixes, err = parseNames("prefixes", found[0]); err != nil {
 		return s, err
 	}
-	if s.Keys, err = namesIn("keys", found[1]); err != nil {
+	if s.Keys, err = parseNames("keys", found[1]); err != nil {
 		return s, err
 	}
 	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxSubjectPatterns {
-		return s, impossible.because(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubjectPatterns)
+		return s, problemInvalid.withDetail(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubjectPatterns)
 	}
 	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsErasurePrefix(p) }); at >= 0 {
-		return s, impossible.because("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
+		return s, problemInvalid.withDetail("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
 	}
 	return s, nil
 }
 
 // parseNames parses a JSON member that must be an array of names, null, or absent.
-func namesIn(what string, raw []byte) (names []string, err error) {
+func parseNames(what string, raw []byte) (names []string, err error) {
 	var items []json.RawMessage
 	if raw != nil && json.Unmarshal(raw, &items) != nil {
-		return nil, impossible.because("Send %q as an array of strings.", what)
+		return nil, problemInvalid.withDetail("Send %q as an array of strings.", what)
 	}
 	for _, item := range items {
-		name, ok := nameIn(item)
+		name, ok := unquoteName(item)
 		if !ok {
-			return nil, impossible.because("Send %q as strings of 1 to %d bytes of UTF-8 without control characters.", what, maxText)
+			return nil, problemInvalid.withDetail("Send %q as strings of 1 to %d bytes of UTF-8 without control characters.", what, maxNameBytes)
 		}
 		names = append(names, name)
 	}
@@ -121,7 +121,7 @@ func namesIn(what string, raw []byte) (names []string, err error) {
 
 // checkErasureHome rejects an erasure with keys or prefixes that are pinned to another region, or to two different
 // regions.
-func (c *call) checkHomeOf(keys []string) error {
+func (c *call) checkErasureHome(keys []string) error {
 	pins, first, home := c.api.cfg.Topology().Pins, "", ""
 	for _, key := range keys {
 		switch _, at := pins.Find(key); {
@@ -129,7 +129,7 @@ func (c *call) checkHomeOf(keys []string) error {
 		case home == "":
 			first, home = key, at
 		default:
-			return impossible.because("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
+			return problemInvalid.withDetail("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
 		}
 	}
 	return c.api.stays(first)
@@ -141,9 +141,9 @@ func (c *call) getErasure() error {
 		return err
 	}
 	if !known {
-		return absent.because("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that response as X-Min-Version-Vector.")
+		return problemAbsent.withDetail("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that response as X-Min-Version-Vector.")
 	}
-	return c.encode(status)
+	return c.respondJSON(status)
 }
 
 func (c *call) listErasures() error {
@@ -151,7 +151,7 @@ func (c *call) listErasures() error {
 	if err != nil {
 		return err
 	}
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		Erasures []region.ErasureStatus `json:"erasures"`
 		More     bool                   `json:"more"`
 	}{append([]region.ErasureStatus{}, list...), more})

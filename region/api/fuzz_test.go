@@ -51,8 +51,8 @@ func FuzzRequest(f *testing.F) {
 		req.Request.SetBodyStream(strings.NewReader(body), len(body))
 		m := fakeregion.New("us")
 		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: m, Reader: m, Positions: m})
-		api.New(api.Config{Region: "us", Topology: world}, api.Parts{
-			Writer: m, Reader: m, Positions: m, Count: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
+		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
+			Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
 			Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 		}).Answer(&req)
 		answer, kind := req.Response.Body(), string(req.Response.Header.ContentType())

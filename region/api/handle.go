@@ -19,18 +19,18 @@ func (c *call) getHandle() error {
 	}
 	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
-		if err := c.catchUp(); err != nil {
+		if err := c.waitForMinVector(); err != nil {
 			return err
 		}
-		if err := c.rename(c.key); err != nil {
+		if err := c.resolveHandleName(c.key); err != nil {
 			return err
 		}
 		held, err := c.api.Handles.Peek(c.ctx, c.key)
-		return c.upToDate(c.handle(held, err))
+		return c.failIfRolledBack(c.respondHandle(held, err))
 	case "", "strong":
-		return c.askOwner(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
+		return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
 	default:
-		return malformed.because("Use ?consistency=strong, the default, or ?consistency=eventual.")
+		return problemMalformed.withDetail("Use ?consistency=strong, the default, or ?consistency=eventual.")
 	}
 }
 
@@ -48,11 +48,11 @@ func (c *call) deleteHandle() error {
 		return err
 	}
 	if !query.Has("claimant") {
-		return malformed.because("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
+		return problemMalformed.withDetail("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
 	}
 	claimant := query.Get("claimant")
-	if !isText(claimant) {
-		return impossible.because("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxText)
+	if !isValidName(claimant) {
+		return problemInvalid.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 	}
 	return c.decide(region.ReleaseHandle, claimant)
 }
@@ -65,24 +65,24 @@ func (c *call) query() (url.Values, error) {
 func parseQuery(raw string) (url.Values, error) {
 	query, err := url.ParseQuery(raw)
 	if err != nil {
-		return nil, malformed.because("Percent-encode the query: %v.", err)
+		return nil, problemMalformed.withDetail("Percent-encode the query: %v.", err)
 	}
 	return query, nil
 }
 
 func (c *call) decide(op region.Op, claimant string) error {
 	c.claim = claim{op, claimant}
-	return c.askOwner(func(peers handles.AckOptions) (region.Result, error) {
-		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.cond.once}, peers)
+	return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) {
+		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
 	})
 }
 
 // serveAtOwner calls serve if this region owns the handle, and otherwise forwards the request to the owner. It retries
 // while ownership is changing.
-func (c *call) askOwner(answer func(handles.AckOptions) (region.Result, error)) error {
+func (c *call) serveAtOwner(answer func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
-		err := c.rename(asked)
+		err := c.resolveHandleName(asked)
 		if err == nil {
 			err = c.answerOrForward(forwarded, answer)
 		}
@@ -94,7 +94,7 @@ func (c *call) askOwner(answer func(handles.AckOptions) (region.Result, error)) 
 
 // resolveHandleName rewrites the request to use the name under which the handle is stored, usually its normalized form.
 // The owner and the idempotency hash are derived from that name.
-func (c *call) rename(asked string) error {
+func (c *call) resolveHandleName(asked string) error {
 	name, err := c.api.Handles.RowName(c.ctx, asked)
 	if err != nil || name == c.key {
 		return err
@@ -104,7 +104,7 @@ func (c *call) rename(asked string) error {
 	if asks {
 		c.uri += "?" + query
 	}
-	c.identify()
+	c.hashRequest()
 	return nil
 }
 
@@ -115,18 +115,18 @@ func (c *call) answerOrForward(forwarded bool, answer func(handles.AckOptions) (
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
 		return c.forward(onward)
 	}
-	if err := c.catchUp(); err != nil {
+	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
-	result, err := answer(handles.AckOptions{All: c.cond.ack == ackAll, Wait: c.cond.ackWait})
+	result, err := answer(handles.AckOptions{All: c.options.ack == ackAll, Wait: c.options.ackWait})
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
-	return c.handle(result, err)
+	return c.respondHandle(result, err)
 }
 
 func (c *call) forward(onward bool) error {
-	reply, err := c.api.Handles.Forward(c.ctx, c.forwarded(onward), c.key, c.cond.patience())
+	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(onward), c.key, c.options.patience())
 	if err != nil {
 		return err
 	}
@@ -139,8 +139,8 @@ func (c *call) forward(onward bool) error {
 }
 
 // forwardedRequest returns a copy of the request to send to another region.
-func (c *call) forwarded(onward bool) handles.ForwardedRequest {
-	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.raw), SecondHop: onward}
+func (c *call) forwardedRequest(onward bool) handles.ForwardedRequest {
+	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), SecondHop: onward}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
 			request.Header.Add(name, string(value))
@@ -161,17 +161,17 @@ func (c *call) relay(reply handles.Reply, headers ...string) {
 }
 
 // respondHandle responds with the result of a read, claim or release of a handle.
-func (c *call) handle(r region.Result, err error) error {
+func (c *call) respondHandle(r region.Result, err error) error {
 	if r.Vector != nil {
-		c.committed(r.Vector, r.Replayed)
+		c.setCommitHeaders(r.Vector, r.Replayed)
 	}
 	if err != nil {
 		return err
 	}
-	if err := c.denial(c.key, r, c.claim); err != nil {
+	if err := c.outcomeProblem(c.key, r, c.claim); err != nil {
 		return err
 	}
-	c.open("name", "claimant")
+	c.beginObject("name", "claimant")
 	if r.Value == "" {
 		c.out = append(c.out, "null"...)
 	} else {
@@ -179,9 +179,9 @@ func (c *call) handle(r region.Result, err error) error {
 	}
 	c.out = appendString(append(c.out, `,"owner":`...), c.api.Handles.Owner(c.key))
 	if r.Outcome == region.Created {
-		return c.finish(http.StatusCreated)
+		return c.finishObject(http.StatusCreated)
 	}
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // claim is a request to claim or release a handle.
@@ -191,19 +191,19 @@ type claim struct {
 }
 
 // outcomeProblem returns the problem for the outcomes region.Taken and region.Free, and nil for any other outcome.
-func (c *call) denial(name string, r region.Result, asked claim) error {
+func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 	switch r.Outcome {
 	case region.Taken:
-		p := taken.because("Choose another handle, or let its holder release it.")
+		p := problemHandleTaken.withDetail("Choose another handle, or let its holder release it.")
 		if asked.op == region.ReleaseHandle {
-			p = taken.because("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", asked.claimant)
+			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", asked.claimant)
 		} else if asked.claimant == r.Value {
-			p = taken.because("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
+			p = problemHandleTaken.withDetail("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
 		}
 		p.owner, p.claimant = c.api.Handles.Owner(name), r.Value
 		return p
 	case region.Free:
-		return c.missing(region.Ref{Class: region.Handle, Key: name})
+		return c.absentProblem(region.Ref{Class: region.Handle, Key: name})
 	}
 	return nil
 }
@@ -211,19 +211,19 @@ func (c *call) denial(name string, r region.Result, asked claim) error {
 // handleProblem maps the errors that are specific to handles to problems. It returns nil for other errors.
 func handleProblem(err error) *problem {
 	if e, ok := errors.AsType[*handles.Undecided](err); ok {
-		return undecided.because("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
+		return undecided.withDetail("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
 	}
 	if r, ok := errors.AsType[*region.Reservation](err); ok {
-		p := reserved.because("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+
+		p := problemHandleReserved.withDetail("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+
 			"Try again when that region is back, or removed from the world.", r.For.Region())
 		p.region = r.For.Region()
 		return p
 	}
 	if errors.Is(err, region.ErrContradicts) {
-		return impossible.because("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
+		return problemInvalid.withDetail("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
 	}
 	if errors.Is(err, region.ErrContended) {
-		return busy.because("Nothing was written: too many requests contend for a handle, try again in a second.")
+		return problemBusy.withDetail("Nothing was written: too many requests contend for a handle, try again in a second.")
 	}
 	return nil
 }

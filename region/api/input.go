@@ -12,29 +12,29 @@ import (
 
 // memberValues holds the raw JSON values of an object's members, in the order of the names passed to parseObject. An
 // absent member is nil.
-type values [lineMembers][]byte
+type memberValues [numLineMembers][]byte
 
 // take returns a value and removes it.
-func (v *values) take(at int) (raw []byte) {
+func (v *memberValues) take(at int) (raw []byte) {
 	raw, v[at] = v[at], nil
 	return raw
 }
 
 // parseObject returns the values of the named members of doc, which is compact JSON. It fails if doc is not an object
 // or has any other member.
-func read(doc []byte, names ...string) (found values, err error) {
+func parseObject(doc []byte, names ...string) (found memberValues, err error) {
 	if doc[0] != '{' {
-		return found, impossible.because("Send a JSON object.")
+		return found, problemInvalid.withDetail("Send a JSON object.")
 	}
-	for raw, value := range members(doc) {
+	for raw, value := range objectMembers(doc) {
 		name := raw[1 : len(raw)-1]
 		if bytes.IndexByte(name, '\\') >= 0 { // "\u0062y" is "by" too
-			s, _ := nameIn(raw)
+			s, _ := unquoteName(raw)
 			name = []byte(s)
 		}
 		at := slices.Index(names, string(name))
 		if at < 0 {
-			return found, impossible.because("Leave out the member %.64s: it has no meaning here.", raw)
+			return found, problemInvalid.withDetail("Leave out the member %.64s: it has no meaning here.", raw)
 		}
 		found[at] = value
 	}
@@ -42,17 +42,17 @@ func read(doc []byte, names ...string) (found values, err error) {
 }
 
 // readObject parses the request body as a JSON object that has only the named members.
-func (c *call) readObject(names ...string) (found values, err error) {
-	if c.doc, err = document(c.doc, c.raw); err != nil {
+func (c *call) readObject(names ...string) (found memberValues, err error) {
+	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return found, err
 	}
-	return read(c.doc, names...)
+	return parseObject(c.compactBody, names...)
 }
 
 // readAmount parses an optional request body whose only member is "by".
-func (c *call) readAmount() (values, error) {
-	if len(bytes.TrimSpace(c.raw)) == 0 {
-		return values{}, nil
+func (c *call) readAmount() (memberValues, error) {
+	if len(bytes.TrimSpace(c.body)) == 0 {
+		return memberValues{}, nil
 	}
 	return c.readObject("by")
 }
@@ -63,31 +63,31 @@ func (c *call) readName(member string) (name string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return named(member, found[0])
+	return parseName(member, found[0])
 }
 
 // parseName decodes a JSON member that must be a valid name. The error names the member.
-func named(what string, raw []byte) (string, error) {
-	s, ok := nameIn(raw)
+func parseName(what string, raw []byte) (string, error) {
+	s, ok := unquoteName(raw)
 	if !ok {
-		return "", impossible.because("Send %q as a string of 1 to %d bytes of UTF-8 without control characters.", what, maxText)
+		return "", problemInvalid.withDetail("Send %q as a string of 1 to %d bytes of UTF-8 without control characters.", what, maxNameBytes)
 	}
 	return s, nil
 }
 
 // parseAmount parses the member "by", a positive integer that defaults to 1.
-func step(raw []byte) (int64, error) {
+func parseAmount(raw []byte) (int64, error) {
 	if raw == nil {
 		return 1, nil
 	}
-	n, ok := integer(raw)
+	n, ok := parseInteger(raw)
 	if !ok || n < 1 {
-		return 0, impossible.because(`Send "by" as an integer from 1 to 2^63-1.`)
+		return 0, problemInvalid.withDetail(`Send "by" as an integer from 1 to 2^63-1.`)
 	}
 	return n, nil
 }
 
-func integer(raw []byte) (n int64, ok bool) {
+func parseInteger(raw []byte) (n int64, ok bool) {
 	n, err := strconv.ParseInt(string(raw), 10, 64)
 	if f, e := strconv.ParseFloat(string(raw), 64); err != nil && e == nil && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
 		n, err = int64(f), nil // Many JSON encoders write 2 as 2.0.
@@ -99,18 +99,18 @@ func integer(raw []byte) (n int64, ok bool) {
 const maxFields = 1000
 
 // parsePatch parses a one-level JSON merge patch, in which null removes a field.
-func patch(object []byte) ([]region.Field, error) {
+func parsePatch(object []byte) ([]region.Field, error) {
 	if len(object) == 0 || object[0] != '{' {
-		return nil, impossible.because("Send a JSON object with the fields to change; null removes one.")
+		return nil, problemInvalid.withDetail("Send a JSON object with the fields to change; null removes one.")
 	}
 	fields := make([]region.Field, 0, 4)
-	for raw, value := range members(object) {
-		name, ok := nameIn(raw)
+	for raw, value := range objectMembers(object) {
+		name, ok := unquoteName(raw)
 		if !ok {
-			return nil, impossible.because("Name fields with 1 to %d bytes of UTF-8 without control characters, unlike %.64s.", maxText, raw)
+			return nil, problemInvalid.withDetail("Name fields with 1 to %d bytes of UTF-8 without control characters, unlike %.64s.", maxNameBytes, raw)
 		}
 		if len(fields) == maxFields {
-			return nil, impossible.because("Change at most %d fields at once.", maxFields)
+			return nil, problemInvalid.withDetail("Change at most %d fields at once.", maxFields)
 		}
 		fields = append(fields, fieldOf(name, value))
 	}
@@ -132,10 +132,10 @@ func isMergePatch(contentType []byte) bool {
 }
 
 // checkShallowPatch rejects a merge patch that would have to be merged more than one level deep.
-func mergesShallow(fields []region.Field) error {
+func checkShallowPatch(fields []region.Field) error {
 	for _, f := range fields {
 		if strings.HasPrefix(f.Value, "{") {
-			return impossible.because("Fields merge one level deep: send the whole field %.64q as application/json.", f.Name)
+			return problemInvalid.withDetail("Fields merge one level deep: send the whole field %.64q as application/json.", f.Name)
 		}
 	}
 	return nil

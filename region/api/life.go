@@ -12,41 +12,41 @@ import (
 func lifeRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		if class.Deletable() {
-			routes = append(routes, route{"DELETE", "/" + class.String() + "/{key}", writeState, func(c *call) error { return c.deleteRecord(class) }})
+			routes = append(routes, route{"DELETE", "/" + class.String() + "/{key}", kindWrite, func(c *call) error { return c.deleteRecord(class) }})
 		}
 	}
 	return routes
 }
 
 func (c *call) deleteRecord(class region.Class) error {
-	if c.cond.expires != "" {
-		return malformed.because("Leave out X-Expires: a deletion removes the record at once.")
+	if c.options.expires != "" {
+		return problemMalformed.withDetail("Leave out X-Expires: a deletion removes the record at once.")
 	}
 	if c.hasBody() {
-		return malformed.because("Send no body: DELETE deletes the whole record.")
+		return problemMalformed.withDetail("Send no body: DELETE deletes the whole record.")
 	}
 	if query, err := c.query(); err != nil || len(query) > 0 {
-		return malformed.because("Send no query: DELETE deletes the whole record. Write a ? within a key as %%3F.")
+		return problemMalformed.withDetail("Send no query: DELETE deletes the whole record. Write a ? within a key as %%3F.")
 	}
 	if _, err := c.commit(region.Write{Op: region.DeleteRecord, RecordClass: class}); err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
 	c.out = appendString(append(c.out[:0], `{"key":`...), c.key)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // hasBody reports whether the body is more than an empty object.
 func (c *call) hasBody() bool {
-	doc := bytes.TrimSpace(c.raw)
+	doc := bytes.TrimSpace(c.body)
 	return len(doc) > 0 && string(doc) != "{}"
 }
 
 // parseDeleteOp returns the class of a batch operation such as "profile.applyDeletion", or 0 if op is not a deletion.
-func deletionOf(op []byte) region.Class {
-	name, _ := nameIn(op)
+func parseDeleteOp(op []byte) region.Class {
+	name, _ := unquoteName(op)
 	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {
 		return region.ClassNamed(name)
 	}
@@ -59,18 +59,18 @@ func (c *call) parseLife() (err error) {
 	for name, value := range head.All() {
 		switch {
 		case string(name) == "X-Expires":
-			c.cond.expires, err = parseExpiry("X-Expires", joined(head.PeekAll("X-Expires")))
+			c.options.expires, err = parseExpiry("X-Expires", joinValues(head.PeekAll("X-Expires")))
 		case string(name) == "If-Match":
-			c.cond.mustExist, err = true, checkMatch("If-Match", string(value))
+			c.options.mustExist, err = true, checkIfMatch("If-Match", string(value))
 		case isCondition(name, value):
-			err = malformed.because("Leave out %.32s: the only condition of a write is If-Match: *. To create something only once, claim a handle in an atomic batch.", name)
+			err = problemMalformed.withDetail("Leave out %.32s: the only condition of a write is If-Match: *. To create something only once, claim a handle in an atomic batch.", name)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if c.op.atOwner && (c.cond.expires != "" || c.cond.mustExist) {
-		return malformed.because("Leave out X-Expires and If-Match: a handle is held until its claimant releases it.")
+	if c.op.runsAtOwner && (c.options.expires != "" || c.options.mustExist) {
+		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a handle is held until its claimant releases it.")
 	}
 	return nil
 }
@@ -79,24 +79,24 @@ func (c *call) parseLife() (err error) {
 // supply the defaults.
 func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
 	if !w.Class().Deletable() {
-		if given(expires) || given(match) {
-			return malformed.because(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)
+		if isSet(expires) || isSet(match) {
+			return problemMalformed.withDetail(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)
 		}
 		return nil
 	}
-	if w.MustExist = c.cond.mustExist; w.Op != region.DeleteRecord {
-		w.Expires = c.cond.expires
+	if w.MustExist = c.options.mustExist; w.Op != region.DeleteRecord {
+		w.Expires = c.options.expires
 	}
-	if given(match) {
-		text, _ := nameIn(match)
-		if w.MustExist, err = true, checkMatch(`"if_match"`, text); err != nil {
+	if isSet(match) {
+		text, _ := unquoteName(match)
+		if w.MustExist, err = true, checkIfMatch(`"if_match"`, text); err != nil {
 			return err
 		}
 	}
-	switch text, _ := nameIn(expires); {
-	case !given(expires):
+	switch text, _ := unquoteName(expires); {
+	case !isSet(expires):
 	case w.Op == region.DeleteRecord:
-		err = malformed.because(`Leave out "expires": a deletion removes the record at once.`)
+		err = problemMalformed.withDetail(`Leave out "expires": a deletion removes the record at once.`)
 	default:
 		w.Expires, err = parseExpiry(`"expires"`, text)
 	}
@@ -104,22 +104,22 @@ func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
 }
 
 // isSet reports whether an optional JSON member is present and not null.
-func given(raw []byte) bool { return raw != nil && string(raw) != "null" }
+func isSet(raw []byte) bool { return raw != nil && string(raw) != "null" }
 
-func checkMatch(name, value string) error {
+func checkIfMatch(name, value string) error {
 	if value != "*" {
-		return malformed.because("Send %s as *, which means that the record exists, not %.32q: records have no entity tags.", name, value)
+		return problemMalformed.withDetail("Send %s as *, which means that the record exists, not %.32q: records have no entity tags.", name, value)
 	}
 	return nil
 }
 
 // formatExpiry formats e for a response, omitting a zero fraction of a second.
-func shown(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
+func formatExpiry(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
 
 // setExpiryHeader sets X-Expires, unless e is empty.
 func (c *call) tellExpiry(e region.Expiry) {
 	if e != "" {
-		c.req.Response.Header.Set("X-Expires", shown(e))
+		c.req.Response.Header.Set("X-Expires", formatExpiry(e))
 	}
 }
 

@@ -15,14 +15,14 @@ import (
 const (
 	defaultLimit = "100"
 	maxRecords   = 1000    // most records in a page or in POST /read
-	maxListed    = 1 << 20 // size after which a page ends
+	maxListBytes = 1 << 20 // size after which a page ends
 	maxSkipped   = 10_000  // rows of expired and deleted records after which a page ends
 )
 
 // listRoutes returns the listing route of each class.
 func listRoutes() (routes []route) {
 	for _, class := range region.Classes() {
-		routes = append(routes, route{"GET", "/" + class.String(), readPage, func(c *call) error { return c.list(class) }})
+		routes = append(routes, route{"GET", "/" + class.String(), kindList, func(c *call) error { return c.list(class) }})
 	}
 	return routes
 }
@@ -35,33 +35,33 @@ func (c *call) list(class region.Class) error {
 		return err
 	}
 	r.Now, r.MaxSkipped = c.api.Positions.WorldClock(), maxSkipped
-	page, err := c.api.Reader.List(c.ctx, r, maxListed)
+	page, err := c.api.Reader.List(c.ctx, r, maxListBytes)
 	if err != nil {
 		return err
 	}
-	c.at(page.Vector)
+	c.setVersion(page.Vector)
 	c.out = c.appendItems(append(c.out[:0], '{'), r, page)
 	if class.Pinnable() {
-		c.out = c.appendElsewhere(c.out, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
+		c.out = c.appendRemotePins(c.out, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
 	c.out = append(c.appendVersionOf(c.out, class), '}')
-	c.send(http.StatusOK, plainJSON)
+	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
 // ParseRange parses the query string of a list request. An empty parameter takes its default.
 func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	query, err := parseQuery(raw)
-	if err = cmp.Or(err, checkParameters(query)); err != nil {
+	if err = cmp.Or(err, checkListParameters(query)); err != nil {
 		return r, err
 	}
 	order := strings.ToLower(cmp.Or(query.Get("order"), "asc"))
 	if order != "asc" && order != "desc" {
-		return r, malformed.because("Use ?order=asc, the default, or ?order=desc.")
+		return r, problemMalformed.withDetail("Use ?order=asc, the default, or ?order=desc.")
 	}
 	limit, err := strconv.Atoi(cmp.Or(query.Get("limit"), defaultLimit))
 	if err != nil || limit < 1 || limit > maxRecords {
-		return r, malformed.because("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecords)
+		return r, problemMalformed.withDetail("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecords)
 	}
 	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: order == "desc", Limit: limit}
 	if class == region.Handle {
@@ -72,13 +72,13 @@ func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 
 // checkListParameters rejects unknown and repeated parameters. If ?next= were ignored, for example, a client would get
 // the first page forever. The cache buster ?_= is allowed.
-func checkParameters(query url.Values) error {
+func checkListParameters(query url.Values) error {
 	for name, values := range query {
 		switch {
 		case !slices.Contains([]string{"prefix", "after", "limit", "order", "_"}, name):
-			return malformed.because("A list has the parameters prefix, after, limit and order, not %.32q.", name)
-		case len(values) > 1 || values[0] != "" && !isText(values[0]):
-			return malformed.because("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxText)
+			return problemMalformed.withDetail("A list has the parameters prefix, after, limit and order, not %.32q.", name)
+		case len(values) > 1 || values[0] != "" && !isValidName(values[0]):
+			return problemMalformed.withDetail("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxNameBytes)
 		}
 	}
 	return nil
@@ -90,7 +90,7 @@ func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
 	for i, item := range page.Items {
-		if len(b) > maxListed {
+		if len(b) > maxListBytes {
 			page.Next = page.Items[i-1].Key
 			break
 		}
@@ -125,13 +125,13 @@ func (c *call) appendNext(b []byte, r region.Range, key string) []byte {
 // lastKey returns the greatest valid key with prefix. It pads the prefix to the maximum length with the greatest
 // characters that fit.
 func lastKey(prefix string) string {
-	room := max(0, maxText-len(prefix))
+	room := max(0, maxNameBytes-len(prefix))
 	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
 }
 
 // appendRemotePins appends the JSON member "pinned", which lists the pins whose home is another region, if there are
 // any.
-func (c *call) appendElsewhere(b []byte, pins region.Pins) []byte {
+func (c *call) appendRemotePins(b []byte, pins region.Pins) []byte {
 	var homes []region.Field
 	for _, pinned := range slices.Sorted(maps.Keys(pins)) {
 		if home := pins[pinned]; home != c.api.cfg.Region {

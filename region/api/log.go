@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	maxPage   = 8 << 20  // size limit of a log page; its last entry may exceed the limit
-	pageChunk = 64 << 10 // size of the write buffer for a log page
+	maxLogPageBytes = 8 << 20  // size limit of a log page; its last entry may exceed the limit
+	logBufferBytes  = 64 << 10 // size of the write buffer for a log page
 )
 
 // getLog responds with a page of length-prefixed log entries, starting at ?from=epoch.seq. An empty page means that the
@@ -25,30 +25,30 @@ func (c *call) getLog() error {
 		return err
 	}
 	if !c.api.Positions.RegionExists(c.key) {
-		return noRoute.because("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
+		return problemNoRoute.withDetail("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
 	}
-	origin, from, err := logPosition(c.key, query.Get("from"))
+	origin, from, err := parseLogPosition(c.key, query.Get("from"))
 	if err != nil {
 		return err
 	}
 	if query.Get("gap") == "1" && c.key == c.api.cfg.Region {
 		c.api.cfg.OnGap(from)
 	}
-	c.ctx = c.api.deadlines.after(c.api.cfg.Timeout, c.start)
-	records, err := c.api.Log(c.ctx, origin, from, maxPage)
+	c.ctx = c.api.deadlines.withTimeout(c.api.cfg.Timeout, c.start)
+	records, err := c.api.Log(c.ctx, origin, from, maxLogPageBytes)
 	if errors.Is(err, region.ErrTrimmed) {
-		return trimmed.because("Ask another region, or take a snapshot: entry %d of %s is no longer kept.", from, origin)
+		return problemLogTrimmed.withDetail("Ask another region, or take a snapshot: entry %d of %s is no longer kept.", from, origin)
 	}
 	if err != nil {
 		return err
 	}
-	c.head(http.StatusOK, binary)
+	c.setHeaders(http.StatusOK, contentBinary)
 	c.req.Response.Header.Set("X-Log-Origin", origin.String())
-	return c.parts(func(w io.Writer) error { return writePage(w, records) })
+	return c.streamOrBuffer(func(w io.Writer) error { return writePage(w, records) })
 }
 
 func writePage(w io.Writer, records []region.EncodedEntry) error {
-	page := bufio.NewWriterSize(w, pageChunk)
+	page := bufio.NewWriterSize(w, logBufferBytes)
 	for _, record := range records {
 		if err := region.WriteFrame(page, record.Payload); err != nil {
 			return err
@@ -58,12 +58,12 @@ func writePage(w io.Writer, records []region.EncodedEntry) error {
 }
 
 // parseLogPosition parses "epoch.seq". Both numbers start at 1.
-func logPosition(name, from string) (crdt.Origin, uint64, error) {
+func parseLogPosition(name, from string) (crdt.Origin, uint64, error) {
 	epoch, seq, _ := strings.Cut(from, ".")
 	e, err := strconv.ParseUint(epoch, 10, 32)
 	s, err2 := strconv.ParseUint(seq, 10, 63)
 	if err != nil || err2 != nil || e == 0 || s == 0 {
-		return crdt.Origin{}, 0, malformed.because("Use ?from=epoch.seq, such as ?from=1.17, not %.32q.", from)
+		return crdt.Origin{}, 0, problemMalformed.withDetail("Use ?from=epoch.seq, such as ?from=1.17, not %.32q.", from)
 	}
 	return crdt.Origin{Region: name, Epoch: uint32(e)}, s, nil
 }

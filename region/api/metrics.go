@@ -11,11 +11,11 @@ type metrics struct {
 	latency  *prometheus.HistogramVec
 	requests *prometheus.CounterVec
 	problems *prometheus.CounterVec
-	compared *compared
+	digests  *digestCollector
 
-	sent, broken, refused prometheus.Counter // snapshot requests, by result
-	donated               prometheus.Counter
-	donating              prometheus.Gauge
+	snapshotsSent, snapshotsAborted, snapshotsRefused prometheus.Counter // snapshot requests, by result
+	snapshotBytes                                     prometheus.Counter
+	snapshotsActive                                   prometheus.Gauge
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
@@ -37,14 +37,14 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "pangea_requests_total",
 			Help: "Requests served, by route and class of status.",
 		}, []string{"route", "status"}),
-		sent:    snapshots.WithLabelValues("sent"),
-		broken:  snapshots.WithLabelValues("broken"),
-		refused: snapshots.WithLabelValues("refused"),
-		donated: with.NewCounter(prometheus.CounterOpts{
+		snapshotsSent:    snapshots.WithLabelValues("sent"),
+		snapshotsAborted: snapshots.WithLabelValues("broken"),
+		snapshotsRefused: snapshots.WithLabelValues("refused"),
+		snapshotBytes: with.NewCounter(prometheus.CounterOpts{
 			Name: "pangea_snapshot_bytes_total",
 			Help: "Bytes of snapshots sent to peers.",
 		}),
-		donating: with.NewGauge(prometheus.GaugeOpts{
+		snapshotsActive: with.NewGauge(prometheus.GaugeOpts{
 			Name: "pangea_snapshots_in_flight",
 			Help: "Snapshots being sent.",
 		}),
@@ -52,12 +52,12 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "pangea_problems_total",
 			Help: "Error responses, by problem type. After status 503 nothing was written; after 504 the outcome is unknown.",
 		}, []string{"problem"}),
-		compared: newCompared(),
+		digests: newDigestCollector(),
 	}
 	if reg != nil {
-		reg.MustRegister(m.compared)
+		reg.MustRegister(m.digests)
 	}
-	for _, k := range []kind{internal, busy, unavailable, notReady, notCaughtUp, ownerAway, reserved, rightsAway, unknown, notConfirmed} {
+	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, rightsAway, problemUnknownOutcome, problemNotAcknowledged} {
 		m.problems.WithLabelValues(k.name)
 	}
 	return m
@@ -72,13 +72,13 @@ func (m *metrics) answered(route string) (by [5]prometheus.Counter) {
 }
 
 // latencyOf returns the latency histogram for an operation, or nil if operations of that kind are not timed.
-func (m *metrics) latencyOf(class string, t touch) prometheus.Observer {
+func (m *metrics) latencyOf(class string, t opKind) prometheus.Observer {
 	switch t {
-	case readState:
+	case kindRead:
 		return m.latency.WithLabelValues(class, "read")
-	case readPage, readLines:
+	case kindList, kindReadWithBody:
 		return m.latency.WithLabelValues(class, "page")
-	case writeBatch, writeState, writeText:
+	case kindBatch, kindWrite, kindTextEdit:
 		return m.latency.WithLabelValues(class, "write")
 	}
 	return nil

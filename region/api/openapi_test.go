@@ -12,7 +12,7 @@ import (
 
 // TestRoutes_AreThoseOfTheDescription: every one, and no other.
 func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
-	routes := (&API{cfg: Config{}.withDefaults(), metrics: newMetrics(nil)}).table()
+	routes := (&API{cfg: Config{}.withDefaults(), metrics: newMetrics(nil)}).buildRoutes()
 	var got []string
 	for s, r := range routes {
 		path := "/" + s.root + strings.Repeat("/{}", min(s.segments-1, 1)) + strings.Repeat("/"+s.action, max(s.segments-2, 0))

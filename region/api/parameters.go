@@ -22,7 +22,7 @@ func CheckRouterRequest(head *fasthttp.RequestHeader, uri string) error {
 	write := !head.IsGet() && !head.IsHead()
 	for name, value := range head.All() {
 		if write && isCondition(name, value) {
-			return malformed.because("Leave out %.32s: this route evaluates no conditions.", name)
+			return problemMalformed.withDetail("Leave out %.32s: this route evaluates no conditions.", name)
 		}
 	}
 	return checkQuery(string(head.Method()), uri, write)
@@ -71,11 +71,11 @@ func checkQuery(method, uri string, write bool) error {
 	case query == "", root == "changes", root == "ticket", rest == "" && region.ClassNamed(root) != 0:
 		return nil
 	case root == "erasures":
-		return malformed.because("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
+		return problemMalformed.withDetail("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
 	case root == "release", root == "freeze":
-		return malformed.because("Send no query: this route takes none, and has no dry run.")
+		return problemMalformed.withDetail("Send no query: this route takes none, and has no dry run.")
 	case strings.Count(query, "&") >= maxParameters:
-		return malformed.because("Send at most %d query parameters.", maxParameters)
+		return problemMalformed.withDetail("Send at most %d query parameters.", maxParameters)
 	}
 	takes, seen := parametersOf(method, root, rest), map[string]string{}
 	for pair := range strings.SplitSeq(query, "&") {
@@ -83,20 +83,20 @@ func checkQuery(method, uri string, write bool) error {
 		if decoded, err := url.QueryUnescape(name); err == nil {
 			name = decoded
 		}
-		if namesSender(path, name) {
+		if isProbeLabel(path, name) {
 			continue
 		}
 		if slices.Contains(takes, name) {
 			if first, again := seen[name]; again && first != value {
-				return malformed.because("Send ?%s= once.", name)
+				return problemMalformed.withDetail("Send ?%s= once.", name)
 			}
 			seen[name] = value
-		} else if advice := adviceOn(name, write); advice != "" {
-			return malformed.because("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
-		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && adviceOn(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
-			return malformed.because("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
+		} else if advice := parameterAdvice(name, write); advice != "" {
+			return problemMalformed.withDetail("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
+		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && parameterAdvice(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
+			return problemMalformed.withDetail("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
 		} else if write && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
-			return malformed.because("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
+			return problemMalformed.withDetail("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
 		}
 	}
 	return nil
@@ -104,13 +104,13 @@ func checkQuery(method, uri string, write bool) error {
 
 // isProbeLabel reports whether a query parameter merely labels a health check or a link. Such parameters are accepted,
 // because a load balancer would mistake a 400 for an outage.
-func namesSender(path, name string) bool {
+func isProbeLabel(path, name string) bool {
 	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
 
 // parameterAdvice returns the error hint for a parameter that the route does not take, or "" if the parameter can be
 // ignored.
-func adviceOn(name string, write bool) string {
+func parameterAdvice(name string, write bool) string {
 	name = strings.Map(func(r rune) rune {
 		if strings.ContainsRune("-_.[]?$ ", r) {
 			return -1

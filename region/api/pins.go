@@ -10,7 +10,7 @@ import (
 // is read.
 func (a *API) stays(key string) error {
 	if prefix, home := a.cfg.Topology().Pins.Find(key); home != "" && home != a.cfg.Region {
-		return pinnedTo(prefix, home)
+		return pinnedToProblem(prefix, home)
 	}
 	return nil
 }
@@ -23,8 +23,8 @@ func (a *API) refStays(ref region.Ref) error {
 	return a.stays(ref.Key)
 }
 
-func pinnedTo(prefix, home string) *problem {
-	p := pinned.because("Send the request to %s, to which keys with the prefix %s are pinned.", home, prefix)
+func pinnedToProblem(prefix, home string) *problem {
+	p := problemPinned.withDetail("Send the request to %s, to which keys with the prefix %s are pinned.", home, prefix)
 	p.prefix, p.home = prefix, home
 	return p
 }
@@ -32,10 +32,10 @@ func pinnedTo(prefix, home string) *problem {
 // pinProblem maps the errors about pinned keys to problems. It returns nil for other errors.
 func pinProblem(err error) *problem {
 	if errors.Is(err, region.ErrKept) {
-		return impossible.because("Leave out X-Ack: no other region may store this key.")
+		return problemInvalid.withDetail("Leave out X-Ack: no other region may store this key.")
 	}
 	if p := (*region.Pinned)(nil); errors.As(err, &p) {
-		return pinnedTo(p.Prefix, p.Home)
+		return pinnedToProblem(p.Prefix, p.Home)
 	}
 	return nil
 }
@@ -51,7 +51,7 @@ func (c *call) tellPins() {
 }
 
 func (c *call) getWorld() error {
-	return c.encode(struct {
+	return c.respondJSON(struct {
 		region.WorldStatus
 		Pins region.Pins `json:"pins,omitempty"`
 	}{c.api.World(), c.api.cfg.Topology().Pins})

@@ -15,61 +15,61 @@ import (
 
 // problemType is an RFC 9457 problem type. Its name is stable, and clients may depend on it. docs/problems.md lists all
 // types.
-type kind struct {
+type problemType struct {
 	status      int
 	name, title string
 }
 
 var (
-	malformed     = kind{400, "malformed", "The request is malformed"}
-	badKey        = kind{400, "bad-key", "The key is invalid"}
-	unauthorized  = kind{401, "unauthorized", "The request has no valid credentials"}
-	forbidden     = kind{403, "forbidden", "The role does not permit the request"}
-	crossOrigin   = kind{403, "cross-origin", "The request comes from another site"}
-	noRoute       = kind{404, "no-route", "There is no such route"}
-	absent        = kind{404, "absent", "Nothing is stored under this key"}
-	wrongMethod   = kind{405, "wrong-method", "The route has no such method"}
-	taken         = kind{409, "taken", "The handle is already claimed"}
-	erased        = kind{409, "erased", "The key is being erased"}
-	soldOut       = kind{409, "sold-out", "Too few units are left"}
-	outdated      = kind{409, "outdated", "The text has changed too much since that version"}
-	trimmed       = kind{410, "trimmed", "The log entries are no longer retained"}
-	tooSlow       = kind{408, "too-slow", "The request did not arrive in time"}
-	otherRegion   = kind{412, "other-region", "The request is for another region"}
-	gone          = kind{412, "gone", "The record does not exist"}
-	tooLarge      = kind{413, "too-large", "The request is too large"}
-	wrongType     = kind{415, "wrong-type", "The content type is not JSON"}
-	badEncoding   = kind{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
-	notOwner      = kind{421, "not-owner", "This region does not own the handle"}
-	otherReleaser = kind{421, "not-owner", "Another region releases stock"}
-	pinned        = kind{421, "pinned", "The key is pinned to another region"}
-	impossible    = kind{422, "impossible", "The request is well-formed but invalid"}
-	overflow      = kind{422, "overflow", "The counter would overflow"}
-	reused        = kind{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
-	rejected      = kind{422, "rejected", "The database refused the write"}
-	headTooLarge  = kind{431, "head-too-large", "The request line and headers are too large"}
-	internal      = kind{500, "internal", "The region had an internal error"}
-	busy          = kind{503, "busy", "Too many concurrent requests"}
-	unavailable   = kind{503, "unavailable", "The region's database is not available"}
-	undecided     = kind{503, "unavailable", "The region is not the leader for any handle"}
-	notReady      = kind{503, "not-ready", "The region is not ready"}
-	notYet        = kind{503, "unavailable", "The region cannot accept this write yet"} // "not-ready" would make routers fail over.
-	notCaughtUp   = kind{503, "not-caught-up", "The region has not applied what the client has seen"}
-	ownerAway     = kind{503, "owner-away", "The region that owns the handle is unavailable"}
-	reserved      = kind{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
-	rightsAway    = kind{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
-	unknown       = kind{504, "unknown-outcome", "The outcome is unknown"}
-	notConfirmed  = kind{504, "not-acknowledged", "The write was not acknowledged in time"}
+	problemMalformed        = problemType{400, "malformed", "The request is malformed"}
+	problemBadKey           = problemType{400, "bad-key", "The key is invalid"}
+	problemUnauthorized     = problemType{401, "unauthorized", "The request has no valid credentials"}
+	problemForbidden        = problemType{403, "forbidden", "The role does not permit the request"}
+	problemCrossOrigin      = problemType{403, "cross-origin", "The request comes from another site"}
+	problemNoRoute          = problemType{404, "no-route", "There is no such route"}
+	problemAbsent           = problemType{404, "absent", "Nothing is stored under this key"}
+	problemWrongMethod      = problemType{405, "wrong-method", "The route has no such method"}
+	problemHandleTaken      = problemType{409, "taken", "The handle is already claimed"}
+	problemErased           = problemType{409, "erased", "The key is being erased"}
+	problemSoldOut          = problemType{409, "sold-out", "Too few units are left"}
+	problemOutdatedEdit     = problemType{409, "outdated", "The text has changed too much since that version"}
+	problemLogTrimmed       = problemType{410, "trimmed", "The log entries are no longer retained"}
+	problemTooSlow          = problemType{408, "too-slow", "The request did not arrive in time"}
+	problemOtherRegion      = problemType{412, "other-region", "The request is for another region"}
+	problemRecordGone       = problemType{412, "gone", "The record does not exist"}
+	problemTooLarge         = problemType{413, "too-large", "The request is too large"}
+	problemContentType      = problemType{415, "wrong-type", "The content type is not JSON"}
+	problemBadEncoding      = problemType{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
+	problemNotOwner         = problemType{421, "not-owner", "This region does not own the handle"}
+	problemNotReleaser      = problemType{421, "not-owner", "Another region releases stock"}
+	problemPinned           = problemType{421, "pinned", "The key is pinned to another region"}
+	problemInvalid          = problemType{422, "impossible", "The request is well-formed but invalid"}
+	problemOverflow         = problemType{422, "overflow", "The counter would overflow"}
+	problemKeyReused        = problemType{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
+	problemRejected         = problemType{422, "rejected", "The database refused the write"}
+	problemHeadTooLarge     = problemType{431, "head-too-large", "The request line and headers are too large"}
+	problemInternal         = problemType{500, "internal", "The region had an internal error"}
+	problemBusy             = problemType{503, "busy", "Too many concurrent requests"}
+	problemUnavailable      = problemType{503, "unavailable", "The region's database is not available"}
+	undecided               = problemType{503, "unavailable", "The region is not the leader for any handle"}
+	problemNotReady         = problemType{503, "not-ready", "The region is not ready"}
+	problemNotYetWritable   = problemType{503, "unavailable", "The region cannot accept this write yet"} // "not-ready" would make routers fail over.
+	problemNotCaughtUp      = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}
+	problemOwnerUnavailable = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
+	problemHandleReserved   = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
+	rightsAway              = problemType{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
+	problemUnknownOutcome   = problemType{504, "unknown-outcome", "The outcome is unknown"}
+	problemNotAcknowledged  = problemType{504, "not-acknowledged", "The write was not acknowledged in time"}
 )
 
 // withDetail returns a problem of this type. The detail should be a sentence that says what the client can do.
-func (k kind) because(format string, args ...any) *problem {
-	return &problem{kind: k, detail: fmt.Sprintf(format, args...)}
+func (k problemType) withDetail(format string, args ...any) *problem {
+	return &problem{problemType: k, detail: fmt.Sprintf(format, args...)}
 }
 
 // problem is an RFC 9457 error response.
 type problem struct {
-	kind
+	problemType
 	detail string
 	// For a handle: the region that owns it, and its current claimant.
 	owner, claimant string
@@ -93,50 +93,50 @@ func (c *call) asProblem(err error) *problem {
 	}
 	switch {
 	case errors.Is(err, handles.ErrNotAcknowledged):
-		return notConfirmed.because("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
+		return problemNotAcknowledged.withDetail("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
 	case errors.Is(err, region.ErrUnknownOutcome):
-		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
+		return problemUnknownOutcome.withDetail("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case errors.Is(err, handles.ErrOwnerUnavailable):
-		return ownerAway.because("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
+		return problemOwnerUnavailable.withDetail("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
 	case errors.Is(err, handles.ErrNotOwner):
-		return notOwner.because("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
+		return problemNotOwner.withDetail("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
-		return unavailable.because("Nothing was written: try again in a second, here or in another region.")
+		return problemUnavailable.withDetail("Nothing was written: try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrLargeBatch):
-		return tooLarge.because("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntryBytes>>10-12)
+		return problemTooLarge.withDetail("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntryBytes>>10-12)
 	case errors.Is(err, region.ErrNotFound):
-		return gone.because("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
+		return problemRecordGone.withDetail("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrErased):
-		return erased.because("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
+		return problemErased.withDetail("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
-		return overflow.because("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
+		return problemOverflow.withDetail("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
 	case errors.Is(err, region.ErrIdempotencyKeyReused):
-		return reused.because("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
+		return problemKeyReused.withDetail("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
 	case errors.Is(err, region.ErrRejected):
-		return rejected.because("The database rejects this write: change the key or the value.")
+		return problemRejected.withDetail("The database rejects this write: change the key or the value.")
 	}
-	return c.unexpected(err)
+	return c.unexpectedProblem(err)
 }
 
-func (c *call) unexpected(err error) *problem {
+func (c *call) unexpectedProblem(err error) *problem {
 	interrupted := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	if !interrupted {
 		c.api.cfg.Logger.Error("request", c.trace.Attr(), c.routeAttr(), "err", err)
 	}
 	switch {
-	case c.op != nil && c.op.touch >= writeBatch:
-		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
+	case c.op != nil && c.op.kind >= kindBatch:
+		return problemUnknownOutcome.withDetail("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case interrupted:
-		return unavailable.because("The request took too long: try again in a second, here or in another region.")
+		return problemUnavailable.withDetail("The request took too long: try again in a second, here or in another region.")
 	default:
-		return internal.because("Try again, and check the region's log if the error persists.")
+		return problemInternal.withDetail("Try again, and check the region's log if the error persists.")
 	}
 }
 
 // fail responds with the problem for err. It replaces a streamed response that has not started yet.
 func (c *call) fail(err error) {
-	if c.streams {
-		c.streams = false
+	if c.streaming {
+		c.streaming = false
 		c.req.Response.Header.Del("X-Accel-Buffering")
 		c.req.Response.Header.Del("X-Pinned-To")
 	}
@@ -146,7 +146,7 @@ func (c *call) fail(err error) {
 	c.out = c.appendProblem(append(c.out[:0], '{'), p)
 	switch {
 	case p.text != nil:
-		c.out = c.appendWholeVersion(c.out)
+		c.out = c.appendExactVersion(c.out)
 	case c.version != nil:
 		c.out = c.appendVersion(c.out)
 	}
@@ -154,7 +154,7 @@ func (c *call) fail(err error) {
 	if p.status == http.StatusServiceUnavailable {
 		c.req.Response.Header.Set("Retry-After", "1")
 	}
-	c.send(p.status, problemJSON)
+	c.send(p.status, contentProblem)
 	httpserver.MarkRefused(c.req)
 }
 

@@ -9,75 +9,75 @@ import (
 )
 
 // maxReadBytes limits the response of POST /read.
-const maxRead = 8 << 20
+const maxReadBytes = 8 << 20
 
 // readRequestLine is one line of POST /read: the record to read, or the line's error.
-type asked struct {
+type readRequestLine struct {
 	region.Ref
 	err error
 }
 
 // postRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
-func (c *call) readTogether() error {
-	lines, err := c.askedLines()
+func (c *call) postRead() error {
+	lines, err := c.parseReadLines()
 	if err != nil {
 		return err
 	}
-	refs, err := c.rowsOf(lines)
+	refs, err := c.storedRefs(lines)
 	if err != nil {
 		return err
 	}
-	page, err := c.api.Reader.Read(c.ctx, refs, maxRead)
+	page, err := c.api.Reader.Read(c.ctx, refs, maxReadBytes)
 	if err != nil {
 		return err
 	}
-	c.at(page.Vector)
+	c.setVersion(page.Vector)
 	if page.More || !c.answerLines(lines, page.Items) {
 		c.version = nil // The error response has no data, and so no version vector.
-		return tooLarge.because("Read fewer records at once: the response would have more than %d bytes.", maxRead)
+		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxReadBytes)
 	}
-	c.send(http.StatusOK, lineJSON)
+	c.send(http.StatusOK, contentNDJSON)
 	return nil
 }
 
 // parseReadLines parses the non-blank lines of the body of POST /read.
-func (c *call) askedLines() (lines []asked, err error) {
-	for text := range bytes.Lines(c.raw) {
+func (c *call) parseReadLines() (lines []readRequestLine, err error) {
+	for text := range bytes.Lines(c.body) {
 		if text = bytes.TrimSpace(text); len(text) == 0 {
 			continue
 		}
 		if len(lines) == maxRecords {
-			return nil, tooLarge.because("Read at most %d records at once.", maxRecords)
+			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecords)
 		}
 		ref, err := parseRef(text)
-		lines = append(lines, asked{ref, cmp.Or(err, c.api.refStays(ref))})
+		lines = append(lines, readRequestLine{ref, cmp.Or(err, c.api.refStays(ref))})
 	}
 	if lines == nil {
-		return nil, malformed.because(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
+		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
 	}
 	return lines, nil
 }
 
 // ReadLineRef returns the record that a line of POST /read names. ok is false if the line is invalid.
-func RefIn(text []byte) (ref region.Ref, ok bool) {
+func ReadLineRef(text []byte) (ref region.Ref, ok bool) {
 	ref, err := parseRef(text)
 	return ref, err == nil
 }
 
 func parseRef(text []byte) (ref region.Ref, err error) {
-	doc, err := lineDocument(nil, text)
+	doc, err := compactLine(nil, text)
 	if err != nil {
 		return ref, err
 	}
-	in, err := read(doc, "class", "key")
+	in, err := parseObject(doc, "class", "key")
 	if err != nil {
 		return ref, err
 	}
-	class, _ := nameIn(in[0])
+	class, _ := unquoteName(in[0])
 	if region.ClassNamed(class) == 0 {
-		return ref, impossible.because(`Send "class" as one of %v.`, region.Classes())
+		return ref, problemInvalid.withDetail(`Send "class" as one of %v.`, region.Classes())
 	}
-	key, _ := nameIn(in[1])
+	key, _ := unquoteName(in[1])
 	if err := checkKey(key); err != nil {
 		return ref, err
 	}
@@ -85,7 +85,7 @@ func parseRef(text []byte) (ref region.Ref, err error) {
 }
 
 // storedRefs returns the records of the valid lines, with each handle name resolved to its stored form.
-func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
+func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error) {
 	for _, l := range lines {
 		if l.err != nil {
 			continue
@@ -102,7 +102,7 @@ func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
 
 // encodeReadResults writes the response to c.out, and reports whether it is within maxReadBytes. items has one element
 // per valid line.
-func (c *call) answerLines(lines []asked, items []region.Item) bool {
+func (c *call) answerLines(lines []readRequestLine, items []region.Item) bool {
 	c.out = c.out[:0]
 	now := c.api.Positions.WorldClock()
 	for i := range items {
@@ -114,17 +114,17 @@ func (c *call) answerLines(lines []asked, items []region.Item) bool {
 		var item *region.Item
 		if l.err == nil {
 			if item, items = &items[0], items[1:]; !item.Exists {
-				l.err = c.missing(item.Ref)
+				l.err = c.absentProblem(item.Ref)
 			}
 		}
-		if c.out = c.appendLine(c.out, l, item); len(c.out) > maxRead {
+		if c.out = c.appendLine(c.out, l, item); len(c.out) > maxReadBytes {
 			return false
 		}
 	}
 	return true
 }
 
-func (c *call) appendLine(b []byte, l asked, item *region.Item) []byte {
+func (c *call) appendLine(b []byte, l readRequestLine, item *region.Item) []byte {
 	if b = append(b, '{'); l.err != nil {
 		b = c.appendProblem(b, c.asProblem(l.err))
 	} else {

@@ -12,11 +12,11 @@ import (
 // batch.
 func (c *call) reserve() error {
 	return answerPeer(c, func(wishes handles.Wishes) (any, error) {
-		unfit := func(w handles.Wish) bool { return !isText(w.Name) || !isText(w.Claimant) }
-		if !isText(string(wishes.Batch)) || len(wishes.Intents) > region.MaxBatchLines || slices.ContainsFunc(wishes.Intents, unfit) {
-			return nil, impossible.because("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxText)
+		unfit := func(w handles.Wish) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
+		if !isValidName(string(wishes.Batch)) || len(wishes.Intents) > region.MaxBatchLines || slices.ContainsFunc(wishes.Intents, unfit) {
+			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxNameBytes)
 		}
-		return c.api.Handles.Reserve(c.ctx, wishes, c.cond.ackWait), nil
+		return c.api.Handles.Reserve(c.ctx, wishes, c.options.ackWait), nil
 	})
 }
 
@@ -36,21 +36,21 @@ func (c *call) settle() error {
 func answerPeer[T any](c *call, answer func(T) (any, error)) error {
 	if to := string(c.req.QueryArgs().Peek("to")); to != "" && to != c.api.cfg.Region {
 		if c.req.Request.Header.Peek(handles.OnwardHeader) == nil {
-			return otherRegion.because("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
+			return problemOtherRegion.withDetail("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
 		}
-		reply, err := c.api.Handles.Send(c.ctx, c.forwarded(true), to)
+		reply, err := c.api.Handles.Send(c.ctx, c.forwardedRequest(true), to)
 		if err == nil {
 			c.relay(reply, "Content-Type")
 		}
 		return err
 	}
 	var in T
-	if err := json.Unmarshal(c.raw, &in); err != nil {
-		return malformed.because("Only regions use this route. To claim handles or take stock together with other writes, send a batch with ?atomic=true.")
+	if err := json.Unmarshal(c.body, &in); err != nil {
+		return problemMalformed.withDetail("Only regions use this route. To claim handles or take stock together with other writes, send a batch with ?atomic=true.")
 	}
 	out, err := answer(in)
 	if err != nil {
 		return err
 	}
-	return c.encode(out)
+	return c.respondJSON(out)
 }

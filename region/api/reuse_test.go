@@ -43,7 +43,7 @@ func (h *hoarder) Profile(ctx context.Context, key string) (string, bool, error)
 // was made of a request must not change with it.
 func TestAPI_NothingIsSharedWithTheNextRequest(t *testing.T) {
 	h := &hoarder{Region: fakeregion.New("us")}
-	base := listen(t, build(t, h.Region, api.Config{}, func(p *api.Parts) { p.Writer, p.Reader = h, h }))
+	base := listen(t, build(t, h.Region, api.Config{}, func(p *api.Backends) { p.Writer, p.Reader = h, h }))
 	const clients, requests = 8, 40
 	var sent sync.WaitGroup
 	for client := range clients {

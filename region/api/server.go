@@ -20,9 +20,9 @@ const drainTime = 2 * time.Second
 func (a *API) Run(ctx context.Context, l net.Listener) error {
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()
-	a.deadlines, a.serving = newDeadlines(calls), ctx
+	a.deadlines, a.serving = newDeadlineCache(calls), ctx
 	server := httpserver.Server{
-		Answer: a.Answer, Refuse: a.refuse, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
+		Answer: a.Answer, Refuse: a.rejectUnreadable, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
 		HeaderTimeout: a.cfg.HeadTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
 		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: drainTime, MemoryBudget: httpserver.DefaultMemoryBudget, Log: a.cfg.Logger,
 	}
@@ -30,22 +30,22 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 }
 
 // rejectUnreadable responds to input that the server could not read as an HTTP request.
-func (a *API) refuse(req *fasthttp.RequestCtx, err error) {
-	c := a.begin(req, time.Now())
-	c.fail(unreadable(err))
+func (a *API) rejectUnreadable(req *fasthttp.RequestCtx, err error) {
+	c := a.beginCall(req, time.Now())
+	c.fail(readErrorProblem(err))
 	c.end(false)
 }
 
 // readErrorProblem maps an error from reading a request to a problem.
-func unreadable(err error) *problem {
+func readErrorProblem(err error) *problem {
 	if small := (*fasthttp.ErrSmallBuffer)(nil); errors.As(err, &small) {
-		return headTooLarge.because("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)
+		return problemHeadTooLarge.withDetail("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)
 	}
 	if errors.Is(err, httpserver.ErrTooManyConns) {
-		return busy.because("Nothing was done: the region has too many connections. Try again in a second, here or in another region.")
+		return problemBusy.withDetail("Nothing was done: the region has too many connections. Try again in a second, here or in another region.")
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return tooSlow.because("Send the request again on a new connection, without pauses and at 1 KiB/s at least.")
+		return problemTooSlow.withDetail("Send the request again on a new connection, without pauses and at 1 KiB/s at least.")
 	}
-	return malformed.because("Send a whole HTTP/1.1 request: %.200v.", err)
+	return problemMalformed.withDetail("Send a whole HTTP/1.1 request: %.200v.", err)
 }

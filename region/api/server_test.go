@@ -57,7 +57,7 @@ func TestServer_SlowClients(t *testing.T) {
 func TestServer_SteadySenders(t *testing.T) {
 	cfg := api.Config{BodyTimeout: 500 * time.Millisecond, Timeout: time.Millisecond}
 	m := fakeregion.New("us")
-	base := listen(t, build(t, m, cfg, func(p *api.Parts) { p.Writer = punctual{m} }))
+	base := listen(t, build(t, m, cfg, func(p *api.Backends) { p.Writer = punctual{m} }))
 	for part, status := range map[int]int{100: 200, 1: 408} {
 		t.Run(fmt.Sprint(part), func(t *testing.T) {
 			t.Parallel()
@@ -88,7 +88,7 @@ func (p punctual) Do(ctx context.Context, w region.Write) (region.Result, error)
 
 // Who goes on reading gets the whole of a large response.
 func TestServer_SteadyReader(t *testing.T) {
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 2 * time.Second}, func(*api.Parts) {}))
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 2 * time.Second}, func(*api.Backends) {}))
 	const fields, length = 50, 60_000
 	for i := range fields {
 		resp, body := ask(t, base, "PATCH /prefs/a", fmt.Sprintf(`{"%d":"%0*d"}`, i, length, i), "Prefer", "return=minimal")
@@ -170,7 +170,7 @@ func TestServer_StopIsBounded(t *testing.T) {
 func TestServer_Panic(t *testing.T) {
 	for do, want := range map[string]string{"GET /counter/a": `"/problems/internal"`, "POST /counter/a/incr": `"/problems/unknown-outcome"`} {
 		m := panicking{fakeregion.New("us")}
-		base := listen(t, build(t, m.Region, api.Config{}, func(p *api.Parts) { p.Reader, p.Writer = m, m }))
+		base := listen(t, build(t, m.Region, api.Config{}, func(p *api.Backends) { p.Reader, p.Writer = m, m }))
 		for range 3 {
 			if _, body := ask(t, base, do, ""); !strings.Contains(body, want) {
 				t.Errorf("%s: got %s, want %s", do, body, want)
@@ -232,7 +232,7 @@ func (c *crowded) Accept() (net.Conn, error) {
 // A database that says nothing holds no peer's request for ever, nor its place (I4, I13).
 func TestServer_PeersDoNotWaitForEver(t *testing.T) {
 	limit := 100 * time.Millisecond
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{Timeout: limit, ChunkTimeout: limit}, func(p *api.Parts) {
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{Timeout: limit, ChunkTimeout: limit}, func(p *api.Backends) {
 		p.Log = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.EncodedEntry, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()

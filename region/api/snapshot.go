@@ -12,7 +12,7 @@ import (
 
 // maxSnapshotTransfers limits how many snapshots are sent at once. Each holds a transaction open, which keeps vacuum
 // from removing dead rows.
-const maxDonations = 2
+const maxSnapshotTransfers = 2
 
 // getSnapshot streams the region's whole state to the peer named by ?for=. It works even if the region is not ready,
 // because two regions that each lack the other's logs need each other's snapshot.
@@ -23,100 +23,100 @@ func (c *call) getSnapshot() error {
 	}
 	peer := query.Get("for")
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {
-		return malformed.because("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
+		return problemMalformed.withDetail("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
 	}
 	if c.caller.Region != "" && !c.caller.Is(peer) {
-		return c.turnAway(c.api.cfg.Trust.Forbid("Set ?for= to the region that the client certificate names."))
+		return c.authProblem(c.api.cfg.Trust.Forbid("Set ?for= to the region that the client certificate names."))
 	}
 	if c.req.IsHead() {
-		c.head(http.StatusOK, binary)
+		c.setHeaders(http.StatusOK, contentBinary)
 		return nil
 	}
 	select {
-	case c.api.donations <- struct{}{}:
-		return c.donate(peer)
+	case c.api.snapshotSlots <- struct{}{}:
+		return c.sendSnapshot(peer)
 	default:
-		c.api.metrics.refused.Inc()
-		return busy.because("Ask another region, or this one later: it is sending its snapshot to %d others.", maxDonations)
+		c.api.metrics.snapshotsRefused.Inc()
+		return problemBusy.withDetail("Ask another region, or this one later: it is sending its snapshot to %d others.", maxSnapshotTransfers)
 	}
 }
 
 // snapshotTransfer streams a snapshot to a peer in chunks.
-type donation struct {
+type snapshotTransfer struct {
 	*call
-	next  func() ([]byte, error, bool)
-	stop  func()
-	slow  *time.Timer // cancels the transfer if the database takes too long for a chunk
-	log   *slog.Logger
-	bytes int
+	next       func() ([]byte, error, bool)
+	stop       func()
+	chunkTimer *time.Timer // cancels the transfer if the database takes too long for a chunk
+	log        *slog.Logger
+	bytes      int
 }
 
 // sendSnapshot streams a snapshot to peer. It produces the first chunk before sending the headers, so that an early
 // failure becomes an error response.
-func (c *call) donate(peer string) error {
+func (c *call) sendSnapshot(peer string) error {
 	ctx, cancel := context.WithCancel(c.ctx)
-	d := donation{call: c, log: c.api.cfg.Logger.With("peer", peer), slow: time.AfterFunc(c.api.cfg.ChunkTimeout, cancel)}
+	d := snapshotTransfer{call: c, log: c.api.cfg.Logger.With("peer", peer), chunkTimer: time.AfterFunc(c.api.cfg.ChunkTimeout, cancel)}
 	d.next, d.stop = iter.Pull2(func(yield func([]byte, error) bool) {
-		if err := c.api.Snapshot(ctx, peer, chunks(yield)); err != nil {
+		if err := c.api.Snapshot(ctx, peer, yieldWriter(yield)); err != nil {
 			yield(nil, err)
 		}
 	})
-	c.api.metrics.donating.Inc()
-	c.release = d.close
-	first, err, _ := d.chunk()
+	c.api.metrics.snapshotsActive.Inc()
+	c.cleanup = d.close
+	first, err, _ := d.nextChunk()
 	if err != nil {
-		c.api.metrics.refused.Inc()
+		c.api.metrics.snapshotsRefused.Inc()
 		return err
 	}
-	c.head(http.StatusOK, binary)
+	c.setHeaders(http.StatusOK, contentBinary)
 	c.stream(func(w io.Writer) error { return d.send(w, first) })
 	return nil
 }
 
 // nextChunk returns the next chunk of the snapshot, waiting at most ChunkTimeout.
-func (d *donation) chunk() ([]byte, error, bool) {
-	d.slow.Reset(d.api.cfg.ChunkTimeout)
-	defer d.slow.Stop()
+func (d *snapshotTransfer) nextChunk() ([]byte, error, bool) {
+	d.chunkTimer.Reset(d.api.cfg.ChunkTimeout)
+	defer d.chunkTimer.Stop()
 	return d.next()
 }
 
-func (d *donation) close() {
+func (d *snapshotTransfer) close() {
 	d.stop()
-	d.api.metrics.donating.Dec()
-	<-d.api.donations
+	d.api.metrics.snapshotsActive.Dec()
+	<-d.api.snapshotSlots
 }
 
 // send writes chunk and all following chunks to w. Timeouts apply per chunk, not to the whole snapshot. An error closes
 // the connection, so that the peer notices the failure.
-func (d *donation) send(w io.Writer, chunk []byte) (err error) {
+func (d *snapshotTransfer) send(w io.Writer, chunk []byte) (err error) {
 	for more := true; more && err == nil; {
 		if err = d.write(w, chunk); err == nil {
-			chunk, err, more = d.chunk()
+			chunk, err, more = d.nextChunk()
 		}
 	}
 	m, took := d.api.metrics, time.Since(d.start).Round(time.Millisecond)
 	if err != nil {
-		m.broken.Inc()
+		m.snapshotsAborted.Inc()
 		d.log.Warn("snapshot aborted; the peer will request another", "bytes", d.bytes, "took", took, "err", err)
 		return err
 	}
-	m.sent.Inc()
+	m.snapshotsSent.Inc()
 	d.log.Info("snapshot sent", "bytes", d.bytes, "took", took)
 	return nil
 }
 
-func (d *donation) write(w io.Writer, chunk []byte) error {
+func (d *snapshotTransfer) write(w io.Writer, chunk []byte) error {
 	n, err := w.Write(chunk)
 	d.bytes += n
-	d.api.metrics.donated.Add(float64(n))
+	d.api.metrics.snapshotBytes.Add(float64(n))
 	return err
 }
 
 // yieldWriter adapts an iterator's yield function to io.Writer.
-type chunks func([]byte, error) bool
+type yieldWriter func([]byte, error) bool
 
 // Write implements io.Writer.
-func (yield chunks) Write(chunk []byte) (int, error) {
+func (yield yieldWriter) Write(chunk []byte) (int, error) {
 	if !yield(chunk, nil) {
 		return 0, io.ErrClosedPipe // The transfer has stopped.
 	}

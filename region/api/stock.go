@@ -18,7 +18,7 @@ func (c *call) getStock() error {
 		return err
 	}
 	c.out = c.appendStock(appendString(append(c.out[:0], `{"key":`...), c.key), stock)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // appendStock appends the JSON members of a stock: its totals, and the sellable and frozen units of each region.
@@ -49,29 +49,29 @@ func appendLevel(b []byte, l region.StockLevel) []byte {
 
 // changeStock adds, takes or releases the number of units given in the body.
 func (c *call) changeStock(op region.Op) (err error) {
-	if c.cond.expires != "" || c.cond.mustExist {
-		return malformed.because("Leave out X-Expires and If-Match: a stock does not expire.")
+	if c.options.expires != "" || c.options.mustExist {
+		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
 	}
 	w := region.Write{Op: op, Key: c.key}
 	if w.By, err = c.readPieces(op); err != nil {
 		return err
 	}
 	var result region.Result
-	err = c.api.Rights.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.cond.ackWait), func() (err error) {
+	err = c.api.Rights.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackWait), func() (err error) {
 		result, err = c.commitLocally(w)
 		return err
 	})
 	if err == nil {
-		err = c.waitFor(&result)
+		err = c.waitForAck(&result)
 	}
 	if err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
 	c.out = appendLevel(appendString(append(c.out[:0], `{"key":`...), c.key), region.ParseStockLevel(result.Value))
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 func (c *call) readPieces(op region.Op) (n int64, err error) {
@@ -81,22 +81,22 @@ func (c *call) readPieces(op region.Op) (n int64, err error) {
 	}
 	switch {
 	case op != region.ReleaseStock:
-	case !given(in[0]):
-		return 0, impossible.because(`Send "by": how many of the frozen units you have counted. It may be 0.`)
+	case !isSet(in[0]):
+		return 0, problemInvalid.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
 	case string(in[0]) == "0":
 		return 0, nil
 	}
 	if n, err = pieces(in[0]); err != nil && op == region.ReleaseStock {
-		return 0, impossible.because(`Send "by" as a whole number from 0 to the number of frozen units.`)
+		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
 }
 
 // parseUnits parses the member "by" of a stock write.
 func pieces(raw []byte) (int64, error) {
-	n, err := step(raw)
+	n, err := parseAmount(raw)
 	if err != nil || n < 1 || n > region.MaxPieces {
-		return 0, impossible.because(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxPieces))
+		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxPieces))
 	}
 	return n, nil
 }
@@ -105,37 +105,37 @@ func pieces(raw []byte) (int64, error) {
 // key's home.
 func (c *call) releaseStock() error {
 	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.Keep(region.Stock, c.key) {
-		p := otherReleaser.because("Send the request to %s, or use pangea stock release.", by)
+		p := problemNotReleaser.withDetail("Send the request to %s, or use pangea stock release.", by)
 		p.owner = by
 		return p
 	}
 	err := c.changeStock(region.ReleaseStock)
 	if later, ok := errors.AsType[*region.RetryLaterError](err); ok {
-		return notYet.because("Nothing was released: %s. Repeat it here later.", later.Reason)
+		return problemNotYetWritable.withDetail("Nothing was released: %s. Repeat it here later.", later.Reason)
 	}
 	return err
 }
 
 // freeze serves POST /freeze, which freezes the region's escrow account and opens an empty one.
 func (c *call) freeze() error {
-	if c.cond.expires != "" || c.cond.mustExist || c.hasBody() {
-		return malformed.because("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
+	if c.options.expires != "" || c.options.mustExist || c.hasBody() {
+		return problemMalformed.withDetail("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
 	}
 	till, err := c.api.Freeze(c.ctx)
 	if err != nil {
 		return err
 	}
-	return c.encode(map[string]string{"region": c.api.cfg.Region, "frozen_till": till.String()})
+	return c.respondJSON(map[string]string{"region": c.api.cfg.Region, "frozen_till": till.String()})
 }
 
 // transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
-func (c *call) give() error {
+func (c *call) transferStock() error {
 	return answerPeer(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
 		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
-			return nil, impossible.because("Only regions use this route, for their own escrow account and a key that is not pinned.")
+			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Rights.GrantTransfer(c.ctx, q, c.api.Writer.Do)
 	})
@@ -144,7 +144,7 @@ func (c *call) give() error {
 // stockProblem maps the errors about insufficient stock to problems. It returns nil for other errors.
 func stockProblem(err error) *problem {
 	if errors.Is(err, region.ErrNotFrozen) {
-		return impossible.because("Nothing was written, as %v. Release at most these, and add any others.", err)
+		return problemInvalid.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
 	s, ok := errors.AsType[*region.ShortageError](err)
 	if !ok {
@@ -153,11 +153,11 @@ func stockProblem(err error) *problem {
 	var p *problem
 	switch {
 	case s.SoldOut():
-		p = soldOut.because("Nothing was taken: %d units are left, as far as this region knows.", s.Left)
+		p = problemSoldOut.withDetail("Nothing was taken: %d units are left, as far as this region knows.", s.Left)
 	case s.NeedsFrozen():
-		p = rightsAway.because("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
+		p = rightsAway.withDetail("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
 	default:
-		p = rightsAway.because("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
+		p = rightsAway.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
 	}
 	if p.level = &s.StockLevel; !s.SoldOut() {
 		p.region = s.Region

@@ -10,7 +10,7 @@ import (
 
 // bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it ends the
 // call.
-type stream struct {
+type bodyStream struct {
 	*call
 	write    func(io.Writer) error
 	panicked bool
@@ -19,12 +19,12 @@ type stream struct {
 // stream responds with the output of write, flushing after each Write. If write fails, the connection is closed, so
 // that the client notices the truncation.
 func (c *call) stream(write func(io.Writer) error) {
-	c.streams = true
-	c.req.Response.SetBodyStream(&stream{call: c, write: write}, -1)
+	c.streaming = true
+	c.req.Response.SetBodyStream(&bodyStream{call: c, write: write}, -1)
 }
 
 // streamOrBuffer is like stream, but buffers the whole response for HTTP/1.0 clients, which lack chunked encoding.
-func (c *call) parts(write func(io.Writer) error) error {
+func (c *call) streamOrBuffer(write func(io.Writer) error) error {
 	if c.req.Request.Header.IsHTTP11() {
 		c.stream(write)
 		return nil
@@ -38,7 +38,7 @@ func (c *call) parts(write func(io.Writer) error) error {
 }
 
 // WriteTo implements io.WriterTo. A panic breaks this one connection.
-func (s *stream) WriteTo(w io.Writer) (n int64, err error) {
+func (s *bodyStream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
@@ -49,14 +49,14 @@ func (s *stream) WriteTo(w io.Writer) (n int64, err error) {
 }
 
 // SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
-func (s *stream) SupportsBodyWriteTo() bool { return true }
+func (s *bodyStream) SupportsBodyWriteTo() bool { return true }
 
-func (s *stream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
+func (s *bodyStream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
 // Close implements io.Closer. The server calls it after the body was sent, has failed, or was replaced by an error
 // response.
-func (s *stream) Close() error {
-	if s.streams {
+func (s *bodyStream) Close() error {
+	if s.streaming {
 		s.end(s.panicked)
 	}
 	return nil

@@ -19,23 +19,23 @@ func (c *call) getText() error {
 	if err != nil {
 		return err
 	}
-	c.open("key", "text")
+	c.beginObject("key", "text")
 	c.out = appendString(c.out, value)
-	c.out = append(c.appendWholeVersion(c.out), '}')
-	c.send(http.StatusOK, plainJSON)
+	c.out = append(c.appendExactVersion(c.out), '}')
+	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
 // appendExactVersion is like appendVersion, but never shortens the vector. A text edit must name the exact version that
 // the client saw.
-func (c *call) appendWholeVersion(b []byte) []byte {
+func (c *call) appendExactVersion(b []byte) []byte {
 	return append(append(append(b, `,"version_vector":"`...), c.version.vector.String()...), '"')
 }
 
 // appendVersionOf appends the member "version_vector": exact for texts, and possibly shortened for other classes.
 func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 	if class == region.Text {
-		return c.appendWholeVersion(b)
+		return c.appendExactVersion(b)
 	}
 	return c.appendVersion(b)
 }
@@ -45,7 +45,7 @@ func (c *call) readText() (string, error) {
 	return unlessEnded(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
 		if err == nil && !c.version.vector.Covers(at) { // A vector that covers at is exact already, because its further entries do not edit this text.
-			c.at(at)
+			c.setVersion(at)
 		}
 		return value, value != "", err
 	})
@@ -56,7 +56,7 @@ func (c *call) spliceText() (err error) {
 	if err != nil {
 		return err
 	}
-	w, err := splice(in[0], in[1], in[2], in[3])
+	w, err := parseSplice(in[0], in[1], in[2], in[3])
 	if err != nil {
 		return err
 	}
@@ -66,9 +66,9 @@ func (c *call) spliceText() (err error) {
 // appendText commits an edit that appends chars, a JSON string, to the text.
 func (c *call) appendText(letters []byte) error {
 	if len(letters) > region.MaxEditBytes {
-		return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
+		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
-	w, err := splice(nil, nil, letters, nil)
+	w, err := parseSplice(nil, nil, letters, nil)
 	if err != nil {
 		return err
 	}
@@ -76,66 +76,66 @@ func (c *call) appendText(letters []byte) error {
 }
 
 func (c *call) editText(w region.Write) error {
-	c.cond.min = w.Seen
-	if err := c.catchUp(); err != nil {
+	c.options.minVector = w.Seen
+	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
 	switch _, err := c.commit(w); {
 	case errors.Is(err, text.ErrSeen):
-		return c.tooOld()
+		return c.outdatedEditProblem()
 	case err != nil:
 		return err
-	case c.cond.minimal:
-		return c.done()
+	case c.options.minimal:
+		return c.respondMinimal()
 	}
-	return c.afterCommit(c.getText())
+	return c.readBackProblem(c.getText())
 }
 
 // outdatedEditProblem returns the problem for an edit whose base version was garbage-collected. The problem includes
 // the current text.
-func (c *call) tooOld() error {
-	c.at(c.api.Positions.Vector())
+func (c *call) outdatedEditProblem() error {
+	c.setVersion(c.api.Positions.Vector())
 	value, err := c.readText()
 	if err != nil {
 		return err
 	}
-	p := outdated.because("Nothing was written: redo the edit on this text, and send its version_vector as seen.")
+	p := problemOutdatedEdit.withDetail("Nothing was written: redo the edit on this text, and send its version_vector as seen.")
 	p.text = &value
 	return p
 }
 
 // parseSplice builds a text edit from the raw JSON members of a request.
-func splice(at, remove, insert, seen []byte) (w region.Write, err error) {
+func parseSplice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
-	if w.Text.At, err = place("at", at, region.EndOfText); err != nil {
+	if w.Text.At, err = parseCharCount("at", at, region.EndOfText); err != nil {
 		return w, err
 	}
-	if w.Text.Remove, err = place("delete", remove, 0); err != nil {
+	if w.Text.Remove, err = parseCharCount("delete", remove, 0); err != nil {
 		return w, err
 	}
 	if insert != nil {
 		letters, err := jsontext.AppendUnquote(nil, insert)
 		if w.Value = string(letters); err != nil || strings.ContainsRune(w.Value, 0) {
-			return w, impossible.because(`Send "insert" as a string without the character U+0000.`)
+			return w, problemInvalid.withDetail(`Send "insert" as a string without the character U+0000.`)
 		}
 	}
 	if seen != nil {
 		vector, _ := jsontext.AppendUnquote(nil, seen)
 		if w.Seen, err = crdt.ParseVector(string(vector)); err != nil {
-			return w, impossible.because(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
+			return w, problemInvalid.withDetail(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
 		}
 	}
 	return w, nil
 }
 
 // parseCharCount parses a position or length in characters. It returns fallback if the member is absent.
-func place(name string, raw []byte, otherwise int) (int, error) {
+func parseCharCount(name string, raw []byte, fallback int) (int, error) {
 	if raw == nil {
-		return otherwise, nil
+		return fallback, nil
 	}
-	n, ok := integer(raw)
+	n, ok := parseInteger(raw)
 	if !ok || n < 0 || n > math.MaxInt32 {
-		return 0, impossible.because(`Send %q as a number of characters (code points), 0 or more.`, name)
+		return 0, problemInvalid.withDetail(`Send %q as a number of characters (code points), 0 or more.`, name)
 	}
 	return int(n), nil
 }
@@ -145,13 +145,13 @@ func editProblem(err error) *problem {
 	later := (*region.RetryLaterError)(nil)
 	switch {
 	case errors.As(err, &later):
-		return notYet.because("Nothing was written: %s. Try again later, or another region.", later.Reason)
+		return problemNotYetWritable.withDetail("Nothing was written: %s. Try again later, or another region.", later.Reason)
 	case errors.Is(err, text.ErrPlace):
-		return impossible.because("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
+		return problemInvalid.withDetail("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
 	case errors.Is(err, text.ErrSeen):
-		return outdated.because("Nothing was written: read the text again, and redo the edit on that version.")
+		return problemOutdatedEdit.withDetail("Nothing was written: read the text again, and redo the edit on that version.")
 	case errors.Is(err, region.ErrEditTooLarge):
-		return tooLarge.because("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxTextChars, state.MaxRemovedRanges)
+		return problemTooLarge.withDetail("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxTextChars, state.MaxRemovedRanges)
 	}
 	return nil
 }

@@ -28,9 +28,9 @@ func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error)
 	case err != nil:
 		return Ticket{}, err
 	case after != "":
-		return Ticket{}, malformed.because("Send only ?prefix= here, and append &after= to the URL in the response.")
+		return Ticket{}, problemMalformed.withDetail("Send only ?prefix= here, and append &after= to the URL in the response.")
 	case t.Secures() && len(authorization) == 0:
-		return Ticket{}, malformed.because("Send a token in Authorization, because a ticket is signed with it.")
+		return Ticket{}, problemMalformed.withDetail("Send a token in Authorization, because a ticket is signed with it.")
 	case t.Secures():
 		query.Set("ticket", trust.Ticket(authorization, prefixes, expires))
 	}
@@ -42,7 +42,7 @@ func (c *call) getTicket() error {
 	if err != nil {
 		return err
 	}
-	return c.encode(ticket)
+	return c.respondJSON(ticket)
 }
 
 // Admit authorizes a request. A change feed request with a ticket in its URI is authorized by that ticket, and any

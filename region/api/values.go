@@ -14,26 +14,26 @@ func (c *call) getProfile() error {
 		return err
 	}
 	if value == "" { // Valid JSON is never empty, so the profile is absent.
-		return c.missing(region.Ref{Class: region.Profile, Key: c.key})
+		return c.absentProblem(region.Ref{Class: region.Profile, Key: c.key})
 	}
-	return c.value(value)
+	return c.respondValue(value)
 }
 
 func (c *call) putProfile() (err error) {
-	if c.doc, err = document(c.doc, c.raw); err != nil {
+	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return err
 	}
-	return c.replaceProfile(string(c.doc))
+	return c.replaceProfile(string(c.compactBody))
 }
 
 func (c *call) replaceProfile(value string) error {
 	if _, err := c.commit(region.Write{Op: region.PutProfile, Value: value}); err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
-	return c.value(value)
+	return c.respondValue(value)
 }
 
 func (c *call) getCounter() error {
@@ -44,7 +44,7 @@ func (c *call) getCounter() error {
 	if err != nil {
 		return err
 	}
-	return c.count(cmp.Or(value, "0"))
+	return c.respondCount(cmp.Or(value, "0"))
 }
 
 // addToCounter adds the amount in the request body, multiplied by sign, to the counter.
@@ -53,7 +53,7 @@ func (c *call) addToCounter(sign int64) (err error) {
 	if err != nil {
 		return err
 	}
-	by, err := step(in[0])
+	by, err := parseAmount(in[0])
 	if err != nil {
 		return err
 	}
@@ -61,10 +61,10 @@ func (c *call) addToCounter(sign int64) (err error) {
 	if err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
-	return c.count(result.Value)
+	return c.respondCount(result.Value)
 }
 
 func (c *call) changeTags(op region.Op) error {
@@ -75,10 +75,10 @@ func (c *call) changeTags(op region.Op) error {
 	if _, err := c.commit(region.Write{Op: op, Member: tag}); err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
-	return c.afterCommit(c.getTags())
+	return c.readBackProblem(c.getTags())
 }
 
 // getTags responds with the current tags, which are at least as new as c.version.
@@ -90,23 +90,23 @@ func (c *call) getTags() error {
 	if err != nil {
 		return err
 	}
-	c.open("key", "tags")
+	c.beginObject("key", "tags")
 	c.out = appendTags(c.out, tags)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
-func (c *call) getPrefs() error { return c.prefs(true) }
+func (c *call) getPrefs() error { return c.respondPrefs(true) }
 
 func (c *call) patchPrefs() (err error) {
-	if c.doc, err = document(c.doc, c.raw); err != nil {
+	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return err
 	}
-	fields, err := patch(c.doc)
+	fields, err := parsePatch(c.compactBody)
 	if err != nil {
 		return err
 	}
 	if isMergePatch(c.req.Request.Header.ContentType()) {
-		if err := mergesShallow(fields); err != nil {
+		if err := checkShallowPatch(fields); err != nil {
 			return err
 		}
 	}
@@ -117,15 +117,15 @@ func (c *call) changePrefs(fields []region.Field) error {
 	if _, err := c.commit(region.Write{Op: region.PatchPrefs, Fields: fields}); err != nil {
 		return err
 	}
-	if c.cond.minimal {
-		return c.done()
+	if c.options.minimal {
+		return c.respondMinimal()
 	}
-	return c.afterCommit(c.prefs(false))
+	return c.readBackProblem(c.respondPrefs(false))
 }
 
 // respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
 // absent record is returned as an empty object, because a patch may leave no fields.
-func (c *call) prefs(mustExist bool) error {
+func (c *call) respondPrefs(mustExist bool) error {
 	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
 		return item, item.Exists, err
@@ -134,21 +134,21 @@ func (c *call) prefs(mustExist bool) error {
 		return err
 	}
 	if !item.Exists && mustExist {
-		return c.missing(region.Ref{Class: region.Prefs, Key: c.key})
+		return c.absentProblem(region.Ref{Class: region.Prefs, Key: c.key})
 	}
-	c.open("key", "value")
+	c.beginObject("key", "value")
 	c.out = appendFields(c.out, item.Parts)
-	return c.finish(http.StatusOK)
+	return c.finishObject(http.StatusOK)
 }
 
 // readBackProblem converts a failure to read a record back after a committed write into a 504. Any other error status
 // would wrongly promise that nothing was written.
-func (c *call) afterCommit(err error) error {
-	if err == nil && c.outdated() {
+func (c *call) readBackProblem(err error) error {
+	if err == nil && c.rolledBack() {
 		err = errors.New("the region's database was rolled back")
 	}
 	if err == nil {
 		return nil
 	}
-	return unknown.because("The write took effect but could not be read back (%v): read the key.", err)
+	return problemUnknownOutcome.withDetail("The write took effect but could not be read back (%v): read the key.", err)
 }

@@ -13,7 +13,7 @@ import (
 // What is exported is of the last digest only, exact, and changes with each of its parts
 // (I7).
 func TestCompared_TellsDigestsApart(t *testing.T) {
-	c := newCompared()
+	c := newDigestCollector()
 	if n := testutil.CollectAndCount(c); n != 0 {
 		t.Errorf("%d series before any digest", n)
 	}

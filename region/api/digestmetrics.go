@@ -13,13 +13,13 @@ import (
 
 // digestCollector exports the most recently requested digest as metrics, so that monitoring can compare regions (I7). A
 // scrape never computes a digest, because that reads every row.
-type compared struct {
+type digestCollector struct {
 	last           atomic.Pointer[region.Digest]
 	vector, digest *prometheus.Desc
 }
 
-func newCompared() *compared {
-	return &compared{
+func newDigestCollector() *digestCollector {
+	return &digestCollector{
 		vector: prometheus.NewDesc("pangea_digest_vector",
 			"A 52-bit hash of the version vector of the last digest. Regions with equal values must have equal digests.", nil, nil),
 		digest: prometheus.NewDesc("pangea_digest",
@@ -28,13 +28,13 @@ func newCompared() *compared {
 }
 
 // Describe implements prometheus.Collector.
-func (c *compared) Describe(ch chan<- *prometheus.Desc) {
+func (c *digestCollector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.vector
 	ch <- c.digest
 }
 
 // Collect implements prometheus.Collector. All values come from the same digest.
-func (c *compared) Collect(ch chan<- prometheus.Metric) {
+func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 	d := c.last.Load()
 	if d == nil {
 		return

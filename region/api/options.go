@@ -12,10 +12,10 @@ import (
 )
 
 // requestOptions holds the options that a request sets through headers.
-type conditions struct {
-	min  crdt.Vector // X-Min-Version-Vector; nil if absent
-	ack  ack
-	once region.Idempotency
+type requestOptions struct {
+	minVector   crdt.Vector // X-Min-Version-Vector; nil if absent
+	ack         ackLevel
+	idempotency region.Idempotency
 
 	expires   region.Expiry
 	mustExist bool
@@ -26,37 +26,39 @@ type conditions struct {
 }
 
 // defaultOptions returns the options of a request without option headers.
-func defaults() conditions { return conditions{vectorWait: time.Second, ackWait: 2 * time.Second} }
+func defaultOptions() requestOptions {
+	return requestOptions{vectorWait: time.Second, ackWait: 2 * time.Second}
+}
 
 // ackLevel is the value of X-Ack: which regions must store a write before it is acknowledged.
-type ack uint8
+type ackLevel uint8
 
 const (
-	ackDefault ack = iota // like ackLocal, except that writes of handles wait for a peer
+	ackDefault ackLevel = iota // like ackLocal, except that writes of handles wait for a peer
 	ackLocal
 	ackPeer
 	ackAll
 )
 
 // needsPeers reports whether the level requires waiting for peers. Writes of handles wait at any level.
-func (a ack) byPeers() bool { return a >= ackPeer }
+func (a ackLevel) needsPeers() bool { return a >= ackPeer }
 
 // maxWait returns the total time that the request may wait for its minimum vector and for acknowledgements.
-func (c *conditions) patience() time.Duration {
-	if c.min == nil {
+func (c *requestOptions) patience() time.Duration {
+	if c.minVector == nil {
 		return c.ackWait
 	}
 	return c.ackWait + c.vectorWait
 }
 
-func (c *call) parseConditions(write bool) (err error) {
-	c.cond = defaults()
+func (c *call) parseOptions(write bool) (err error) {
+	c.options = defaultOptions()
 	head := &c.req.Request.Header
 	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
-		return otherRegion.because("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
+		return problemOtherRegion.withDetail("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
 	}
 	if values := head.PeekAll("X-Min-Version-Vector"); len(values) > 0 {
-		if c.cond.min, err = crdt.ParseVector(joined(values)); err != nil {
+		if c.options.minVector, err = crdt.ParseVector(joinValues(values)); err != nil {
 			return badVector(err)
 		}
 	}
@@ -65,39 +67,39 @@ func (c *call) parseConditions(write bool) (err error) {
 		if err != nil && i == 0 { // For compatibility with released builds, only the first header must be valid.
 			return err
 		}
-		c.cond.ack = max(c.cond.ack, asked)
+		c.options.ack = max(c.options.ack, asked)
 	}
 	preferences := head.PeekAll("Prefer")
 	if wait, ok := httpserver.PreferredWait(preferences); ok {
-		c.cond.vectorWait, c.cond.ackWait = wait, wait
+		c.options.vectorWait, c.options.ackWait = wait, wait
 	}
-	c.cond.minimal = httpserver.PrefersMinimal(preferences)
+	c.options.minimal = httpserver.PrefersMinimal(preferences)
 	if !write {
 		return nil
 	}
 	if values := head.PeekAll("Idempotency-Key"); len(values) > 0 {
-		if c.cond.once.Key = string(values[0]); !isText(c.cond.once.Key) {
-			return malformed.because("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxText)
+		if c.options.idempotency.Key = string(values[0]); !isValidName(c.options.idempotency.Key) {
+			return problemMalformed.withDetail("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 		}
 	}
 	return c.parseLife()
 }
 
 // joinValues joins the values of a repeated header or parameter with commas.
-func joined(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
+func joinValues(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
 
 func badVector(err error) *problem {
-	return malformed.because("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)
+	return problemMalformed.withDetail("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)
 }
 
 // parseAck returns the strongest value in a header X-Ack.
-func parseAck(list string) (strongest ack, err error) {
+func parseAck(list string) (strongest ackLevel, err error) {
 	for value := range strings.SplitSeq(strings.ToLower(list), ",") {
 		at := slices.Index([]string{ackLocal: "local", ackPeer: "peer", ackAll: "all"}, strings.Trim(value, ` "`))
 		if at < int(ackLocal) {
-			return 0, malformed.because("Send X-Ack as local, peer or all, not %.32q.", value)
+			return 0, problemMalformed.withDetail("Send X-Ack as local, peer or all, not %.32q.", value)
 		}
-		strongest = max(strongest, ack(at))
+		strongest = max(strongest, ackLevel(at))
 	}
 	return strongest, nil
 }
