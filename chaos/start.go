@@ -37,7 +37,7 @@ func (w *World) start(ctx context.Context, part string) error {
 // startWithPostgres calls start for part. If part is a region with a local database, it calls start for that Postgres
 // first.
 func (w *World) startWithPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
-	if r, ok := w.regionOf(part); ok && !r.External() {
+	if r, ok := w.regionOf(part); ok && !r.HasExternalDatabase() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
 			return err
 		}

@@ -74,7 +74,7 @@ func (w *World) inspectRegion(ctx context.Context, r topology.Region) RegionStat
 		s = w.fetchRegionStatus(ctx, r)
 	}
 	s.Process, s.Postgres, s.Router = process, w.stateOf("postgres-"+r.Name), w.stateOf("router-"+r.Name)
-	if r.External() {
+	if r.HasExternalDatabase() {
 		s.Postgres = External
 	}
 	if m, err := w.localProcesses(); err == nil && s.Postgres == Up && m.Stalled(r.Name) {

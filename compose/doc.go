@@ -8,7 +8,7 @@
 //	Dockerfile              region, router and chaos in an image without a shell
 //
 // Each region has its own network, shared with its Postgres, its router and toxiproxy, so all traffic between regions
-// passes through toxiproxy. Inside these networks, each process's name is its host name (topology.OnNamedHosts).
+// passes through toxiproxy. Inside these networks, each process's name is its host name (topology.ForContainers).
 //
 // The package calls `docker compose`, and needs at least Docker Engine 25 and Compose 2.24. All state is in the engine,
 // so several programs can open a Stack for the same root. Up is idempotent, and restarts dead containers with their

@@ -17,7 +17,7 @@ import (
 func TestFiles_PortsAreThoseOfTheTopology(t *testing.T) {
 	want := map[string]string{"127.0.0.1:8080": "console:8080", "127.0.0.1:9090": "prometheus:9090", "127.0.0.1:3000": "grafana:3000"}
 	file := world(t)
-	named := file.OnNamedHosts()
+	named := file.ForContainers()
 	want[file.Links.API] = named.Links.API
 	for i, r := range file.Regions {
 		inside := named.Regions[i]
@@ -97,7 +97,7 @@ func TestFiles_PrometheusScrapesTheWorld(t *testing.T) {
 		}
 	}
 	want := map[string]string{}
-	for _, r := range world(t).OnNamedHosts().Regions {
+	for _, r := range world(t).ForContainers().Regions {
 		want[r.HTTP], want[r.Router] = "region "+r.Name, "router "+r.Name
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -73,7 +73,7 @@ func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	switch {
 	case s.Deployed() && s.DatabaseOnRemoteLoopback(region):
 		return nil, localOnlyError("open the database of " + region + " on its own machine, such as by `sudo -iu postgres psql pangea`")
-	case r.External():
+	case r.HasExternalDatabase():
 		return os.Environ(), nil
 	case !s.Alive("postgres-" + region):
 		return nil, fmt.Errorf("postgres-%s does not run: `pangea up` starts it", region)

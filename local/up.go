@@ -132,7 +132,7 @@ func clean(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	fmt.Fprintln(c.Root().Writer, "Pangea is down; all data and logs are deleted.")
 	for _, r := range s.Topology().Regions {
-		if r.External() {
+		if r.HasExternalDatabase() {
 			fmt.Fprintf(c.Root().Writer, "The database of %s is not Pangea's to delete: the next world begins with what it has, unless you empty it.\n", r.Name)
 		}
 	}

@@ -73,7 +73,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 	for _, l := range added {
 		n.registry.MustRegister(l.metrics) // only now are the metrics of the replaced link unregistered
 	}
-	if !reflect.DeepEqual(next.Fixed(n.cfg.Region), n.cfg.Topology.Fixed(n.cfg.Region)) {
+	if !reflect.DeepEqual(next.StartupSettings(n.cfg.Region), n.cfg.Topology.StartupSettings(n.cfg.Region)) {
 		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")
 	}
 	return nil

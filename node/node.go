@@ -68,7 +68,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	cfg.Logger = trace.RateLimited(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
-	n := &Node{cfg: cfg, localRegion: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	defer func() {
@@ -96,7 +96,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 // Run runs the region until ctx is cancelled or one of its loops fails, and closes everything.
 func (n *Node) Run(ctx context.Context) error {
 	defer n.Close()
-	if off := n.cfg.Topology.Guards.Off(); len(off) > 0 {
+	if off := n.cfg.Topology.Guards.Disabled(); len(off) > 0 {
 		n.cfg.Logger.Warn("guards are off for an experiment; clients may read stale or inverted data", "guards", off)
 	}
 	loops := []func(context.Context) error{

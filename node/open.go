@@ -112,7 +112,7 @@ func (n *Node) openStream() (err error) {
 	if err != nil {
 		return err
 	}
-	age := n.cfg.Topology.Retention.Age()
+	age := n.cfg.Topology.Retention.LogAgeOrDefault()
 	c := shipper.Config{CheckEvery: min(5*time.Second, age/5), RenewEvery: age / 10, Logger: n.cfg.Logger}
 	n.shipper, err = shipper.New(c, n.writer.Commits(), n.registry)
 	return err

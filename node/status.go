@@ -28,7 +28,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{}, // never null in JSON
-		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Off(), GC: n.gc.Status(), Problems: n.problems(),
+		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Disabled(), GC: n.gc.Status(), Problems: n.problems(),
 	}
 	local := view.Local()
 	if local == nil {

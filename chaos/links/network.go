@@ -112,7 +112,7 @@ func (n *Network) create(l topology.Link) error {
 // forEachBetween calls do for each link between regions a and b.
 func (n *Network) forEachBetween(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	for _, name := range []string{a, b} {
-		if known := n.topo.Linked(); !slices.Contains(known, name) {
+		if known := n.topo.LinkedNames(); !slices.Contains(known, name) {
 			return fmt.Errorf("unknown region %q: topology.yaml has %v", name, known)
 		}
 	}

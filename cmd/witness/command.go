@@ -41,7 +41,7 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topolog
 	if err := os.MkdirAll(c.String("data"), 0o700); err != nil {
 		return fmt.Errorf("make the directory of the vote: %w", err)
 	}
-	here := world.Witness.Here()
+	here := world.Witness.WithListenAddresses()
 	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS); err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 func LoadTopology(c *cli.Command) (*topology.Topology, error) {
 	world, err := topology.Load(c.String("topology"))
 	if err == nil && c.Bool("named-hosts") {
-		world = world.OnNamedHosts()
+		world = world.ForContainers()
 	}
 	return world, err
 }

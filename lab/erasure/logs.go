@@ -50,7 +50,7 @@ func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*l
 	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
 	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
-		f, begun := &logUsage{Age: w.Topology.Retention.Age()}, time.Now()
+		f, begun := &logUsage{Age: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
 		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.Age)
 		var failed error
 		end := experiment.RunEvery(sampleEvery, func() {
@@ -80,7 +80,7 @@ func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load
 // measure writes one person's records and stays idle for log_age. It searches for the person's markers before and after
 // the wait.
 func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
-	age, last := w.Topology.Retention.Age(), people.New(w.Seed())
+	age, last := w.Topology.Retention.LogAgeOrDefault(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {
 		return err
 	}

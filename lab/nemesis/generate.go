@@ -31,7 +31,7 @@ func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 //
 // The parameter other is the path of another build to which regions are temporarily switched, or "".
 func generate(seed uint64, world *topology.Topology, other string) plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.Linked(), otherBuild: other, busy: map[string]bool{}}
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.LinkedNames(), otherBuild: other, busy: map[string]bool{}}
 	g.victim = pick(g, g.regions)
 	p := plan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),

@@ -24,12 +24,12 @@ const remoteStatusTimeout = 8 * time.Second
 
 // Deployed reports whether the world runs on other machines: topology.yaml names remote hosts, and Up has never started
 // a region in this folder.
-func (s *Stack) Deployed() bool { return s.topo.Spread() && !s.startedHere() }
+func (s *Stack) Deployed() bool { return s.topo.IsMultiHost() && !s.startedHere() }
 
 // mayRunAsServices reports whether something other than Up, such as systemd, may be running the processes on this
 // machine.
 func (s *Stack) mayRunAsServices() bool {
-	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.External() })
+	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.HasExternalDatabase() })
 }
 
 func (s *Stack) startedHere() bool {
@@ -43,7 +43,7 @@ func (s *Stack) startedHere() bool {
 // loopback. From this machine, that address would lead to the wrong database.
 func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
 	r, _ := s.topo.Region(name)
-	if u, err := url.Parse(r.DSN()); r.External() && (err != nil || !loopback.IsHost(u.Host)) {
+	if u, err := url.Parse(r.DSN()); r.HasExternalDatabase() && (err != nil || !loopback.IsHost(u.Host)) {
 		return false
 	}
 	host, _, _ := net.SplitHostPort(r.HTTP)
@@ -57,7 +57,7 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	defer cancel()
 	via := trust.Direct(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
-		return p.statusPath == routerStatusPath && s.topo.Spread() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
+		return p.statusPath == routerStatusPath && s.topo.IsMultiHost() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})
 	all, read := make([]PartStatus, len(servers)), make([]*statusResponse, len(servers))
 	var asking sync.WaitGroup

@@ -17,7 +17,7 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 	if err != nil {
 		return err
 	}
-	if r.External() {
+	if r.HasExternalDatabase() {
 		return fmt.Errorf("the database of %s is not Pangea's to delete: topology.yaml has a connection string of it", region)
 	}
 	return s.whileKilled(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
@@ -79,7 +79,7 @@ func (s *Stack) GivenUp(region string) bool {
 // HasData reports whether there is a database of the region, running or not.
 func (s *Stack) HasData(region string) bool {
 	r, err := s.topo.Region(region)
-	if err != nil || r.External() {
+	if err != nil || r.HasExternalDatabase() {
 		return err == nil
 	}
 	return s.cluster(r, postgres.Binaries{}).Exists()
@@ -87,7 +87,7 @@ func (s *Stack) HasData(region string) bool {
 
 // removeData deletes a region's stream and, unless it is external, its database.
 func (s *Stack) removeData(r topology.Region) error {
-	if !r.External() {
+	if !r.HasExternalDatabase() {
 		if err := s.cluster(r, postgres.Binaries{}).Remove(); err != nil {
 			return fmt.Errorf("remove postgres-%s: %w", r.Name, err)
 		}

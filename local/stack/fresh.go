@@ -73,7 +73,7 @@ func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 	}
 	own.Regions = slices.Clone(world.Regions)
 	for i, r := range own.Regions {
-		if !r.External() {
+		if !r.HasExternalDatabase() {
 			continue
 		}
 		address, err := postgres.FreeAddress()

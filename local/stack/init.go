@@ -20,7 +20,7 @@ func InitTopology(root string, ports int) (written bool, err error) {
 	text, err := os.ReadFile(file)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
-		text = topology.Starter(ports)
+		text = topology.StarterFile(ports)
 	case err != nil:
 		return false, err
 	case ports == 0:

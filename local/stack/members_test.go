@@ -13,7 +13,7 @@ import (
 
 // A region is added to a topology.yaml as people write it, and all else is unchanged.
 func TestAddRegion(t *testing.T) {
-	starter := string(topology.Starter(0))
+	starter := string(topology.StarterFile(0))
 	for name, text := range map[string]string{
 		"as up writes it": starter,
 		"Windows":         strings.ReplaceAll(starter, "\n", "\r\n"),
@@ -93,7 +93,7 @@ func mustLoad(t *testing.T, file string) *topology.Topology {
 // Regions that are lost for good are marked, and the generation rises, however the file is written.
 func TestRecover(t *testing.T) {
 	for _, text := range []string{
-		string(topology.Starter(0, "us", "eu", "ap", "sa")),
+		string(topology.StarterFile(0, "us", "eu", "ap", "sa")),
 		"regions: [{name: us}, {name: eu}, {name: ap}, {name: sa}]\r\n",
 		"generation: 3\nregions: [{name: us}, {name: eu}, {name: ap}, {name: sa}]",
 	} {

@@ -37,7 +37,7 @@ type part struct {
 func (s *Stack) planStartupStages() [][]part {
 	var ground, regions, routers []part
 	for _, r := range s.topo.Regions {
-		if !r.External() {
+		if !r.HasExternalDatabase() {
 			ground = append(ground, s.postgresPart(r))
 		}
 		regions = append(regions, s.regionPart(r))
@@ -137,7 +137,7 @@ func (s *Stack) regionPart(r topology.Region) part {
 		settings:  regionSettings(r, *s.topo),
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			args := []string{"-region", r.Name, "-topology", s.topologyFile(), "-data", s.statePath(r.Name), "-clock-skew-file", s.skewFile(r.Name)}
-			if r.External() { // the region reads the DSN from topology.yaml, so ps does not show the password
+			if r.HasExternalDatabase() { // the region reads the DSN from topology.yaml, so ps does not show the password
 				cmd, err := s.regionCommand(ctx, r.Name, args...)
 				if err == nil {
 					cmd.Env = s.withRuntimeDefaults(os.Environ())

@@ -50,7 +50,7 @@ func (s *Stack) checkCopy() error {
 		return nil // the folder is not a copy, or its original is gone
 	}
 	for _, r := range s.topo.Regions {
-		if !r.External() && s.cluster(r, postgres.Binaries{}).RunningOrCrashed() {
+		if !r.HasExternalDatabase() && s.cluster(r, postgres.Binaries{}).RunningOrCrashed() {
 			return fmt.Errorf("this folder was copied while the database of %s ran, and its copy may be damaged: run `pangea up` and `pangea down` in %s, and copy that again", r.Name, path)
 		}
 	}

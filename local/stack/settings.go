@@ -39,7 +39,7 @@ func (s settings) text() (string, error) {
 
 // regionSettings returns the settings that the process of region r depends on.
 func regionSettings(r topology.Region, world topology.Topology) settings {
-	return settings{world.Fixed(r.Name), asSingleSetting(peerSettings(world))}
+	return settings{world.StartupSettings(r.Name), asSingleSetting(peerSettings(world))}
 }
 
 // peerSettings returns the subset of world that a region or witness needs to work with its peers.
@@ -59,7 +59,7 @@ func routerSettings(r topology.Region, world topology.Topology) settings {
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}
-	return settings{withTLSSettings(r.Here().Router, &world), asSingleSetting(needed)}
+	return settings{withTLSSettings(r.WithListenAddresses().Router, &world), asSingleSetting(needed)}
 }
 
 // asSingleSetting encodes world as one reloadable setting, for a process that reloads its whole configuration at once.

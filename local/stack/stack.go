@@ -150,7 +150,7 @@ func (s *Stack) DSN(region string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if r.External() {
+	if r.HasExternalDatabase() {
 		return r.DSN(), nil
 	}
 	return s.cluster(r, postgres.Binaries{}).DSN(postgres.User), nil
@@ -162,7 +162,7 @@ func (s *Stack) Database(region string) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.External() {
+	if r.HasExternalDatabase() {
 		return sql.Open("postgres", r.DSN()) // package postgres registers the driver
 	}
 	return s.cluster(r, postgres.Binaries{}).Open()

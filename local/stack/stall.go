@@ -36,7 +36,7 @@ func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) 
 // regionWithLocalDatabase returns the named region, or an error if its database is external.
 func (s *Stack) regionWithLocalDatabase(region string) (topology.Region, error) {
 	r, err := s.topo.Region(region)
-	if err == nil && r.External() {
+	if err == nil && r.HasExternalDatabase() {
 		err = fmt.Errorf("the database of %s is not Pangea's to break: topology.yaml has a connection string of it", region)
 	}
 	return r, err
@@ -90,7 +90,7 @@ func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 // Unstall undoes Stall, in whatever state the region is. It does not resume a Postgres suspended by Pause.
 func (s *Stack) Unstall(ctx context.Context, region string) error {
 	r, err := s.topo.Region(region)
-	if err != nil || r.External() {
+	if err != nil || r.HasExternalDatabase() {
 		return err
 	}
 	if s.hasPausedBackend(region) {
@@ -102,7 +102,7 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 // Stalled reports whether Stall is in effect for the region's database.
 func (s *Stack) Stalled(region string) bool {
 	r, err := s.topo.Region(region)
-	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
+	return err == nil && !r.HasExternalDatabase() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
 }
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.

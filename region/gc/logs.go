@@ -31,7 +31,7 @@ type logJob struct {
 // the remaining deletions free space.
 func (j *logJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.View()
-	p, trim := retainedForUnreachable(view), j.rounds%10 == 0 || j.retention.Age() < shortLogAge
+	p, trim := retainedForUnreachable(view), j.rounds%10 == 0 || j.retention.LogAgeOrDefault() < shortLogAge
 	var err error
 	if trim {
 		p.More, err = j.trim(ctx, view)
@@ -56,7 +56,7 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 // if disk space is short. Entries in a partition that is not full are deleted as rows, when they are half as old as log_age.
 func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.Deletable()
-	age, now, applied := j.retention.Age(), view.WorldClock(), minVector(view.AppliedByAll(), deletable)
+	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), minVector(view.AppliedByAll(), deletable)
 	settled := j.history.add(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().DiskFull {

@@ -21,7 +21,7 @@ func (t *Topology) listeners() []listener {
 	var all []listener
 	for i := range t.Regions {
 		r := &t.Regions[i]
-		for _, p := range t.parts(r) {
+		for _, p := range t.services(r) {
 			if p.key != "postgres" || !isDSN(*p.address) {
 				all = append(all, listener{r.Name + "." + p.key, *p.address, func(a string) { *p.address = a }})
 			}
@@ -56,7 +56,7 @@ func (t *Topology) validateAddresses() error {
 }
 
 // applyPortOffset adds t.Ports to the port of every loopback address, and resets t.Ports to 0.
-func (t *Topology) movePorts() error {
+func (t *Topology) applyPortOffset() error {
 	if t.Ports == 0 {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (t *Topology) movePorts() error {
 	low, high := maxPort, 1
 	var moves []func()
 	for _, l := range t.listeners() {
-		if !isLocal(l.address) {
+		if !isLoopback(l.address) {
 			continue
 		}
 		host, port, _ := net.SplitHostPort(l.address) // Validate has checked the address.
@@ -87,10 +87,10 @@ func (t *Topology) movePorts() error {
 	return nil
 }
 
-func local(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
+func loopbackAddress(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 
 // isLoopback reports whether address is a host:port that only this machine can reach.
-func isLocal(address string) bool {
+func isLoopback(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err == nil && !isDSN(address) && (host == "localhost" || net.ParseIP(host).IsLoopback())
 }

@@ -29,10 +29,10 @@ type Cluster struct {
 }
 
 // URL returns the URL by which the cluster's own region connects to it.
-func (c Cluster) URL() string { return c.at(c.Servers) }
+func (c Cluster) URL() string { return c.urlFor(c.Servers) }
 
 // urlFor returns the cluster's URL with the given server addresses.
-func (c Cluster) at(addresses []string) string {
+func (c Cluster) urlFor(addresses []string) string {
 	urls := make([]string, len(addresses))
 	for i, a := range addresses {
 		urls[i] = c.Scheme + "://" + a
@@ -76,7 +76,7 @@ func (c Clusters) validate(regions []Region) error {
 	if !slices.Contains([]int{0, 1, 3, 5}, c.Replicas) {
 		return fmt.Errorf("nats.replicas is %d, want 1, 3 or 5", c.Replicas)
 	}
-	if c.World != "" && !nameOK(c.World) {
+	if c.World != "" && !isValidName(c.World) {
 		return fmt.Errorf("nats.world is %q, want 1 to 16 lower-case letters or digits, a letter first", c.World)
 	}
 	for name, url := range c.URL {

@@ -34,14 +34,14 @@ func (t *Topology) fillRTT() {
 	for i, a := range ends {
 		for _, b := range ends[i+1:] {
 			if _, ok := t.RTT[b.Name+"-"+a.Name]; !ok {
-				setDefault(t.RTT, a.Name+"-"+b.Name, usualRTT(a.Name, b.Name))
+				setDefault(t.RTT, a.Name+"-"+b.Name, defaultRTT(a.Name, b.Name))
 			}
 		}
 	}
 }
 
 // defaultRTT returns a typical round-trip time between the regions us, eu and ap, and 100 ms for other names.
-func usualRTT(a, b string) time.Duration {
+func defaultRTT(a, b string) time.Duration {
 	switch min(a, b) + "-" + max(a, b) {
 	case "eu-us":
 		return 80 * time.Millisecond

@@ -17,7 +17,7 @@ func (g Guards) CausalWaitOff() bool { return g.CausalWait != nil && !*g.CausalW
 func (g Guards) ReadinessOff() bool { return g.Readiness != nil && !*g.Readiness }
 
 // Disabled returns the topology.yaml names of the guards that are off.
-func (g Guards) Off() []string {
+func (g Guards) Disabled() []string {
 	var names []string
 	if g.CausalWaitOff() {
 		names = append(names, "causal_wait")

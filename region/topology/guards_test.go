@@ -33,7 +33,7 @@ func TestGuards_AreOnUnlessTheWorldSaysFalse(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", section, err)
 		}
-		if got := top.Guards.Off(); !slices.Equal(got, want) {
+		if got := top.Guards.Disabled(); !slices.Equal(got, want) {
 			t.Errorf("%s: got %v off, want %v", section, got, want)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 func TestOnNamedHosts_MovesEveryPartToItsOwnHost(t *testing.T) {
 	file := load(t)
-	named := file.OnNamedHosts()
+	named := file.ForContainers()
 	want := topology.Region{
 		Name: "eu", Router: "router-eu:8082", HTTP: "region-eu:8102",
 		NATS: "region-eu:4202", Monitor: "region-eu:8202", Postgres: "postgres-eu:5402",
@@ -35,7 +35,7 @@ func TestOnNamedHosts_MovesEveryPartToItsOwnHost(t *testing.T) {
 func TestOnNamedHosts_WithoutLinks(t *testing.T) {
 	file := load(t)
 	file.Links = topology.Links{}
-	named := file.OnNamedHosts()
+	named := file.ForContainers()
 	if err := named.Validate(); err != nil {
 		t.Errorf("a world of named hosts without links: %v", err)
 	}

@@ -47,23 +47,23 @@ func (l Link) Name() string {
 // AllLinks returns all links, sorted by name. It omits the witness's links that have no proxy address, which are dialed
 // directly.
 func (t *Topology) AllLinks() []Link {
-	return slices.DeleteFunc(t.everyLink(), func(l Link) bool { return l.Listen == "" && l.witness() })
+	return slices.DeleteFunc(t.possibleLinks(), func(l Link) bool { return l.Listen == "" && l.involvesWitness() })
 }
 
-func (l Link) witness() bool { return l.Dialer == region.Witness || l.Target == region.Witness }
+func (l Link) involvesWitness() bool { return l.Dialer == region.Witness || l.Target == region.Witness }
 
-func (t *Topology) everyLink() []Link {
+func (t *Topology) possibleLinks() []Link {
 	var links []Link
 	ends := t.ends()
 	for _, a := range ends {
 		for _, b := range ends {
 			if a.Name != b.Name {
-				links = append(links, t.links(a.Name, b, NATS)...)
-				links = append(links, t.links(a.Name, b, HTTP)...)
+				links = append(links, t.linksBetween(a.Name, b, NATS)...)
+				links = append(links, t.linksBetween(a.Name, b, HTTP)...)
 			}
 		}
 	}
-	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.witness() }) // The witness only exchanges reports, over NATS.
+	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.involvesWitness() }) // The witness only exchanges reports, over NATS.
 	slices.SortFunc(links, func(a, b Link) int { return cmp.Compare(a.Name(), b.Name()) })
 	return links
 }
@@ -77,16 +77,16 @@ func (t *Topology) ends() []Region {
 }
 
 // LinkedNames returns the names of all regions, and of the witness if it has proxied links.
-func (t *Topology) Linked() []string {
+func (t *Topology) LinkedNames() []string {
 	names := t.Names()
-	if slices.ContainsFunc(t.AllLinks(), Link.witness) {
+	if slices.ContainsFunc(t.AllLinks(), Link.involvesWitness) {
 		names = append(names, region.Witness)
 	}
 	return names
 }
 
 // linksBetween returns the links from dialer to target for protocol p, one per server of target.
-func (t *Topology) links(dialer string, target Region, p Protocol) (links []Link) {
+func (t *Topology) linksBetween(dialer string, target Region, p Protocol) (links []Link) {
 	for i, upstream := range t.servers(target, p) {
 		l := Link{Dialer: dialer, Target: target.Name, Protocol: p, Server: i, Upstream: upstream}
 		l.Listen = t.Links.Listeners[l.Name()]
@@ -117,12 +117,12 @@ func (t *Topology) Address(dialer, target string, p Protocol) string {
 	to := ends[at]
 	addresses := t.servers(to, p)
 	if len(t.Links.Listeners) > 0 && dialer != target {
-		for i, l := range t.links(dialer, to, p) {
+		for i, l := range t.linksBetween(dialer, to, p) {
 			addresses[i] = cmp.Or(l.Listen, addresses[i])
 		}
 	}
 	if c, ok := t.Cluster(target); ok && p == NATS {
-		return c.at(addresses)
+		return c.urlFor(addresses)
 	}
 	return addresses[0]
 }
@@ -133,9 +133,9 @@ func (t *Topology) validateLinks() error {
 		return nil
 	}
 	known, missing := map[string]bool{}, ""
-	for _, l := range t.everyLink() {
+	for _, l := range t.possibleLinks() {
 		known[l.Name()] = true
-		if _, ok := t.Links.Listeners[l.Name()]; !ok && !l.witness() {
+		if _, ok := t.Links.Listeners[l.Name()]; !ok && !l.involvesWitness() {
 			missing = cmp.Or(missing, l.Name())
 		}
 	}

@@ -7,29 +7,29 @@ import (
 )
 
 // WithListenAddresses returns a copy of r whose advertised addresses are replaced by the addresses to bind.
-func (r Region) Here() Region {
+func (r Region) WithListenAddresses() Region {
 	for _, address := range []*string{&r.Router, &r.HTTP, &r.NATS, &r.Monitor} {
-		*address = listenOn(r.Listen, *address)
+		*address = bindAddress(r.Listen, *address)
 	}
 	return r
 }
 
 // WithListenAddresses returns a copy of w whose advertised addresses are replaced by the addresses to bind. It returns
 // the zero Witness if w is nil.
-func (w *Witness) Here() Witness {
+func (w *Witness) WithListenAddresses() Witness {
 	if w == nil {
 		return Witness{}
 	}
-	return Witness{HTTP: listenOn(w.Listen, w.HTTP), NATS: listenOn(w.Listen, w.NATS)}
+	return Witness{HTTP: bindAddress(w.Listen, w.HTTP), NATS: bindAddress(w.Listen, w.NATS)}
 }
 
 // bindAddress replaces the host of address by host. It leaves address unchanged if it is loopback or either argument is
 // empty.
-func listenOn(host, address string) string {
-	if host == "" || address == "" || isLocal(address) {
+func bindAddress(host, address string) string {
+	if host == "" || address == "" || isLoopback(address) {
 		return address
 	}
-	return onHost(host, address)
+	return withHost(host, address)
 }
 
 // validateListen checks that each "listen" setting is a host without a port.

@@ -16,11 +16,11 @@ witness: {listen: 10.0.0.7, http: "w.example.com:8110", nats: "w.example.com:421
 	if err != nil {
 		t.Fatal(err)
 	}
-	here := world.Regions[0].Here()
+	here := world.Regions[0].WithListenAddresses()
 	if got, want := []string{here.Router, here.HTTP, here.NATS, here.Monitor}, "[::]:8081 [::]:8101 [::]:4201 127.0.0.1:8201"; strings.Join(got, " ") != want {
 		t.Errorf("eu listens on %v, want %s", got, want)
 	}
-	if got, want := world.Witness.Here(), (topology.Witness{HTTP: "10.0.0.7:8110", NATS: "10.0.0.7:4210"}); got != want {
+	if got, want := world.Witness.WithListenAddresses(), (topology.Witness{HTTP: "10.0.0.7:8110", NATS: "10.0.0.7:4210"}); got != want {
 		t.Errorf("the witness listens on %v, want %v", got, want)
 	}
 	if got, want := world.Address("us", "eu", topology.HTTP), "eu.example.com:8101"; got != want {

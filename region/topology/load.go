@@ -31,13 +31,13 @@ func Parse(path string, content []byte) (*Topology, error) {
 		return nil, fmt.Errorf("parse %s: %s", path, yaml.FormatError(err, false, false))
 	}
 	if t.Validate() != nil { // A file that is already valid gets no defaults.
-		t, err = complete(text)
+		t, err = decodeWithDefaults(text)
 	}
 	if err == nil {
-		err = t.movePorts()
+		err = t.applyPortOffset()
 	}
 	if err == nil {
-		err = t.withdraw()
+		err = t.dropRemovedRegions()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -51,7 +51,7 @@ func Parse(path string, content []byte) (*Topology, error) {
 
 // decodeWithDefaults decodes text on top of the defaults, so that explicit zero and false values are preserved. It then
 // adds the defaults that depend on the regions, and validates the result.
-func complete(text []byte) (*Topology, error) {
+func decodeWithDefaults(text []byte) (*Topology, error) {
 	t := defaults()
 	if err := decode(text, t); err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func complete(text []byte) (*Topology, error) {
 		return nil, err
 	}
 	t.fillWitness()
-	linked := t.wantsLinks()
+	linked := t.needsDefaultLinks()
 	if err := t.fillAddresses(); err != nil {
 		return nil, err
 	}

@@ -8,60 +8,60 @@ import (
 
 // maxLocalRegions is the number of regions that get default ports. A link's port has one digit for each of its two
 // regions.
-const maxLocal = 9
+const maxLocalRegions = 9
 
 // service is one of a region's listening services, such as its router or database.
-type part struct {
-	key     string // key of the address in topology.yaml
-	host    string // container host name, without the region suffix
-	address *string
-	port    int // default port in the first region; each further region adds 1
+type service struct {
+	key        string // key of the address in topology.yaml
+	hostPrefix string // container host name, without the region suffix
+	address    *string
+	basePort   int // default port in the first region; each further region adds 1
 }
 
-func (t *Topology) parts(r *Region) []part {
-	all := []part{{"router", "router", &r.Router, 8081}, {"http", "region", &r.HTTP, 8101}}
+func (t *Topology) services(r *Region) []service {
+	all := []service{{"router", "router", &r.Router, 8081}, {"http", "region", &r.HTTP, 8101}}
 	if _, ok := t.NATS.URL[r.Name]; !ok {
-		all = append(all, part{"nats", "region", &r.NATS, 4201}, part{"monitor", "region", &r.Monitor, 8201})
+		all = append(all, service{"nats", "region", &r.NATS, 4201}, service{"monitor", "region", &r.Monitor, 8201})
 	}
-	return append(all, part{"postgres", "postgres", &r.Postgres, 5401})
+	return append(all, service{"postgres", "postgres", &r.Postgres, 5401})
 }
 
 // fillAddresses assigns a default loopback address to every service that has no address.
 func (t *Topology) fillAddresses() error {
-	remote := t.remote()
+	remote := t.firstRemoteSetting()
 	for i := range t.Regions {
 		r := &t.Regions[i]
 		var missing []string
-		for _, p := range t.parts(r) {
+		for _, p := range t.services(r) {
 			switch {
 			case *p.address != "":
-			case i >= maxLocal:
+			case i >= maxLocalRegions:
 				missing = append(missing, r.Name+"."+p.key)
 			case remote != "" && (p.key == "http" || p.key == "nats"):
 				return fmt.Errorf("%s.%s is missing: %s is not on this machine, so write the host:port at which other regions reach %[1]s", r.Name, p.key, remote)
 			default:
-				*p.address = local(p.port + i)
+				*p.address = loopbackAddress(p.basePort + i)
 			}
 		}
 		if len(missing) > 0 {
 			return fmt.Errorf("regions: only the first %d have default ports: write %s, each as host:port, and links.listeners if there is to be a distance",
-				maxLocal, strings.Join(missing, ", "))
+				maxLocalRegions, strings.Join(missing, ", "))
 		}
 	}
 	return nil
 }
 
 // IsMultiHost reports whether regions dial each other at addresses that are not loopback.
-func (t *Topology) Spread() bool { return t.remote() != "" }
+func (t *Topology) IsMultiHost() bool { return t.firstRemoteSetting() != "" }
 
 // firstRemoteSetting returns the name, such as us.http, of the first peer-facing address that is not loopback, or "" if
 // there is none. A region at such an address could not reach the loopback defaults of the others.
-func (t *Topology) remote() string {
+func (t *Topology) firstRemoteSetting() string {
 	for _, r := range t.Regions {
-		if r.HTTP != "" && !isLocal(r.HTTP) {
+		if r.HTTP != "" && !isLoopback(r.HTTP) {
 			return r.Name + ".http"
 		}
-		if r.NATS != "" && !isLocal(r.NATS) {
+		if r.NATS != "" && !isLoopback(r.NATS) {
 			return r.Name + ".nats"
 		}
 	}
@@ -70,8 +70,8 @@ func (t *Topology) remote() string {
 
 // needsDefaultLinks reports whether missing links get default proxies. That requires all regions to be on this machine,
 // and the file to have either some links or no peer-facing address. "listeners: {}" disables links.
-func (t *Topology) wantsLinks() bool {
-	if len(t.Regions) < 2 || t.remote() != "" {
+func (t *Topology) needsDefaultLinks() bool {
+	if len(t.Regions) < 2 || t.firstRemoteSetting() != "" {
 		return false
 	}
 	if t.Links.Listeners != nil {
@@ -84,13 +84,13 @@ func (t *Topology) wantsLinks() bool {
 // the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has position 0.
 func (t *Topology) fillLinks() {
 	if t.Links.API == "" {
-		t.Links.API = local(8474)
+		t.Links.API = loopbackAddress(8474)
 	}
 	if t.Links.Listeners == nil {
 		t.Links.Listeners = map[string]string{}
 	}
 	names := t.Names()
-	for _, l := range t.everyLink() {
+	for _, l := range t.possibleLinks() {
 		port := 21000 + 10*(slices.Index(names, l.Dialer)+1) + slices.Index(names, l.Target) + 1
 		if l.Protocol == HTTP {
 			port += 100
@@ -98,6 +98,6 @@ func (t *Topology) fillLinks() {
 		if l.Server > 0 {
 			port += 100 * (l.Server + 1)
 		}
-		setDefault(t.Links.Listeners, l.Name(), local(port))
+		setDefault(t.Links.Listeners, l.Name(), loopbackAddress(port))
 	}
 }

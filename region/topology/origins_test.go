@@ -45,7 +45,7 @@ func TestOrigins_AreLeftOut(t *testing.T) {
 // A running region takes them up, and agrees with one that has not yet.
 func TestOrigins_ChangeWithoutARestart(t *testing.T) {
 	plain, with := mustLoad(t, short), mustLoad(t, short+"origins: ['https://app.example.com']")
-	if !reflect.DeepEqual(with.Fixed("us"), plain.Fixed("us")) {
+	if !reflect.DeepEqual(with.StartupSettings("us"), plain.StartupSettings("us")) {
 		t.Error("a change takes a restart")
 	}
 	if with.World().Digest != plain.World().Digest {

@@ -28,7 +28,7 @@ func TestLoad_Pins(t *testing.T) {
 // A running region takes them up, and disagrees with one that has not yet. Without pins a world is the one of older builds.
 func TestPins_ChangeWithoutARestart(t *testing.T) {
 	plain, with := mustLoad(t, short), mustLoad(t, short+`pins: {"gdpr:": eu}`)
-	if !reflect.DeepEqual(with.Fixed("us"), plain.Fixed("us")) {
+	if !reflect.DeepEqual(with.StartupSettings("us"), plain.StartupSettings("us")) {
 		t.Error("a change takes a restart")
 	}
 	if with.World().Digest == plain.World().Digest {

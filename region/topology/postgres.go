@@ -24,4 +24,4 @@ func withoutUser(address string) string {
 
 // HasExternalDatabase reports whether topology.yaml gives a full connection string for the region. Pangea never starts,
 // stops or deletes such a database.
-func (r Region) External() bool { return isDSN(r.Postgres) }
+func (r Region) HasExternalDatabase() bool { return isDSN(r.Postgres) }

@@ -10,7 +10,7 @@ import (
 
 // dropRemovedRegions deletes the regions marked as removed, and their settings, from t. Such regions remain in the file
 // so that the others keep their default ports. Their handle shards go to the next region.
-func (t *Topology) withdraw() error {
+func (t *Topology) dropRemovedRegions() error {
 	all := t.Regions
 	t.Regions = slices.DeleteFunc(slices.Clone(all), func(r Region) bool { return r.Removed })
 	if len(t.Regions) == 0 {

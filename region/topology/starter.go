@@ -8,7 +8,7 @@ import (
 // StarterFile returns the content of a new topology.yaml with the named regions (by default us, eu and ap) and
 // commented examples of common settings. ports is the offset for all loopback ports. The arguments are validated only
 // when the file is loaded.
-func Starter(ports int, names ...string) []byte {
+func StarterFile(ports int, names ...string) []byte {
 	if len(names) == 0 {
 		names = []string{"us", "eu", "ap"}
 	}
@@ -24,12 +24,12 @@ func Starter(ports int, names ...string) []byte {
 	}
 	b.WriteString("\n# To use a line below, or the one for postgres, delete its first # and the space after that.\n")
 	for _, e := range examples(names) {
-		fmt.Fprintf(&b, "# %-33s # %s\n", e.line, e.does)
+		fmt.Fprintf(&b, "# %-33s # %s\n", e.line, e.comment)
 	}
 	return []byte(b.String())
 }
 
-type example struct{ line, does string }
+type example struct{ line, comment string }
 
 func examples(names []string) []example {
 	all := []example{

@@ -11,16 +11,16 @@ import (
 )
 
 func TestStarter(t *testing.T) {
-	same(t, mustLoad(t, string(topology.Starter(0))), mustLoad(t, short))
-	same(t, mustLoad(t, string(topology.Starter(10000))), mustLoad(t, short+"ports: 10000"))
-	same(t, mustLoad(t, string(topology.Starter(0, "mars"))), mustLoad(t, regions("mars")))
+	same(t, mustLoad(t, string(topology.StarterFile(0))), mustLoad(t, short))
+	same(t, mustLoad(t, string(topology.StarterFile(10000))), mustLoad(t, short+"ports: 10000"))
+	same(t, mustLoad(t, string(topology.StarterFile(0, "mars"))), mustLoad(t, regions("mars")))
 }
 
 // Each example can be used as the file says, alone and with all others.
 func TestStarter_ExamplesAreValid(t *testing.T) {
 	example := regexp.MustCompile(`(?m)^( *)# ([a-z]+: .*#)`)
 	for _, names := range [][]string{{"us", "eu", "ap"}, {"mars"}} {
-		text := string(topology.Starter(10000, names...))
+		text := string(topology.StarterFile(10000, names...))
 		plain := mustLoad(t, text)
 		found := example.FindAllString(text, -1)
 		if want := 4 + min(len(names), 2); len(found) != want {
@@ -33,7 +33,7 @@ func TestStarter_ExamplesAreValid(t *testing.T) {
 			}
 		}
 		all := mustLoad(t, example.ReplaceAllString(text, "$1$2"))
-		if !slices.Equal(all.Guards.Off(), []string{"readiness"}) || all.Router.Policy != "measured" {
+		if !slices.Equal(all.Guards.Disabled(), []string{"readiness"}) || all.Router.Policy != "measured" {
 			t.Errorf("all examples at once: got %+v", all)
 		}
 	}

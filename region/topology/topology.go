@@ -70,7 +70,7 @@ type Retention struct {
 
 // LogAgeOrDefault returns LogAge, or one hour if it is unset. Load does not fill in this default, because builds up to
 // 210faf3 reject a file that has the key.
-func (r Retention) Age() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
+func (r Retention) LogAgeOrDefault() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
 
 // Relay configures reading a log from a third region once its origin has been unreachable for the duration After.
 type Relay struct {

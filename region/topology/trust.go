@@ -25,12 +25,12 @@ func (t *Topology) Scheme() string {
 
 // ExposedAddress describes the first address that other machines can reach without TLS. It returns "" if there is none,
 // or if Insecure allows that.
-func (t *Topology) Exposed() string {
+func (t *Topology) ExposedAddress() string {
 	if t.Trust != "" || t.Insecure {
 		return ""
 	}
 	for _, l := range t.listeners() {
-		if !isLocal(l.address) && !strings.HasSuffix(l.name, ".postgres") {
+		if !isLoopback(l.address) && !strings.HasSuffix(l.name, ".postgres") {
 			return l.name + " (" + l.address + ")"
 		}
 	}
@@ -41,7 +41,7 @@ func (t *Topology) Exposed() string {
 func (t *Topology) validateTrust() error {
 	for _, r := range t.Regions {
 		c, clustered := t.Cluster(r.Name)
-		elsewhere := slices.ContainsFunc(c.Servers, func(address string) bool { return !isLocal(address) })
+		elsewhere := slices.ContainsFunc(c.Servers, func(address string) bool { return !isLoopback(address) })
 		if t.Trust != "" && !t.Insecure && clustered && elsewhere && (c.Scheme != "tls" || c.Credentials == "") {
 			return fmt.Errorf("nats.url.%s: others could read the log: write tls:// and nats.credentials, or insecure: true", r.Name)
 		}

@@ -24,7 +24,7 @@ func (t *Topology) Validate() error {
 		t.validateLinks(),
 		t.Handles.validate(known),
 		t.Retention.validate(),
-		t.validateChoices(known),
+		t.validateModes(known),
 		t.validateOrigins(),
 		t.validateTrust(),
 		validatePins(t.Pins, t.Unpin, known),
@@ -37,7 +37,7 @@ func (t *Topology) validateNames() error {
 	}
 	seen := map[string]bool{}
 	for _, r := range t.Regions {
-		if !nameOK(r.Name) {
+		if !isValidName(r.Name) {
 			return fmt.Errorf("region name %q: want 1 to 16 lower-case letters or digits, a letter first", r.Name)
 		}
 		if t.Witness != nil && r.Name == region.Witness {
@@ -52,7 +52,7 @@ func (t *Topology) validateNames() error {
 }
 
 // isValidName reports whether s can be used in proxy names, stream names and version vectors.
-func nameOK(s string) bool {
+func isValidName(s string) bool {
 	if s == "" || len(s) > 16 || s[0] < 'a' || s[0] > 'z' {
 		return false
 	}
@@ -98,14 +98,14 @@ func (r Retention) validate() error {
 	if r.PeerAge < minPeerAge {
 		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that has not reported for 5 s may only be slow", r.PeerAge, minPeerAge)
 	}
-	if r.Age() < minLogAge {
+	if r.LogAgeOrDefault() < minLogAge {
 		return fmt.Errorf("retention: log_age is %s, want at least %s", r.LogAge, minLogAge)
 	}
 	return nil
 }
 
 // validateModes checks the sections relay, clock and router.
-func (t *Topology) validateChoices(known map[string]bool) error {
+func (t *Topology) validateModes(known map[string]bool) error {
 	var errs []error
 	if t.Relay.Enabled && t.Relay.After <= 0 {
 		errs = append(errs, errors.New("relay.after must be positive (use relay.enabled: false to switch it off)"))

@@ -12,7 +12,7 @@ type Witness struct {
 // fillWitness assigns default loopback addresses to a witness that has none.
 func (t *Topology) fillWitness() {
 	if w := t.Witness; w != nil {
-		w.HTTP = cmp.Or(w.HTTP, local(8110))
-		w.NATS = cmp.Or(w.NATS, local(4210))
+		w.HTTP = cmp.Or(w.HTTP, loopbackAddress(8110))
+		w.NATS = cmp.Or(w.NATS, loopbackAddress(4210))
 	}
 }

@@ -26,7 +26,7 @@ func decode(text []byte, t *Topology) (err error) {
 		switch {
 		case document.Body == nil: // The document has only comments.
 		case content != nil:
-			return mistake(document.Body, "this is a second document: remove the line --- before it")
+			return errorAt(document.Body, "this is a second document: remove the line --- before it")
 		default:
 			content = document.Body
 		}
@@ -34,7 +34,7 @@ func decode(text []byte, t *Topology) (err error) {
 	if content == nil {
 		return nil
 	}
-	r := &reader{}
+	r := &literalVisitor{}
 	if ast.Walk(r, content); r.err != nil {
 		return r.err
 	}
@@ -43,16 +43,16 @@ func decode(text []byte, t *Topology) (err error) {
 
 // literalVisitor keeps map keys as written, and rejects numbers with a leading zero. YAML would read the key 0041 as
 // 33, and 010000 as 4096.
-type reader struct{ err error }
+type literalVisitor struct{ err error }
 
 // Visit implements ast.Visitor.
-func (r *reader) Visit(node ast.Node) ast.Visitor {
+func (r *literalVisitor) Visit(node ast.Node) ast.Visitor {
 	switch n := node.(type) {
 	case *ast.MappingValueNode:
-		r.readKey(n)
+		r.visitKey(n)
 	case *ast.IntegerNode:
 		if digits := strings.TrimLeft(n.Token.Value, "+-"); len(digits) > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9' {
-			r.err = mistake(n, "write the number "+digits+" without a 0 before it")
+			r.err = errorAt(n, "write the number "+digits+" without a 0 before it")
 		}
 	}
 	if r.err != nil {
@@ -63,10 +63,10 @@ func (r *reader) Visit(node ast.Node) ast.Visitor {
 
 // visitKey turns a map key into a string, exactly as written. It rejects "witness" or "listeners" without a value as
 // ambiguous, because {} and an absent key have opposite meanings.
-func (r *reader) readKey(n *ast.MappingValueNode) {
+func (r *literalVisitor) visitKey(n *ast.MappingValueNode) {
 	key := n.Key.GetToken()
 	if value := n.Value.GetToken(); value.Type == token.ImplicitNullType && (key.Value == "witness" || key.Value == "listeners") {
-		r.err = mistake(n.Key, key.Value+" is empty: write "+key.Value+": {}, or remove the line")
+		r.err = errorAt(n.Key, key.Value+" is empty: write "+key.Value+": {}, or remove the line")
 	}
 	switch n.Key.(type) {
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NullNode, *ast.InfinityNode, *ast.NanNode:
@@ -77,7 +77,7 @@ func (r *reader) readKey(n *ast.MappingValueNode) {
 }
 
 // errorAt returns an error prefixed with the line and column of a YAML node.
-func mistake(at ast.Node, what string) error {
+func errorAt(at ast.Node, what string) error {
 	p := at.GetToken().Position
 	return fmt.Errorf("[%d:%d] %s", p.Line, p.Column, what)
 }

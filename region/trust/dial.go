@@ -50,9 +50,9 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 func at(world *topology.Topology, address string) Holder {
 	for _, r := range world.Regions {
 		switch address {
-		case r.HTTP, r.Here().HTTP:
+		case r.HTTP, r.WithListenAddresses().HTTP:
 			return Holder{Region, r.Name}
-		case r.Router, r.Here().Router:
+		case r.Router, r.WithListenAddresses().Router:
 			return Holder{Router, r.Name}
 		}
 	}

@@ -53,7 +53,7 @@ func New(cfg Config) (_ *Witness, err error) {
 			w.close()
 		}
 	}()
-	here := cfg.Topology.Witness.Here()
+	here := cfg.Topology.Witness.WithListenAddresses()
 	const reportsOnly = 2 << 20 // the witness has no log, so a minimal stream suffices
 	w.server, err = stream.Serve(stream.Config{
 		Region: region.Witness, Listen: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Trust: w.trust, Logger: cfg.Logger,

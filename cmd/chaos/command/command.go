@@ -161,7 +161,7 @@ func openWorld(ctx context.Context, c *cli.Command) (*chaos.World, error) {
 	}
 	topo := local.Topology()
 	if c.Bool("named-hosts") {
-		topo = topo.OnNamedHosts()
+		topo = topo.ForContainers()
 		if err := os.Setenv("NO_PROXY", "*"); err != nil { // toxiproxy's client would use the container's HTTP_PROXY
 			return nil, err
 		}

@@ -54,7 +54,7 @@ func checkReady(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	return probe.Ready(ctx, self.Here().HTTP)
+	return probe.Ready(ctx, self.WithListenAddresses().HTTP)
 }
 
 func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
@@ -63,7 +63,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	log = log.With("region", self.Name)
-	here := self.Here()
+	here := self.WithListenAddresses()
 	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS, here.Monitor); err != nil {
 		return err
 	}

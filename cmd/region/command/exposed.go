@@ -21,7 +21,7 @@ import (
 // either the world is new or the region has used TLS before. "insecure: true" in topology.yaml disables the check. An
 // existing world without TLS keeps running and can add regions (I16).
 func checkExposure(ctx context.Context, cfg node.Config, data string) error {
-	exposed := cfg.Topology.Exposed()
+	exposed := cfg.Topology.ExposedAddress()
 	if exposed == "" {
 		return nil
 	}

@@ -59,11 +59,11 @@ func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) 
 	if err != nil {
 		return nil, err
 	}
-	if next, now := region.Here().Router, p.region.Here().Router; next != now {
+	if next, now := region.WithListenAddresses().Router, p.region.WithListenAddresses().Router; next != now {
 		return nil, fmt.Errorf("the router address of %s is %s in %s, and this router listens on %s: to move it, restart it",
 			region.Name, next, p.cmd.String("topology"), now)
 	}
-	if exposed := top.Exposed(); exposed != "" && p.requiredCredentials {
+	if exposed := top.ExposedAddress(); exposed != "" && p.requiredCredentials {
 		return nil, fmt.Errorf("anybody could use %s: write the key trust again, or insecure: true", exposed)
 	}
 	return p.build(top)

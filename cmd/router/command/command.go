@@ -55,7 +55,7 @@ func checkReady(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	return probe.Ready(ctx, region.Here().Router)
+	return probe.Ready(ctx, region.WithListenAddresses().Router)
 }
 
 func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
@@ -67,7 +67,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	log = log.With("region", region.Name)
-	if err := program.WaitAddresses(ctx, log, region.Here().Router); err != nil {
+	if err := program.WaitAddresses(ctx, log, region.WithListenAddresses().Router); err != nil {
 		return err
 	}
 	ln, err := listen(region, c.String("topology"))
@@ -89,7 +89,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 }
 
 func listen(region topology.Region, file string) (net.Listener, error) {
-	ln, err := net.Listen("tcp", region.Here().Router)
+	ln, err := net.Listen("tcp", region.WithListenAddresses().Router)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return nil, fmt.Errorf("%s, the router address of %s in %s, is taken: stop what listens there or change the file",

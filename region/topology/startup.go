@@ -4,7 +4,7 @@ import "time"
 
 // StartupSettings returns the part of t that region reads only at startup. All other settings can be reloaded while it
 // runs.
-func (t *Topology) Fixed(region string) Topology {
+func (t *Topology) StartupSettings(region string) Topology {
 	fixed := *t
 	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, Links{}, Handles{}, Router{}
 	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.Unpin = nil, 0, nil, nil, nil
