@@ -40,7 +40,7 @@ const statusTimeout = 2 * time.Second
 func (w *World) fetchStatus(ctx context.Context, r topology.Region) (answer region.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	err = request.GetJSON(ctx, trust.Direct(w.Topology), "http://"+r.HTTP, "/status", &answer)
+	err = request.GetJSON(ctx, trust.DirectClient(w.Topology), "http://"+r.HTTP, "/status", &answer)
 	return answer, err
 }
 

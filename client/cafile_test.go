@@ -26,7 +26,7 @@ func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 	watching, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	c, err := client.New(client.Config{
-		Addresses: []string{"https://" + world.Regions[0].HTTP}, CAFile: file, Token: trusttest.Token(t, world, trust.Writer),
+		Addresses: []string{"https://" + world.Regions[0].HTTP}, CAFile: file, Token: trusttest.Token(t, world, trust.RoleWriter),
 		Observe: func(_ context.Context, a client.Attempt) {
 			if a.Class == "changes" && a.Err != nil && strings.Contains(a.Err.Error(), "unknown authority") {
 				stop()

@@ -32,7 +32,7 @@ type guarded struct {
 func guard(t *testing.T) *guarded {
 	t.Helper()
 	g := &guarded{world: trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "127.0.0.1:2"}}})}
-	own := trusttest.Open(t, g.world, trust.Voter("us"))
+	own := trusttest.Open(t, g.world, trust.PeerIdentity("us"))
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"value":%d}`, g.admitted.Add(1))
 	}))
@@ -59,17 +59,17 @@ func addWith(t *testing.T, cfg client.Config) (attempts int, err error) {
 func TestCredentials_RefusalsAreFinal(t *testing.T) {
 	g := guard(t)
 	for token, want := range map[string]error{
-		trusttest.Token(t, g.world, trust.Writer) + "\n": nil,
-		trusttest.Token(t, g.world, trust.Reader):        client.ErrForbidden,
-		"not-a-token-of-this-world":                      client.ErrUnauthorized,
-		"":                                               client.ErrUnauthorized,
+		trusttest.Token(t, g.world, trust.RoleWriter) + "\n": nil,
+		trusttest.Token(t, g.world, trust.RoleReader):        client.ErrForbidden,
+		"not-a-token-of-this-world":                          client.ErrUnauthorized,
+		"":                                                   client.ErrUnauthorized,
 	} {
 		attempts, err := addWith(t, client.Config{Addresses: []string{g.address, g.address}, Token: token, CAFile: trust.AuthorityFile(g.world.Trust)})
 		if !errors.Is(err, want) || errors.Is(err, client.ErrUnknown) || attempts != 1 {
 			t.Errorf("got %v after %d attempts, want %v after one", err, attempts, want)
 		}
 	}
-	ada := trusttest.ClientTLS(t, g.world, g.world.Trust, trust.Holder{Kind: "writer", Name: "ada"})
+	ada := trusttest.ClientTLS(t, g.world, g.world.Trust, trust.Identity{Kind: "writer", Name: "ada"})
 	if _, err := addWith(t, client.Config{Addresses: []string{g.address}, TLS: ada}); err != nil || g.admitted.Load() != 2 {
 		t.Errorf("with a certificate: %v, and %d writes in all", err, g.admitted.Load())
 	}
@@ -79,7 +79,7 @@ func TestCredentials_AFailedHandshakeHasSentNothing(t *testing.T) {
 	g, other := guard(t), guard(t)
 	for name, config := range map[string]*tls.Config{
 		"the server is unknown": trusttest.TLS(t, other.world),
-		"the client is unknown": trusttest.ClientTLS(t, g.world, other.world.Trust, trust.Holder{Kind: "writer", Name: "ada"}),
+		"the client is unknown": trusttest.ClientTLS(t, g.world, other.world.Trust, trust.Identity{Kind: "writer", Name: "ada"}),
 	} {
 		_, err := addWith(t, client.Config{Addresses: []string{g.address}, TLS: config, Timeout: 300 * time.Millisecond})
 		if err == nil || errors.Is(err, client.ErrUnknown) && strings.Contains(err.Error(), "certificate") || g.admitted.Load() > 0 {
@@ -111,7 +111,7 @@ func TestCredentials_TheFileIsReadAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	give(trust.Reader)
+	give(trust.RoleReader)
 	c, err := client.New(client.Config{Addresses: []string{g.address}, TokenFile: file, TLS: trusttest.TLS(t, g.world)})
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func TestCredentials_TheFileIsReadAgain(t *testing.T) {
 	if _, err := s.Add(t.Context(), "a", 1); !errors.Is(err, client.ErrForbidden) {
 		t.Errorf("as a reader: %v", err)
 	}
-	give(trust.Writer)
+	give(trust.RoleWriter)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if _, err := s.Add(t.Context(), "a", 1); err != nil {
 			return "as a writer: " + err.Error()

@@ -66,5 +66,5 @@ func enableTLS(job map[string]any, t *topology.Topology) {
 	}
 	job["scheme"] = t.Scheme()
 	job["tls_config"] = map[string]string{"ca_file": trust.AuthorityFile(dir)}
-	job["authorization"] = map[string]string{"credentials_file": trust.TokenFile(dir, trust.Reader)}
+	job["authorization"] = map[string]string{"credentials_file": trust.TokenFile(dir, trust.RoleReader)}
 }

@@ -13,7 +13,7 @@ type Endpoint struct {
 	Name string `json:"name"`
 	URL  string `json:"url"`
 
-	Credentials *trust.Tool `json:"-"` // the credentials for https; nil for none
+	Credentials *trust.ToolAccess `json:"-"` // the credentials for https; nil for none
 }
 
 // Client returns a client of the endpoint, whose requests take at most the timeout.
@@ -35,9 +35,9 @@ func Routers(world *topology.Topology) []Endpoint {
 }
 
 func endpoints(world *topology.Topology, address func(topology.Region) string) []Endpoint {
-	var tool *trust.Tool
+	var tool *trust.ToolAccess
 	if world.Trust != "" {
-		tool = new(trust.ToolFor(world))
+		tool = new(trust.NewToolAccess(world))
 	}
 	list := make([]Endpoint, len(world.Regions))
 	for i, r := range world.Regions {

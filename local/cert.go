@@ -163,7 +163,7 @@ func certsToRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, 
 	}
 	chosen, err = d.List()
 	return slices.DeleteFunc(chosen, func(one cert.Certificate) bool {
-		return one.Holder == trust.Holder{} || one.State != cert.RenewalDue && one.State != cert.Expired && one.State != cert.WrongHost
+		return one.Holder == trust.Identity{} || one.State != cert.RenewalDue && one.State != cert.Expired && one.State != cert.WrongHost
 	}), err
 }
 
@@ -195,7 +195,7 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	if one.ID != one.Serial {
 		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
 	}
-	if _, runs := trust.Parts(world)[one.Holder]; runs {
+	if _, runs := trust.ServerHosts(world)[one.Holder]; runs {
 		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.Name)
 	}
 	return nil

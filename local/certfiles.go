@@ -25,7 +25,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 		err = checkServerCerts(world, d)
 	}
 	if err == nil && !d.CanSign() { // the certificates exist, and tokens can be created without the CA key
-		made, err = trust.Complete(world)
+		made, err = trust.CreateMissing(world)
 	}
 	out := c.Root().Writer
 	for _, file := range made {
@@ -49,7 +49,7 @@ func checkServerCerts(world *topology.Topology, d cert.Directory) error {
 	}
 	var bad, requests []string
 	for _, c := range list {
-		if hosts, needed := trust.Parts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.RenewalDue {
+		if hosts, needed := trust.ServerHosts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.RenewalDue {
 			bad = append(bad, c.Name+" is "+c.StateWithReason())
 			requests = append(requests, d.DescribeSigningRequest(c.Holder, hosts))
 		}
@@ -76,7 +76,7 @@ func printDistribution(out io.Writer, world *topology.Topology) {
 
 func filesByMachine(world *topology.Topology) map[string][]string {
 	files := map[string][]string{}
-	add := func(address string, h trust.Holder) {
+	add := func(address string, h trust.Identity) {
 		machine, _, _ := net.SplitHostPort(address)
 		if loopback.IsHost(address) {
 			machine = "this machine"
@@ -84,11 +84,11 @@ func filesByMachine(world *topology.Topology) map[string][]string {
 		files[machine] = append(files[machine], trust.CertificateFile("", h))
 	}
 	for _, r := range world.Regions {
-		add(r.HTTP, trust.Holder{Kind: trust.Region, Name: r.Name})
-		add(r.Router, trust.Holder{Kind: trust.Router, Name: r.Name})
+		add(r.HTTP, trust.Identity{Kind: trust.KindRegion, Name: r.Name})
+		add(r.Router, trust.Identity{Kind: trust.KindRouter, Name: r.Name})
 	}
 	if world.Witness != nil {
-		add(world.Witness.HTTP, trust.Voter(region.Witness))
+		add(world.Witness.HTTP, trust.PeerIdentity(region.Witness))
 	}
 	return files
 }

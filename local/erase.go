@@ -71,7 +71,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 // newRegionClient returns a client for the region home, or for all regions if home is empty.
 func newRegionClient(topo *topology.Topology, home string) (*client.Client, error) {
-	cfg := client.Config{HTTP: trust.Direct(topo)}
+	cfg := client.Config{HTTP: trust.DirectClient(topo)}
 	for _, r := range topo.Regions {
 		if home == "" || r.Name == home {
 			cfg.Addresses = append(cfg.Addresses, "http://"+r.HTTP)

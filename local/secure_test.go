@@ -102,7 +102,7 @@ func TestCert_KeepsADirectory(t *testing.T) {
 	has("cert show --json", `"revoked"`)
 
 	dir := filepath.Join(root, ".pangea")
-	if err := trust.Issue(dir, trust.Voter("us"), []string{"127.0.0.1"}, time.Minute); err != nil {
+	if err := trust.Issue(dir, trust.PeerIdentity("us"), []string{"127.0.0.1"}, time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	has("cert show", "due")

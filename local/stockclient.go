@@ -44,7 +44,7 @@ type stockRow struct {
 }
 
 func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
-	return &stockClient{topo: topo, client: trust.Direct(topo), warnings: notes, failedRegions: map[string]bool{}}
+	return &stockClient{topo: topo, client: trust.DirectClient(topo), warnings: notes, failedRegions: map[string]bool{}}
 }
 
 // regionsForKey returns the regions that may receive key: its home region if it is pinned (I11), or else all. The first

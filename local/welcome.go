@@ -43,7 +43,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
   %[2]s %[4]s/counter/a
   %[1]s -X PUT %[3]s/profile/ada -d '{"name":"Ada"}'
   pangea psql %[5]s -c "select * from counter_value"
-`, curlCommand(world, trust.Writer), curlCommand(world, trust.Reader), near, far, last.Name)
+`, curlCommand(world, trust.RoleWriter), curlCommand(world, trust.RoleReader), near, far, last.Name)
 	if first != last {
 		fmt.Fprintf(out, "  pangea chaos partition %s %s\n", first.Name, last.Name)
 	}
@@ -57,7 +57,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
 func printLoginHint(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
-			shellPath(trust.AuthorityFile(dir)), shellPath(filepath.Dir(trust.TokenFile(dir, trust.Reader))))
+			shellPath(trust.AuthorityFile(dir)), shellPath(filepath.Dir(trust.TokenFile(dir, trust.RoleReader))))
 	}
 }
 

@@ -31,7 +31,7 @@ import (
 )
 
 func (n *Node) openTrust() (err error) {
-	c := trust.In(n.cfg.Topology, trust.Holder{Kind: trust.Region, Name: n.cfg.Region})
+	c := trust.ConfigFor(n.cfg.Topology, trust.Identity{Kind: trust.KindRegion, Name: n.cfg.Region})
 	c.Registerer, c.Logger = n.registry, n.cfg.Logger
 	n.trust, err = trust.Open(c)
 	return err
@@ -41,7 +41,7 @@ func (n *Node) openTrust() (err error) {
 // default.
 func (n *Node) peerDialer() trust.Dial {
 	base := n.cfg.Dial
-	if base == nil && n.trust.Secures() {
+	if base == nil && n.trust.TLSEnabled() {
 		base = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
 	}
 	return n.trust.Dialer(base, n.topology.Load)

@@ -37,7 +37,7 @@ func TestFeed_ServesBrowsers(t *testing.T) {
 // ticket returns the URL of a feed for the prefixes cart: and a+b.
 func (w secureWorld) ticket(t *testing.T, address string) string {
 	t.Helper()
-	token := trusttest.Token(t, w.topo, trust.Reader)
+	token := trusttest.Token(t, w.topo, trust.RoleReader)
 	status, body := w.withToken(t, token).ask(t, address, "GET /ticket?prefix=cart:&prefix=a%2Bb", "")
 	var ticket api.Ticket
 	if json.Unmarshal([]byte(body), &ticket) != nil || time.Until(ticket.Expires).Round(time.Minute) != time.Hour || strings.Contains(body, token) {
@@ -70,7 +70,7 @@ func (w secureWorld) limitsTickets(t *testing.T) {
 		page.want(t, 200, address, "HEAD "+feed, "")
 		for _, changed := range []string{
 			feed + "&prefix=", feed + "0", "/changes?ticket=" + ticket, prefixes + "ticket=9" + ticket,
-			prefixes + "ticket=", prefixes + "ticket=" + trusttest.Token(t, w.topo, trust.Reader),
+			prefixes + "ticket=", prefixes + "ticket=" + trusttest.Token(t, w.topo, trust.RoleReader),
 		} {
 			page.want(t, 403, address, "HEAD "+changed, "")
 		}
@@ -84,7 +84,7 @@ func (w secureWorld) limitsTickets(t *testing.T) {
 
 func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
 	config := trusttest.TLS(t, w.topo)
-	ticket := trust.Ticket([]byte("Bearer "+trusttest.Token(t, w.topo, trust.Reader)), nil, time.Now().Add(3*time.Second))
+	ticket := trust.Ticket([]byte("Bearer "+trusttest.Token(t, w.topo, trust.RoleReader)), nil, time.Now().Add(3*time.Second))
 	named := map[*watcher]bool{}
 	for _, address := range []string{w.region, w.router} {
 		for accept, want := range map[string]bool{"text/event-stream": true, "*/*": false} {
@@ -104,7 +104,7 @@ func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
 func (w secureWorld) revokesTickets(t *testing.T) {
 	page, feed := visitor{tls: trusttest.TLS(t, w.topo)}, w.ticket(t, w.router)
 	direct, routed := page.watch(t, "https://"+w.region+feed), page.watch(t, "https://"+w.router+feed)
-	if err := os.Remove(trust.TokenFile(w.topo.Trust, trust.Reader)); err != nil {
+	if err := os.Remove(trust.TokenFile(w.topo.Trust, trust.RoleReader)); err != nil {
 		t.Fatal(err)
 	}
 	direct.want("start", "end")

@@ -63,7 +63,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 }
 
 func (w secureWorld) route(t *testing.T) {
-	cfg := router.Config{Region: "us", Log: slog.New(slog.DiscardHandler), Trust: trusttest.Open(t, w.ofRouter, trust.Holder{Kind: trust.Router, Name: "us"})}
+	cfg := router.Config{Region: "us", Log: slog.New(slog.DiscardHandler), Trust: trusttest.Open(t, w.ofRouter, trust.Identity{Kind: trust.KindRouter, Name: "us"})}
 	r, err := router.New(cfg, w.topo, prometheus.NewRegistry())
 	ln, failed := net.Listen("tcp", w.router)
 	if err != nil || failed != nil {
@@ -83,7 +83,7 @@ func (w secureWorld) withToken(t *testing.T, token string) visitor {
 }
 
 func (w secureWorld) as(t *testing.T, kind trust.Kind, name string, header ...string) visitor {
-	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.Trust, trust.Holder{Kind: kind, Name: name}), header}
+	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.Trust, trust.Identity{Kind: kind, Name: name}), header}
 }
 
 // ask returns the status of a request such as "GET /status", or 0 and the error.
@@ -131,7 +131,7 @@ func everyRoute(t *testing.T) (all []string) {
 }
 
 func (w secureWorld) refusesStrangers(t *testing.T) {
-	operator := []string{"Authorization", "Bearer " + trusttest.Token(t, w.topo, trust.Operator)}
+	operator := []string{"Authorization", "Bearer " + trusttest.Token(t, w.topo, trust.RoleOperator)}
 	for _, address := range []string{w.region, w.router, w.topo.Witness.HTTP} {
 		for _, v := range []visitor{{}, {header: operator}, {tls: trusttest.TLS(t, w.topo)}, w.withToken(t, strings.Repeat("x", 26))} {
 			v.want(t, 200, address, "GET /readyz", "")
@@ -141,7 +141,7 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 				}
 			}
 		}
-		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).Trust, trust.Holder{Kind: trust.Region, Name: "eu"})}
+		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).Trust, trust.Identity{Kind: trust.KindRegion, Name: "eu"})}
 		old := visitor{tls: trusttest.TLS(t, w.topo), header: operator}
 		old.tls.MaxVersion = tls.VersionTLS12
 		forged.want(t, 0, address, "GET /status", "")
@@ -159,8 +159,8 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 }
 
 func (w secureWorld) keepsToRoles(t *testing.T) {
-	reader, writer := w.withToken(t, trusttest.Token(t, w.topo, trust.Reader)), w.withToken(t, trusttest.Token(t, w.topo, trust.Writer))
-	browser := visitor{trusttest.TLS(t, w.topo), []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+trusttest.Token(t, w.topo, trust.Reader)))}}
+	reader, writer := w.withToken(t, trusttest.Token(t, w.topo, trust.RoleReader)), w.withToken(t, trusttest.Token(t, w.topo, trust.RoleWriter))
+	browser := visitor{trusttest.TLS(t, w.topo), []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+trusttest.Token(t, w.topo, trust.RoleReader)))}}
 	for i, address := range []string{w.region, w.router} {
 		for _, v := range []visitor{reader, browser, w.as(t, "reader", "ada")} {
 			v.want(t, 200, address, "GET /counter/a", "")
@@ -178,7 +178,7 @@ func (w secureWorld) keepsToRoles(t *testing.T) {
 			writer.want(t, 403, address, route, "")
 		}
 	}
-	w.withToken(t, trusttest.Token(t, w.topo, trust.Operator)).want(t, 200, w.router, "DELETE /router/drain/us", "")
+	w.withToken(t, trusttest.Token(t, w.topo, trust.RoleOperator)).want(t, 200, w.router, "DELETE /router/drain/us", "")
 	w.as(t, "visitor", "eve").want(t, 403, w.region, "GET /counter/a", "")
 	if w.WaitConverged(t); counter(t, w.World, "eu", "roles") != 2 {
 		t.Error("eu lacks writes")
@@ -186,18 +186,18 @@ func (w secureWorld) keepsToRoles(t *testing.T) {
 }
 
 func (w secureWorld) keepsPeersToTheirRoutes(t *testing.T) {
-	eu := w.as(t, trust.Region, "eu")
+	eu := w.as(t, trust.KindRegion, "eu")
 	eu.want(t, 200, w.region, "GET /log/us?from=1.1", "")
-	w.as(t, trust.Region, "ap").want(t, 403, w.region, "GET /snapshot?for=eu", "")
-	w.as(t, trust.Witness, "witness").want(t, 403, w.region, "GET /log/us?from=1.1", "")
+	w.as(t, trust.KindRegion, "ap").want(t, 403, w.region, "GET /snapshot?for=eu", "")
+	w.as(t, trust.KindWitness, "witness").want(t, 403, w.region, "GET /log/us?from=1.1", "")
 	for _, route := range []string{"GET /profile/a", "POST /counter/a/incr", "POST /batch", "GET /conflicts"} {
 		eu.want(t, 403, w.region, route, "")
 	}
 	eu.want(t, 403, w.router, "GET /handle/a", "")
 
 	ofEU := "GET /handle/" + handleOf(w.World, "eu", 9) // us forwards it, unless it was forwarded already
-	w.as(t, trust.Region, "eu", "X-Forwarded-Region", "eu").want(t, 421, w.region, ofEU, "")
-	w.as(t, trust.Region, "ap", "X-Forwarded-Region", "eu").want(t, 404, w.region, ofEU, "")
+	w.as(t, trust.KindRegion, "eu", "X-Forwarded-Region", "eu").want(t, 421, w.region, ofEU, "")
+	w.as(t, trust.KindRegion, "ap", "X-Forwarded-Region", "eu").want(t, 404, w.region, ofEU, "")
 	w.as(t, "reader", "eu", "X-Forwarded-Region", "eu").want(t, 404, w.region, ofEU, "")
 	w.as(t, "reader", "eu", "X-Forwarded-Region", "eu").want(t, 404, w.router, ofEU, "")
 }
@@ -209,7 +209,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 		}
 	}
 	const token = "another-token-of-a-reader"
-	file, first := trust.TokenFile(w.ofRouter.Trust, trust.Reader), trusttest.Token(t, w.topo, trust.Reader)
+	file, first := trust.TokenFile(w.ofRouter.Trust, trust.RoleReader), trusttest.Token(t, w.topo, trust.RoleReader)
 	write(file, "\ufeff# reports\r\n"+first+"\r\n\r\n  "+token+" # until May\r\n")
 	w.withToken(t, token).await(t, 200, w.router, "GET /counter/a")
 	w.withToken(t, token).want(t, 401, w.region, "GET /counter/a", "") // so the router does not pass it on
@@ -229,7 +229,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	renewed := visitor{tls: trusttest.TLS(t, w.topo)}
 	renewed.tls.ServerName = "renewed.example"
 	renewed.want(t, 0, w.region, "GET /readyz", "")
-	if err := trust.Issue(w.topo.Trust, trust.Holder{Kind: trust.Region, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
+	if err := trust.Issue(w.topo.Trust, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	renewed.await(t, 200, w.region, "GET /readyz")

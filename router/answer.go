@@ -150,7 +150,7 @@ func outcomeOfError(err error) outcome {
 	switch {
 	case errors.Is(err, errOlderBuild):
 		return outcomeOlderBuild
-	case errors.As(err, new(notSentError)), trust.Rejected(err):
+	case errors.As(err, new(notSentError)), trust.IsCertRejected(err):
 		return outcomeNotSent
 	}
 	return outcomeBroken

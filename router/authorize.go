@@ -15,7 +15,7 @@ import (
 // check, because they see the router's certificate and not the client's token.
 func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	head := &req.Request.Header
-	if !r.cfg.Trust.Secures() {
+	if !r.cfg.Trust.TLSEnabled() {
 		return true
 	}
 	defer head.Del("Authorization")
@@ -25,7 +25,7 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	caller, why := api.Admit(r.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
-	if need, _, _ := trust.Needs(string(head.Method()), path); why == nil && need != trust.Nobody && caller.Region != "" {
+	if need, _, _ := trust.RequiredRole(string(head.Method()), path); why == nil && need != trust.RoleNone && caller.Region != "" {
 		why = r.cfg.Trust.Forbid("Use a token: a region's certificate is accepted only by other regions, not by routers.")
 	}
 	if why == nil {

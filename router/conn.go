@@ -32,7 +32,7 @@ type conn struct {
 }
 
 func newConn(dialed net.Conn) *conn {
-	c := &conn{Conn: dialed, socket: trust.Under(dialed).(*socket.Conn)}
+	c := &conn{Conn: dialed, socket: trust.UnderlyingConn(dialed).(*socket.Conn)}
 	c.reader = bufio.NewReaderSize(c, maxAnswerHead)
 	return c
 }
@@ -56,7 +56,7 @@ func (c *conn) Close() error { return c.socket.Close() }
 func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.writeErr = c.socket.SendAndWait(request)
-	} else if quiet = c.socket.NothingToRead() && !c.told && !trust.Stale(c.Conn); quiet {
+	} else if quiet = c.socket.NothingToRead() && !c.told && !trust.IsStale(c.Conn); quiet {
 		_, c.writeErr = c.Write(request)
 	}
 	return quiet

@@ -25,8 +25,8 @@ func FuzzHead(f *testing.F) {
 		if read.Read(head) != nil {
 			return // the region refuses it
 		}
-		checked, _, _ := trust.Needs(string(sent.Method()), string(sent.RequestURI()))
-		needed, _, _ := trust.Needs(string(read.Method()), string(read.RequestURI()))
+		checked, _, _ := trust.RequiredRole(string(sent.Method()), string(sent.RequestURI()))
+		needed, _, _ := trust.RequiredRole(string(read.Method()), string(read.RequestURI()))
 		if needed != checked || !bytes.Equal(read.RequestURI(), sent.RequestURI()) || read.ContentLength() != 3 || head.Buffered() > 0 || len(read.Peek("Authorization")) > 0 {
 			t.Errorf("the router reads\n%s\nand the region\n%s", sent.Header(), read.Header())
 		}

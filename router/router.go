@@ -72,7 +72,7 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
 	defer r.origins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
 	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
-	if trust.Aged(httpserver.AcceptedConn(req)) {
+	if trust.ShouldClose(httpserver.AcceptedConn(req)) {
 		defer req.SetConnectionClose() // deferred until the region's headers have been copied
 	}
 	var credentials []byte

@@ -66,7 +66,7 @@ func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
 		}
 		r.upstream, r.feedUpstream = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)
 		r.feedUpstream.slots = make(chan struct{}, httpserver.MaxStreams)
-		if cfg.Trust.Secures() {
+		if cfg.Trust.TLSEnabled() {
 			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
 			r.upstream.useTLS(dial, r.distance)
 			r.feedUpstream.useTLS(dial, r.distance)

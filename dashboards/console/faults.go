@@ -47,7 +47,7 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 			problem.Write(w, http.StatusForbidden, "foreign-host", "This console is for this machine: use it at http://localhost or http://127.0.0.1.")
 			return
 		}
-		if need, _, _ := trust.Needs(r.Method, r.URL.Path); c.cfg.Trust.RoleIn(r.Context()) < need {
+		if need, _, _ := trust.RequiredRole(r.Method, r.URL.Path); c.cfg.Trust.RoleFromContext(r.Context()) < need {
 			problem.Write(w, http.StatusForbidden, "forbidden", fmt.Sprintf("Use the credentials of the role %s.", need))
 			return
 		}

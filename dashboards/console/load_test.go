@@ -66,12 +66,12 @@ func TestLoad_RunsOnceAndEnds(t *testing.T) {
 
 // TestGuard_ChecksTheRole also of a path that is spelled otherwise than the router's table has it.
 func TestGuard_ChecksTheRole(t *testing.T) {
-	c, _ := loadable(t, trusttest.Open(t, trusttest.Secure(t, aWorld()), trust.Holder{Kind: trust.Router, Name: "us"}))
+	c, _ := loadable(t, trusttest.Open(t, trusttest.Secure(t, aWorld()), trust.Identity{Kind: trust.KindRouter, Name: "us"}))
 	for request, need := range map[string]trust.Role{
-		"GET record": trust.Reader, "POST record/mars": trust.Writer, "POST restore/mars-1": trust.Operator,
-		"DELETE load": trust.Operator, "GET erasures": trust.Operator, "GET %65rasures": trust.Operator,
+		"GET record": trust.RoleReader, "POST record/mars": trust.RoleWriter, "POST restore/mars-1": trust.RoleOperator,
+		"DELETE load": trust.RoleOperator, "GET erasures": trust.RoleOperator, "GET %65rasures": trust.RoleOperator,
 	} {
-		for role := trust.Nobody; role <= trust.Operator; role++ {
+		for role := trust.RoleNone; role <= trust.RoleOperator; role++ {
 			method, path, _ := strings.Cut(request, " ")
 			ctx, cancel := context.WithCancel(context.WithValue(t.Context(), trust.CallerKey{}, trust.Caller{Role: role}))
 			cancel() // no region is to be asked

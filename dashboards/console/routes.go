@@ -123,7 +123,7 @@ func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.hub.unsubscribe(next)
-	world, err := json.Marshal(c.describeWorld(c.cfg.Trust.RoleIn(r.Context())))
+	world, err := json.Marshal(c.describeWorld(c.cfg.Trust.RoleFromContext(r.Context())))
 	if err != nil {
 		panic(err) // a struct of strings and numbers always encodes
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // Subject returns the X.509 subject of h's certificate, in OpenSSL notation.
-func Subject(h trust.Holder) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
+func Subject(h trust.Identity) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
 
 // CanSign reports whether the directory contains the CA's private key.
 func (d Directory) CanSign() bool {
@@ -25,9 +25,9 @@ func (d Directory) CanSign() bool {
 }
 
 // DescribeSigningRequest describes the certificate that an external CA must issue for h.
-func (d Directory) DescribeSigningRequest(h trust.Holder, hosts []string) string {
+func (d Directory) DescribeSigningRequest(h trust.Identity, hosts []string) string {
 	usages := "clientAuth"
-	if h.Serves() {
+	if h.IsServer() {
 		usages = "serverAuth and clientAuth, alternative names " + strings.Join(hosts, ", ")
 	}
 	return fmt.Sprintf("%s: subject %s, extended key usage %s", trust.CertificateFile(d.path, h), Subject(h), usages)
@@ -41,7 +41,7 @@ func (d Directory) Find(name string) (Certificate, error) {
 	}
 	var names []string
 	for _, c := range list {
-		if c.Holder != (trust.Holder{}) {
+		if c.Holder != (trust.Identity{}) {
 			if c.Name == name {
 				return c, nil
 			}
@@ -58,8 +58,8 @@ var (
 
 // Issue creates a client certificate for a person or application. It fails if one exists already.
 func (d Directory) Issue(role, name string, life time.Duration) (Certificate, error) {
-	h := trust.Holder{Kind: trust.Kind(role), Name: name}
-	if h.Serves() || h.Role() == trust.Nobody {
+	h := trust.Identity{Kind: trust.Kind(role), Name: name}
+	if h.IsServer() || h.Role() == trust.RoleNone {
 		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
 	}
 	if !personName.MatchString(name) {
@@ -79,7 +79,7 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, life time.Du
 			return previous, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
 		}
 	}
-	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(previous.Hosts, trust.Parts(d.world)[previous.Holder], extraHosts))))
+	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(previous.Hosts, trust.ServerHosts(d.world)[previous.Holder], extraHosts))))
 	if _, err := d.List(); err != nil {
 		return previous, err
 	}

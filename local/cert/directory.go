@@ -38,8 +38,8 @@ type Certificate struct {
 	State   State     `json:"state"`
 	Reason  string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
 
-	Holder trust.Holder `json:"-"` // the zero value for a CA certificate
-	ID     string       `json:"-"` // the certificate's identifier in the revocation list
+	Holder trust.Identity `json:"-"` // the zero value for a CA certificate
+	ID     string         `json:"-"` // the certificate's identifier in the revocation list
 }
 
 // Directory is the credentials directory named by the "trust" key of topology.yaml.
@@ -58,7 +58,7 @@ func Open(world *topology.Topology) (Directory, error) {
 
 // List returns the CA certificates, followed by all existing or required certificates, sorted by name.
 func (d Directory) List() ([]Certificate, error) {
-	t, err := trust.Open(trust.In(d.world, trust.Holder{}))
+	t, err := trust.Open(trust.ConfigFor(d.world, trust.Identity{}))
 	if err != nil {
 		return nil, err
 	}
@@ -74,27 +74,27 @@ func (d Directory) List() ([]Certificate, error) {
 }
 
 // holders returns, by name, the servers in topology.yaml and the holders of all existing certificate files.
-func (d Directory) holders() (map[string]trust.Holder, error) {
-	holders := map[string]trust.Holder{}
-	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Holder{})))
+func (d Directory) holders() (map[string]trust.Identity, error) {
+	holders := map[string]trust.Identity{}
+	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Identity{})))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	for _, file := range files {
 		name, isPEM := strings.CutSuffix(file.Name(), ".pem")
-		if kind, own, ok := strings.Cut(name, "-"); isPEM && ok && kind != string(trust.Witness) {
-			holders[name] = trust.Holder{Kind: trust.Kind(kind), Name: own}
-		} else if isPEM && name == string(trust.Witness) {
-			holders[name] = trust.Voter(name)
+		if kind, own, ok := strings.Cut(name, "-"); isPEM && ok && kind != string(trust.KindWitness) {
+			holders[name] = trust.Identity{Kind: trust.Kind(kind), Name: own}
+		} else if isPEM && name == string(trust.KindWitness) {
+			holders[name] = trust.PeerIdentity(name)
 		}
 	}
-	for h := range trust.Parts(d.world) {
+	for h := range trust.ServerHosts(d.world) {
 		holders[h.String()] = h
 	}
 	return holders, nil
 }
 
-func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
+func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
 	c := Certificate{Name: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
 	found, err := t.Inspect(h)
 	if found.Leaf != nil {
@@ -105,27 +105,27 @@ func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
 	}
 	if err != nil {
 		c.State, c.Reason = Invalid, strings.TrimPrefix(err.Error(), c.File+": ")
-	} else if err := found.Covers(trust.In(d.world, h).Host); err != nil {
+	} else if err := found.CheckHost(trust.ConfigFor(d.world, h).Host); err != nil {
 		c.State, c.Reason = WrongHost, err.Error()
 	}
 	return c
 }
 
 // withDetails returns c with the serial number, hosts, expiry and state taken from x.
-func (c Certificate) withDetails(x trust.Description) Certificate {
-	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.Identifier(x.Leaf), x.Limit.NotAfter, x.Leaf.DNSNames, Valid
+func (c Certificate) withDetails(x trust.CertStatus) Certificate {
+	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {
 		c.Hosts = append(c.Hosts, ip.String())
 	}
-	if x.Limit != x.Leaf {
-		c.Reason = fmt.Sprintf("it expires with its authority %q", x.Limit.Subject)
+	if x.FirstToExpire != x.Leaf {
+		c.Reason = fmt.Sprintf("it expires with its authority %q", x.FirstToExpire.Subject)
 	}
 	switch now := time.Now(); {
 	case x.Revoked:
 		c.State = Revoked
 	case now.After(c.Expires):
 		c.State = Expired
-	case now.After(x.Due):
+	case now.After(x.RenewAt):
 		c.State = RenewalDue
 	}
 	return c

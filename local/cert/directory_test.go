@@ -22,11 +22,11 @@ func open(t *testing.T) (cert.Directory, string) {
 func TestList_ChecksChainKeyAndHost(t *testing.T) {
 	d, dir := open(t)
 	root, _ := trusttest.AddRoot(t, dir)
-	us, router := trust.Voter("us"), trust.Holder{Kind: trust.Router, Name: "us"}
-	issuer := root.Issue(t, trust.Holder{Name: "issuer"}, 1, 5*day)
+	us, router := trust.PeerIdentity("us"), trust.Identity{Kind: trust.KindRouter, Name: "us"}
+	issuer := root.Issue(t, trust.Identity{Name: "issuer"}, 1, 5*day)
 	long, short, routed := issuer.Issue(t, us, 2, year), issuer.Issue(t, us, 3, day), root.Issue(t, router, 4, year)
 	for _, c := range []struct {
-		holder     trust.Holder
+		holder     trust.Identity
 		file, want string
 		limit      trusttest.Issued
 	}{
@@ -46,10 +46,10 @@ func TestList_ChecksChainKeyAndHost(t *testing.T) {
 func TestRenew_DoesNotOutliveTheAuthority(t *testing.T) {
 	for _, life := range []time.Duration{60 * day, -time.Minute} {
 		d, dir := open(t)
-		root := trusttest.Issued{}.Issue(t, trust.Holder{Name: "root"}, 1, life)
+		root := trusttest.Issued{}.Issue(t, trust.Identity{Name: "root"}, 1, life)
 		trusttest.Write(t, trust.AuthorityFile(dir), root.Chain)
 		trusttest.Write(t, trust.AuthorityKeyFile(dir), root.Key)
-		got, err := d.Renew(cert.Certificate{Holder: trust.Voter("us")}, nil, year)
+		got, err := d.Renew(cert.Certificate{Holder: trust.PeerIdentity("us")}, nil, year)
 		if (err != nil) != (life < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.Reason == "") {
 			t.Errorf("under an authority with %s left: %+v, %v", life, got, err)
 		}

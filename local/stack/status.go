@@ -91,7 +91,7 @@ func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
 		if server.name != p.Name {
 			continue
 		}
-		read, err := server.fetchStatus(ctx, trust.Direct(s.topo))
+		read, err := server.fetchStatus(ctx, trust.DirectClient(s.topo))
 		if err == nil {
 			return read.ownProblems()
 		}

@@ -24,7 +24,7 @@ var ErrDiverged = errors.New("the regions have diverged")
 // Compare waits until the regions, given by name and base URL, have equal vectors, and
 // compares the digests of every class. The report says whether they differ, and in which
 // keys. An error means that they could not be compared before ctx ended. Progress goes to out.
-func Compare(ctx context.Context, tool trust.Tool, regions map[string]string, out io.Writer) (Report, error) {
+func Compare(ctx context.Context, tool trust.ToolAccess, regions map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	v := &verifier{

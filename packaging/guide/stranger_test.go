@@ -53,7 +53,7 @@ func (w *world) stranger(t *testing.T) {
 
 // foreignCertificate is that of a region us, by another authority.
 func (w *world) foreignCertificate(t *testing.T) string {
-	dir, holder := t.TempDir(), trust.Holder{Kind: trust.Region, Name: "us"}
+	dir, holder := t.TempDir(), trust.Identity{Kind: trust.KindRegion, Name: "us"}
 	must(t, trust.MakeAuthority(dir))
 	must(t, trust.Issue(dir, holder, []string{"us" + domain}, time.Hour))
 	return string(contentOf(t, trust.CertificateFile(dir, holder)))

@@ -14,7 +14,7 @@ func (c *call) admit(path string) error {
 	caller, refusal := Admit(c.api.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
-	if trust.Aged(httpserver.AcceptedConn(c.req)) {
+	if trust.ShouldClose(httpserver.AcceptedConn(c.req)) {
 		c.req.SetConnectionClose()
 	}
 	if c.caller = caller; refusal != nil {
@@ -37,5 +37,5 @@ func (c *call) authProblem(r *trust.Refusal) error {
 // is authenticated as that region.
 func (c *call) isForwarded() bool {
 	by := c.req.Request.Header.Peek(handles.ForwardedHeader)
-	return by != nil && c.caller.Is(string(by))
+	return by != nil && c.caller.MayActAs(string(by))
 }

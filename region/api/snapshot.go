@@ -25,7 +25,7 @@ func (c *call) getSnapshot() error {
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {
 		return problemMalformed.withDetail("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
 	}
-	if c.caller.Region != "" && !c.caller.Is(peer) {
+	if c.caller.Region != "" && !c.caller.MayActAs(peer) {
 		return c.authProblem(c.api.cfg.Trust.Forbid("Set ?for= to the region that the client certificate names."))
 	}
 	if c.req.IsHead() {

@@ -29,9 +29,9 @@ func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error)
 		return Ticket{}, err
 	case after != "":
 		return Ticket{}, problemMalformed.withDetail("Send only ?prefix= here, and append &after= to the URL in the response.")
-	case t.Secures() && len(authorization) == 0:
+	case t.TLSEnabled() && len(authorization) == 0:
 		return Ticket{}, problemMalformed.withDetail("Send a token in Authorization, because a ticket is signed with it.")
-	case t.Secures():
+	case t.TLSEnabled():
 		query.Set("ticket", trust.Ticket(authorization, prefixes, expires))
 	}
 	return Ticket{"/changes?" + query.Encode(), expires}, nil

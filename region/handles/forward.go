@@ -174,7 +174,7 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 	}
 	resp, err := h.client.Do(out)
 	if err != nil {
-		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.Rejected(err) {
+		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.IsCertRejected(err) {
 			return Reply{}, outcomeUnavailable, err
 		}
 		return Reply{}, outcomeUnknown, err

@@ -22,10 +22,10 @@ import (
 // configureTLS configures an embedded server to admit only regions and the witness, identified by their certificates
 // (I16).
 func configureTLS(opts *server.Options, of natsNames, t *trust.Trust) {
-	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.Strict()
+	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.TLSRequired()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
 	opts.CustomClientAuthentication = &authenticator{names: of, trust: t, clients: map[uint64]*trust.Chain{}}
-	if t.Strict() {
+	if t.TLSRequired() {
 		opts.HTTPHost, opts.HTTPPort = "", 0 // disable the monitoring endpoint, which has no authentication
 	}
 }
@@ -43,7 +43,7 @@ func (d *authenticator) Check(c server.ClientAuthentication) bool {
 	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // the region's own in-process connection
 		return true
 	}
-	reader, chain, ok := d.trust.AdmitReader(c.GetTLSConnectionState())
+	reader, chain, ok := d.trust.AdmitStreamPeer(c.GetTLSConnectionState())
 	if ok && chain != nil {
 		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader)})
 		d.mu.Lock()
@@ -73,12 +73,12 @@ func (d *authenticator) disconnectUntrusted(s *server.Server) {
 // permissions returns the NATS permissions of reader. Every voter may subscribe to reports, and a region may also read
 // the log through its own consumer. NATS does not check reply subjects, so a region can still make the server publish
 // into the stream. The shipper then rebuilds the stream.
-func (n natsNames) permissions(reader trust.Holder) *server.Permissions {
+func (n natsNames) permissions(reader trust.Identity) *server.Permissions {
 	p := &server.Permissions{
 		Subscribe: &server.SubjectPermission{Allow: []string{n.reportSubject(), inboxPrefix(reader.Name) + ".>"}},
 		Publish:   &server.SubjectPermission{Deny: []string{">"}},
 	}
-	if reader.Kind != trust.Region {
+	if reader.Kind != trust.KindRegion {
 		return p
 	}
 	p.Publish = &server.SubjectPermission{Allow: []string{"$JS.API.STREAM.INFO." + n.streamName()}}
@@ -105,7 +105,7 @@ type clusterDialer struct {
 // install is a nats.Option that selects this dialer. Unlike nats.Secure it does not force TLS: that depends on the URL
 // and the server.
 func (d *clusterDialer) install(o *nats.Options) error {
-	if d.trust.Secures() {
+	if d.trust.TLSEnabled() {
 		o.CustomDialer, o.TLSConfig = d, &d.config
 	}
 	return nil
@@ -116,7 +116,7 @@ func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return d.trust.External(c, &d.config), nil
+	return d.trust.PrepareExternal(c, &d.config), nil
 }
 
 // peerTLSDialer connects to a peer's embedded server, using TLS if the server offers it.
@@ -149,7 +149,7 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 		return nil, err
 	}
 	d.lastTLSError = ""
-	return trust.Replay(c, greeting), nil
+	return trust.Unread(c, greeting), nil
 }
 
 // upgradeToTLS performs the handshake if the server has TLS, and refuses a plaintext server in strict mode. It closes c
@@ -157,8 +157,8 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) {
 	switch {
 	case hasTLS:
-		return d.cfg.Trust.Secure(context.Background(), c, trust.Voter(d.cfg.Name))
-	case d.cfg.Trust.Strict():
+		return d.cfg.Trust.ClientHandshake(context.Background(), c, trust.PeerIdentity(d.cfg.Name))
+	case d.cfg.Trust.TLSRequired():
 		c.Close()
 		return nil, errors.New("it has no TLS: give it the key trust in topology.yaml, or give this one insecure: true")
 	}

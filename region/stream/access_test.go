@@ -21,7 +21,7 @@ import (
 func securedServer(t *testing.T) (*stream.Server, *topology.Topology) {
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
 	s, err := stream.Serve(stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.Watch(t, world, trust.Voter("us")), Logger: slog.New(slog.DiscardHandler),
+		Region: "us", Listen: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.Watch(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -35,9 +35,9 @@ func TestAccess_IsForRegionsAndTheWitness(t *testing.T) {
 	s, world := securedServer(t)
 	for who, config := range map[string]*tls.Config{
 		"no certificate":    trusttest.TLS(t, world),
-		"an operator":       trusttest.ClientTLS(t, world, world.Trust, trust.Holder{Kind: "operator", Name: "eu"}),
-		"a router":          trusttest.ClientTLS(t, world, world.Trust, trust.Holder{Kind: trust.Router, Name: "eu"}),
-		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).Trust, trust.Voter("eu")),
+		"an operator":       trusttest.ClientTLS(t, world, world.Trust, trust.Identity{Kind: "operator", Name: "eu"}),
+		"a router":          trusttest.ClientTLS(t, world, world.Trust, trust.Identity{Kind: trust.KindRouter, Name: "eu"}),
+		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).Trust, trust.PeerIdentity("eu")),
 	} {
 		if conn, err := nats.Connect(s.Address(), nats.Secure(config), nats.NoReconnect()); err == nil {
 			conn.Close()
@@ -54,7 +54,7 @@ func TestAccess_APeerOnlyReads(t *testing.T) {
 		region.Witness: {"position.us", "$JS.API.STREAM.INFO.LOG_us", "$JS.API.CONSUMER.CREATE.LOG_us.witness-session"},
 	} {
 		refused := make(chan error, 1)
-		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.ClientTLS(t, world, world.Trust, trust.Voter(reader))),
+		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.ClientTLS(t, world, world.Trust, trust.PeerIdentity(reader))),
 			nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { refused <- err }))
 		if err != nil {
 			t.Fatal(err)
@@ -87,7 +87,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 	heard := make(chan string, 16)
 	dial := func(name string) *stream.Peer {
 		p, err := stream.Dial(stream.PeerConfig{
-			Self: "eu", Name: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.Voter("eu")), Logger: slog.New(slog.DiscardHandler),
+			Self: "eu", Name: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			OnReport: func(r region.Report) { heard <- r.Origin.Region },
 		})
 		if err != nil {
@@ -118,14 +118,14 @@ func TestAccess_EndsWithARevocation(t *testing.T) {
 			s, world := securedServer(t)
 			ofEU := trusttest.Copy(t, world)
 			p, err := stream.Dial(stream.PeerConfig{
-				Self: "eu", Name: "us", Address: s.Address(), Trust: trusttest.Watch(t, ofEU, trust.Voter("eu")), Logger: slog.New(slog.DiscardHandler),
+				Self: "eu", Name: "us", Address: s.Address(), Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer p.Close()
 			<-p.Up()
-			trusttest.Revoke(t, map[string]*topology.Topology{"us": ofEU, "eu": world}[revoked], trust.Voter(revoked))
+			trusttest.Revoke(t, map[string]*topology.Topology{"us": ofEU, "eu": world}[revoked], trust.PeerIdentity(revoked))
 			for limit := time.Now().Add(20 * time.Second); p.Connected(); time.Sleep(50 * time.Millisecond) {
 				if err := s.PublishReport(region.Report{Origin: us}); err != nil || time.Now().After(limit) {
 					t.Fatalf("the link is still up: %v", err)

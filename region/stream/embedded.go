@@ -116,7 +116,7 @@ func (c Config) options() (*server.Options, error) {
 			return nil, fmt.Errorf("monitor address: %w", err)
 		}
 	}
-	if c.Trust.Secures() {
+	if c.Trust.TLSEnabled() {
 		configureTLS(opts, natsNames{region: c.Region}, c.Trust)
 	}
 	return opts, validateBytes(c.StreamBytes)

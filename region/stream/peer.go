@@ -107,7 +107,7 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 func (p *Peer) options() []nats.Option {
 	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, attemptsToFail: strings.Count(p.cfg.Address, ",") + 1}
 	options := reconnectOptions(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
-	if p.cfg.Trust.Secures() && !strings.Contains(p.cfg.Address, "://") { // an embedded server
+	if p.cfg.Trust.TLSEnabled() && !strings.Contains(p.cfg.Address, "://") { // an embedded server
 		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.Self)))
 	}
 	return append(options,

@@ -20,26 +20,26 @@ const handshakeRecord = 0x16
 // Accept wraps an accepted connection so that it serves both TLS and plaintext. The first Read detects TLS and performs
 // the handshake.
 func (t *Trust) Accept(c net.Conn) net.Conn {
-	if !t.Secures() {
+	if !t.TLSEnabled() {
 		return c
 	}
-	return &conn{Conn: c, trust: t}
+	return &serverConn{Conn: c, trust: t}
 }
 
 // serverConn is an accepted connection that detects TLS. Read must not be called concurrently.
-type conn struct {
+type serverConn struct {
 	net.Conn
 	trust   *Trust
-	begun   bool
-	secured atomic.Pointer[tls.Conn] // nil on a plaintext connection
+	sniffed bool
+	tlsConn atomic.Pointer[tls.Conn] // nil on a plaintext connection
 
-	request atomic.Pointer[admission] // credentials of the latest request; nil before the first request
+	request atomic.Pointer[requestAuth] // credentials of the latest request; nil before the first request
 
 	// The TLS handshake sets the following fields.
-	keys   *keys
-	client *Chain // nil if the client presented no certificate
-	holder Holder
-	shown  time.Time
+	keys           *keyPair
+	clientChain    *Chain // nil if the client presented no certificate
+	clientIdentity Identity
+	handshakeAt    time.Time
 }
 
 // maxConnectionAge limits the age of a connection with a client certificate, so that a renewed certificate comes into
@@ -49,8 +49,8 @@ const connectionLife = 10 * time.Minute
 // ShouldClose reports whether a connection returned by Accept should be closed after the current request. That is the
 // case if it has a client certificate and is too old or no longer trusted. It is also the case once this process has a
 // new certificate, so that clients do not depend on the previous one when its CA is removed.
-func Aged(accepted net.Conn) bool {
-	c, ok := accepted.(*conn)
+func ShouldClose(accepted net.Conn) bool {
+	c, ok := accepted.(*serverConn)
 	if !ok || c.keys == nil {
 		return false
 	}
@@ -58,47 +58,47 @@ func Aged(accepted net.Conn) bool {
 	if r := c.request.Load(); r != nil {
 		t = r.trust // A router creates a new Trust at each reload of topology.yaml.
 	}
-	return t.renewedSince(c.keys) || c.client != nil && (time.Since(c.shown) > connectionLife || t.Check(c.client) != nil)
+	return t.renewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > connectionLife || t.Check(c.clientChain) != nil)
 }
 
 // Read implements net.Conn.
-func (c *conn) Read(p []byte) (int, error) {
-	if secured := c.secured.Load(); secured != nil {
+func (c *serverConn) Read(p []byte) (int, error) {
+	if secured := c.tlsConn.Load(); secured != nil {
 		return secured.Read(p)
 	}
 	n, err := c.Conn.Read(p)
-	if c.begun || n == 0 {
+	if c.sniffed || n == 0 {
 		return n, err
 	}
-	if c.begun = true; p[0] != handshakeRecord {
+	if c.sniffed = true; p[0] != handshakeRecord {
 		return n, err
 	}
-	if err := c.shakeHands(append([]byte(nil), p[:n]...)); err != nil {
+	if err := c.handshake(append([]byte(nil), p[:n]...)); err != nil {
 		return 0, err
 	}
 	return c.Read(p)
 }
 
-func (c *conn) shakeHands(read []byte) error {
+func (c *serverConn) handshake(read []byte) error {
 	c.keys = c.trust.keys.Load()
-	secured := tls.Server(&replayed{c.Conn, read}, c.trust.handshakeConfig())
-	c.secured.Store(secured)
+	secured := tls.Server(&prefixedConn{c.Conn, read}, c.trust.handshakeConfig())
+	c.tlsConn.Store(secured)
 	if err := secured.Handshake(); err != nil {
 		if !errors.Is(err, io.EOF) {
-			c.trust.refused(badHandshake)
+			c.trust.countRefusal(badHandshake)
 		}
 		return err
 	}
 	if shown := secured.ConnectionState().PeerCertificates; len(shown) > 0 {
-		c.client, c.holder, c.shown = &Chain{sent: shown, usage: x509.ExtKeyUsageClientAuth}, HolderOf(shown[0]), time.Now()
+		c.clientChain, c.clientIdentity, c.handshakeAt = &Chain{certs: shown, usage: x509.ExtKeyUsageClientAuth}, IdentityOf(shown[0]), time.Now()
 	}
 	return nil
 }
 
 // Write implements net.Conn. It ends a long response, such as a feed or a snapshot, whose credentials are no longer valid.
-func (c *conn) Write(p []byte) (int, error) {
-	if secured := c.secured.Load(); secured != nil {
-		if c.request.Load().withdrawn(c) {
+func (c *serverConn) Write(p []byte) (int, error) {
+	if secured := c.tlsConn.Load(); secured != nil {
+		if c.request.Load().isRevoked(c) {
 			return 0, errors.New("the credentials of the request are no longer valid")
 		}
 		return secured.Write(p)
@@ -107,27 +107,27 @@ func (c *conn) Write(p []byte) (int, error) {
 }
 
 // Close implements net.Conn.
-func (c *conn) Close() error {
-	if secured := c.secured.Load(); secured != nil {
+func (c *serverConn) Close() error {
+	if secured := c.tlsConn.Load(); secured != nil {
 		return secured.Close()
 	}
 	return c.Conn.Close()
 }
 
 // Unread returns a connection that first yields read, the bytes already consumed from c, and then continues with c.
-func Replay(c net.Conn, read []byte) net.Conn { return &replayed{c, read} }
+func Unread(c net.Conn, read []byte) net.Conn { return &prefixedConn{c, read} }
 
-type replayed struct {
+type prefixedConn struct {
 	net.Conn
-	read []byte
+	prefix []byte
 }
 
-func (r *replayed) Read(p []byte) (int, error) {
-	if len(r.read) == 0 {
+func (r *prefixedConn) Read(p []byte) (int, error) {
+	if len(r.prefix) == 0 {
 		return r.Conn.Read(p)
 	}
-	n := copy(p, r.read)
-	r.read = r.read[n:]
+	n := copy(p, r.prefix)
+	r.prefix = r.prefix[n:]
 	return n, nil
 }
 
@@ -139,7 +139,7 @@ func (t *Trust) Serve(server *http.Server, l net.Listener) error {
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := r.Context().Value(key{}).(net.Conn)
 		caller, refusal := t.Admit(Request{c, r.Method, r.URL.EscapedPath(), []byte(r.Header.Get("Authorization"))})
-		if Aged(c) {
+		if ShouldClose(c) {
 			w.Header().Set("Connection", "close")
 		}
 		if refusal == nil {
@@ -175,22 +175,22 @@ func (t *Trust) ServerConfig() *tls.Config {
 
 func (t *Trust) handshakeConfig() *tls.Config {
 	return &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().own}, ClientCAs: t.access.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
+		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().cert}, ClientCAs: t.policy.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
 		SessionTicketsDisabled: true, // A router would mistake a session ticket for the close of an idle connection.
 	}
 }
 
 // AdmitStreamPeer authenticates a NATS connection as a region or the witness. state is nil for a plaintext connection.
 // The returned chain is for later calls of Check; it is nil if a plaintext connection is allowed.
-func (t *Trust) AdmitReader(state *tls.ConnectionState) (h Holder, c *Chain, ok bool) {
+func (t *Trust) AdmitStreamPeer(state *tls.ConnectionState) (h Identity, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
 		return h, nil, true
 	}
 	if state != nil && len(state.VerifiedChains) > 0 {
-		h, c = HolderOf(state.PeerCertificates[0]), &Chain{sent: state.PeerCertificates, usage: x509.ExtKeyUsageClientAuth}
+		h, c = IdentityOf(state.PeerCertificates[0]), &Chain{certs: state.PeerCertificates, usage: x509.ExtKeyUsageClientAuth}
 	}
-	if ok = (h.Kind == Region || h.Kind == Witness) && t.Check(c) == nil; !ok {
-		t.refused(noPeer)
+	if ok = (h.Kind == KindRegion || h.Kind == KindWitness) && t.Check(c) == nil; !ok {
+		t.countRefusal(notAPeer)
 	}
 	return h, c, ok
 }

@@ -20,22 +20,24 @@ type Request struct {
 
 // Caller is the authenticated sender of a request.
 type Caller struct {
-	Role   Role
-	Region string // region named by the client certificate, or ""
-	anyone bool   // whether authentication is disabled for the connection
+	Role         Role
+	Region       string // region named by the client certificate, or ""
+	unrestricted bool   // whether authentication is disabled for the connection
 }
 
 // MayActAs reports whether the caller may act on behalf of region.
-func (c Caller) Is(region string) bool { return c.anyone || c.Region != "" && c.Region == region }
+func (c Caller) MayActAs(region string) bool {
+	return c.unrestricted || c.Region != "" && c.Region == region
+}
 
 // CallerKey is the context key for the Caller of an authorized request.
 type CallerKey struct{}
 
 // RoleFromContext returns the role of the Caller in ctx, or RoleNone if ctx has no Caller. Without TLS it returns
 // RoleOperator.
-func (t *Trust) RoleIn(ctx context.Context) Role {
-	if !t.Secures() {
-		return Operator
+func (t *Trust) RoleFromContext(ctx context.Context) Role {
+	if !t.TLSEnabled() {
+		return RoleOperator
 	}
 	caller, _ := ctx.Value(CallerKey{}).(Caller)
 	return caller.Role
@@ -54,16 +56,16 @@ func Challenges() []string {
 
 // Admit authenticates and authorizes r. The Refusal is nil if the request is allowed.
 func (t *Trust) Admit(r Request) (Caller, *Refusal) {
-	if !t.Secures() {
-		return Caller{Role: Operator, anyone: true}, nil
+	if !t.TLSEnabled() {
+		return Caller{Role: RoleOperator, unrestricted: true}, nil
 	}
-	caller, why := t.identify(r)
-	need, peers, _ := Needs(r.Method, r.Path)
+	caller, why := t.authenticate(r)
+	need, peers, _ := RequiredRole(r.Method, r.Path)
 	switch {
-	case caller.anyone || caller.Role >= need || peers && caller.Region != "":
+	case caller.unrestricted || caller.Role >= need || peers && caller.Region != "":
 		return caller, nil
 	case why != "":
-		t.refused(why)
+		t.countRefusal(why)
 		return caller, &Refusal{http.StatusUnauthorized, "unauthorized", why.advice()}
 	}
 	return caller, t.Forbid(fmt.Sprintf("Use the credentials of the role %s: these are of the role %s.", need, caller.role()))
@@ -71,29 +73,29 @@ func (t *Trust) Admit(r Request) (Caller, *Refusal) {
 
 // Forbid returns a 403 Refusal with the given detail, and counts it in the metrics.
 func (t *Trust) Forbid(detail string) *Refusal {
-	t.refused(beyondRole)
+	t.countRefusal(insufficientRole)
 	return &Refusal{http.StatusForbidden, "forbidden", detail}
 }
 
 func (c Caller) role() Role {
 	if c.Region != "" {
-		return Peers
+		return RolePeer
 	}
 	return c.Role
 }
 
 // authenticate returns the caller of r, or the reason why authentication failed. A token takes precedence over a client
 // certificate.
-func (t *Trust) identify(r Request) (Caller, reason) {
-	c, _ := r.Conn.(*conn)
-	if c == nil || c.secured.Load() == nil {
+func (t *Trust) authenticate(r Request) (Caller, refusalReason) {
+	c, _ := r.Conn.(*serverConn)
+	if c == nil || c.tlsConn.Load() == nil {
 		if t.cfg.Insecure {
-			return Caller{Role: Operator, anyone: true}, ""
+			return Caller{Role: RoleOperator, unrestricted: true}, ""
 		}
-		return Caller{}, plain
+		return Caller{}, plaintextRefused
 	}
-	a := &admission{trust: t, at: time.Now(), byToken: len(r.Authorization) > 0, token: sha256.Sum256(tokenIn(r.Authorization))}
-	caller, why := a.identify(c)
+	a := &requestAuth{trust: t, arrivedAt: time.Now(), byToken: len(r.Authorization) > 0, tokenHash: sha256.Sum256(parseToken(r.Authorization))}
+	caller, why := a.authenticate(c)
 	a.caller = caller
 	c.request.Store(a)
 	return caller, why
@@ -101,44 +103,44 @@ func (t *Trust) identify(r Request) (Caller, reason) {
 
 // requestAuth records a request's credentials and the caller that they identified, so that they can be rechecked during
 // a long response.
-type admission struct {
-	trust   *Trust
-	at      time.Time
-	byToken bool
-	token   [sha256.Size]byte
-	caller  Caller
+type requestAuth struct {
+	trust     *Trust
+	arrivedAt time.Time
+	byToken   bool
+	tokenHash [sha256.Size]byte
+	caller    Caller
 }
 
 // isRevoked reports whether the caller has lost privileges since the request arrived. It returns false during the first
 // second, so that a write still gets its response.
-func (a *admission) withdrawn(c *conn) bool {
-	if a == nil || time.Since(a.at) < time.Second {
+func (a *requestAuth) isRevoked(c *serverConn) bool {
+	if a == nil || time.Since(a.arrivedAt) < time.Second {
 		return false
 	}
-	now, _ := a.identify(c)
+	now, _ := a.authenticate(c)
 	return now.role() < a.caller.role()
 }
 
-func (a *admission) identify(c *conn) (Caller, reason) {
+func (a *requestAuth) authenticate(c *serverConn) (Caller, refusalReason) {
 	if a.byToken {
-		if role := a.trust.access.Load().roles[a.token]; role != Nobody {
+		if role := a.trust.policy.Load().roles[a.tokenHash]; role != RoleNone {
 			return Caller{Role: role}, ""
 		}
 		return Caller{}, badToken
 	}
 	switch {
-	case c.client == nil:
+	case c.clientChain == nil:
 		return Caller{}, noCredentials
-	case a.trust.Check(c.client) != nil:
+	case a.trust.Check(c.clientChain) != nil:
 		return Caller{}, badCertificate
-	case c.holder.Kind == Region:
-		return Caller{Region: c.holder.Name}, ""
+	case c.clientIdentity.Kind == KindRegion:
+		return Caller{Region: c.clientIdentity.Name}, ""
 	}
-	return Caller{Role: c.holder.Role()}, ""
+	return Caller{Role: c.clientIdentity.Role()}, ""
 }
 
 // parseToken returns the Bearer token or the Basic password in an Authorization header, or nil if there is none.
-func tokenIn(header []byte) []byte {
+func parseToken(header []byte) []byte {
 	scheme, rest, _ := bytes.Cut(header, []byte{' '})
 	switch rest = bytes.TrimSpace(rest); {
 	case bytes.EqualFold(scheme, []byte("Bearer")):
@@ -153,21 +155,21 @@ func tokenIn(header []byte) []byte {
 }
 
 // refusalReason is a value of the label "reason" of pangea_refusals_total.
-type reason string
+type refusalReason string
 
 const (
-	plain          reason = "plain"
-	noCredentials  reason = "no-credentials"
-	badToken       reason = "token"
-	badCertificate reason = "certificate"
-	beyondRole     reason = "role"
-	badHandshake   reason = "handshake"
-	noPeer         reason = "stream"
+	plaintextRefused refusalReason = "plain"
+	noCredentials    refusalReason = "no-credentials"
+	badToken         refusalReason = "token"
+	badCertificate   refusalReason = "certificate"
+	insufficientRole refusalReason = "role"
+	badHandshake     refusalReason = "handshake"
+	notAPeer         refusalReason = "stream"
 )
 
-func (r reason) advice() string {
+func (r refusalReason) advice() string {
 	switch r {
-	case plain:
+	case plaintextRefused:
 		return "Use https, with the certificate authority of this world. If the request had a token, others may have read it: have it replaced."
 	case badToken:
 		return "Send a valid token, as Authorization: Bearer TOKEN or as the password of Basic."

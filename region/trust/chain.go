@@ -10,57 +10,57 @@ import (
 // Chain is the certificate chain that the remote side of a connection presented. TLS verifies it only during the
 // handshake; Trust.Check verifies it again while the connection is in use.
 type Chain struct {
-	sent     []*x509.Certificate
-	usage    x509.ExtKeyUsage
-	external bool // whether the operating system's CAs are trusted too
-	last     atomic.Pointer[verdict]
+	certs          []*x509.Certificate
+	usage          x509.ExtKeyUsage
+	useSystemRoots bool // whether the operating system's CAs are trusted too
+	cached         atomic.Pointer[verifyResult]
 }
 
 // verifyResult is the cached result of verifying a Chain. It is valid until the policy changes or the chain expires.
-type verdict struct {
-	access  *access
+type verifyResult struct {
+	policy  *accessPolicy
 	expires time.Time
 	err     error
 }
 
 // Check returns an error if c is not currently trusted.
 func (t *Trust) Check(c *Chain) error {
-	a, v := t.access.Load(), c.last.Load()
-	if v == nil || v.access != a || v.err == nil && time.Now().After(v.expires) {
+	a, v := t.policy.Load(), c.cached.Load()
+	if v == nil || v.policy != a || v.err == nil && time.Now().After(v.expires) {
 		path, err := a.verify(c)
-		v = &verdict{a, firstToExpire(path).NotAfter, err}
-		c.last.Store(v)
+		v = &verifyResult{a, firstToExpire(path).NotAfter, err}
+		c.cached.Store(v)
 	}
 	return v.err
 }
 
 // verify returns the certification path of c that expires last among those without a revoked certificate. On error it
 // returns the certificates as presented.
-func (a *access) verify(c *Chain) ([]*x509.Certificate, error) {
-	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addTo(x509.NewCertPool(), c.sent[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
-	if c.external {
+func (a *accessPolicy) verify(c *Chain) ([]*x509.Certificate, error) {
+	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addToPool(x509.NewCertPool(), c.certs[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
+	if c.useSystemRoots {
 		options.Roots = a.externalRoots()
 	}
-	paths, err := c.sent[0].Verify(options)
+	paths, err := c.certs[0].Verify(options)
 	if err != nil {
-		return c.sent, err
+		return c.certs, err
 	}
-	if paths = slices.DeleteFunc(paths, a.revokes); len(paths) == 0 {
-		return c.sent, ErrRevoked
+	if paths = slices.DeleteFunc(paths, a.isPathRevoked); len(paths) == 0 {
+		return c.certs, ErrRevoked
 	}
 	return slices.MaxFunc(paths, func(p, q []*x509.Certificate) int { return byExpiry(firstToExpire(p), firstToExpire(q)) }), nil
 }
 
 // externalRoots returns the authorities of ca.pem, and those of the system if it has any.
-func (a *access) externalRoots() *x509.CertPool {
+func (a *accessPolicy) externalRoots() *x509.CertPool {
 	system, err := x509.SystemCertPool()
 	if err != nil {
 		return a.roots
 	}
-	return addTo(system, a.authorities)
+	return addToPool(system, a.authorities)
 }
 
-func addTo(pool *x509.CertPool, certificates []*x509.Certificate) *x509.CertPool {
+func addToPool(pool *x509.CertPool, certificates []*x509.Certificate) *x509.CertPool {
 	for _, c := range certificates {
 		pool.AddCert(c)
 	}

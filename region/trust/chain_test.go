@@ -44,20 +44,22 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t)
 				root, remove := trusttest.AddRoot(t, r.world.Trust)
-				issuer := root.Issue(t, trust.Holder{Name: "issuer"}, 1<<61, 99*day)
-				for _, h := range []trust.Holder{trust.Voter("us"), trust.Voter("eu")} {
+				issuer := root.Issue(t, trust.Identity{Name: "issuer"}, 1<<61, 99*day)
+				for _, h := range []trust.Identity{trust.PeerIdentity("us"), trust.PeerIdentity("eu")} {
 					c := issuer.Issue(t, h, 2, year)
 					r.write(trust.CertificateFile(r.world.Trust, h), c.Chain+c.Key)
 				}
 				r.world.Regions[0].HTTP = "127.0.0.1:1"
-				r.us = trusttest.Open(t, r.world, trust.Voter("us"))
-				eu := trusttest.Open(t, r.world, trust.Voter("eu"))
-				client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return eu.Secure(t.Context(), c, trust.Voter("us")) })
+				r.us = trusttest.Open(t, r.world, trust.PeerIdentity("us"))
+				eu := trusttest.Open(t, r.world, trust.PeerIdentity("eu"))
+				client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) {
+					return eu.ClientHandshake(t.Context(), c, trust.PeerIdentity("us"))
+				})
 				r.must(err)
 				want := func(trusted bool) {
 					_, request := io.WriteString(client, "a")
 					_, response := io.WriteString(accepted, "a")
-					got := []bool{request == nil, response == nil, r.status(accepted, "") == 200, !trust.Aged(accepted), !trust.Stale(client), len(r.us.Problems()) == 0}
+					got := []bool{request == nil, response == nil, r.status(accepted, "") == 200, !trust.ShouldClose(accepted), !trust.IsStale(client), len(r.us.Problems()) == 0}
 					if slices.Contains(got, !trusted) {
 						t.Errorf("got %v, want all %t", got, trusted)
 					}
@@ -76,13 +78,13 @@ func TestRevoked_TellsIssuersApart(t *testing.T) {
 	r := newRig(t)
 	root, _ := trusttest.AddRoot(t, r.world.Trust)
 	r.must(settle(r.us))
-	a, b := root.Issue(t, trust.Holder{Name: "a"}, 7, year), root.Issue(t, trust.Holder{Name: "b"}, 8, year)
-	writer := trust.Holder{Kind: "writer", Name: "app"}
+	a, b := root.Issue(t, trust.Identity{Name: "a"}, 7, year), root.Issue(t, trust.Identity{Name: "b"}, 8, year)
+	writer := trust.Identity{Kind: "writer", Name: "app"}
 	joe := a.Issue(t, writer, 7, day)
 	visits := []net.Conn{r.visitAs(joe), r.visitAs(b.Issue(t, writer, 7, day)), r.visitAs(a.Issue(t, writer, 9, day))}
 	for line, want := range map[string][]int{
-		"07":                       {401, 401, 200},
-		trust.Identifier(joe.Leaf): {401, 200, 200},
+		"07":                         {401, 401, 200},
+		trust.RevocationID(joe.Leaf): {401, 200, 200},
 		fmt.Sprintf("%X", sha256.Sum256(joe.Leaf.Raw)):                   {401, 200, 200},
 		fmt.Sprintf("%x", sha256.Sum256(a.Leaf.RawSubjectPublicKeyInfo)): {401, 200, 401},
 	} {
@@ -100,8 +102,8 @@ func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		c := r.visit(trusttest.TLS(t, r.world))
-		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.Writer))
-		r.write(trust.TokenFile(r.world.Trust, trust.Writer), "")
+		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.RoleWriter))
+		r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "")
 		r.must(os.Mkdir(trust.RevokedFile(r.world.Trust), 0o700)) // a file that cannot be read does not delay the others
 		_ = settle(r.us)
 		_, early := io.WriteString(c, "a")
@@ -113,17 +115,17 @@ func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
 }
 
 func TestRenewal_RetiresConnections(t *testing.T) {
-	r, us := newRig(t), trust.Voter("us")
-	client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return r.us.Secure(t.Context(), c, us) })
+	r, us := newRig(t), trust.PeerIdentity("us")
+	client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return r.us.ClientHandshake(t.Context(), c, us) })
 	r.must(err)
 	r.must(trust.Issue(r.world.Trust, us, nil, year))
-	if r.must(r.us.Read()); !trust.Stale(client) || !trust.Aged(accepted) || r.status(accepted, "") != 200 {
+	if r.must(r.us.Read()); !trust.IsStale(client) || !trust.ShouldClose(accepted) || r.status(accepted, "") != 200 {
 		t.Error("a connection with the former certificate must finish its request, and get no other")
 	}
 }
 
 func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
-	us := trust.Voter("us")
+	us := trust.PeerIdentity("us")
 	add := func(name, text string) func(rig) {
 		return func(r rig) { file := r.world.Trust + "/" + name; r.write(file, text+trusttest.Write(r, file, "")) }
 	}
@@ -151,13 +153,13 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 func TestProblems_NameWhatWouldPreventAStart(t *testing.T) {
 	for _, name := range []string{"/ca.pem", "/certs/region-us.pem"} {
 		r := newRig(t)
-		config, former := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.Trust+name, "")
+		config, previous := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.Trust+name, "")
 		_ = settle(r.us)
 		r.visit(config)
-		if _, err := trust.Open(trust.In(r.world, trust.Voter("us"))); err == nil || !strings.Contains(fmt.Sprint(r.us.Problems()), err.Error()) {
+		if _, err := trust.Open(trust.ConfigFor(r.world, trust.PeerIdentity("us"))); err == nil || !strings.Contains(fmt.Sprint(r.us.Problems()), err.Error()) {
 			t.Errorf("%s: a start says %v, and a reload %v", name, err, r.us.Problems())
 		}
-		r.write(r.world.Trust+name, former)
+		r.write(r.world.Trust+name, previous)
 		if r.must(settle(r.us)); len(r.us.Problems()) > 0 {
 			t.Errorf("%s is corrected: %v", name, r.us.Problems())
 		}

@@ -26,7 +26,7 @@ type Dial = func(ctx context.Context, network, address string) (net.Conn, error)
 // Dialer wraps base so that connections to regions, routers and the witness use TLS if it is enabled. Callers therefore
 // use http:// URLs in both cases. A failed handshake is reported as a dial error, because no request was sent.
 func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
-	if !t.Secures() {
+	if !t.TLSEnabled() {
 		return base
 	}
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -34,7 +34,7 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 		if err != nil {
 			return nil, err
 		}
-		secured, err := t.Secure(ctx, c, at(world(), address))
+		secured, err := t.ClientHandshake(ctx, c, identityAt(world(), address))
 		if _, speaksPlain := errors.AsType[tls.RecordHeaderError](err); speaksPlain && t.cfg.Insecure {
 			return base(ctx, network, address)
 		}
@@ -47,35 +47,35 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 
 // identityAt returns the identity of the server at an HTTP address or link proxy address, or the zero Identity if the
 // address is unknown.
-func at(world *topology.Topology, address string) Holder {
+func identityAt(world *topology.Topology, address string) Identity {
 	for _, r := range world.Regions {
 		switch address {
 		case r.HTTP, r.WithListenAddresses().HTTP:
-			return Holder{Region, r.Name}
+			return Identity{KindRegion, r.Name}
 		case r.Router, r.WithListenAddresses().Router:
-			return Holder{Router, r.Name}
+			return Identity{KindRouter, r.Name}
 		}
 	}
 	for _, l := range world.AllLinks() {
 		if l.Listen == address {
-			return Voter(l.Target)
+			return PeerIdentity(l.Target)
 		}
 	}
 	if w := world.Witness; w != nil && address == w.HTTP {
-		return Holder{Witness, string(Witness)}
+		return Identity{KindWitness, string(KindWitness)}
 	}
-	return Holder{}
+	return Identity{}
 }
 
 // ClientHandshake runs a TLS handshake on c, and verifies that the server has the identity want. It closes c on error.
 // The returned connection fails once the server's certificate is no longer trusted.
-func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn, error) {
+func (t *Trust) ClientHandshake(ctx context.Context, c net.Conn, want Identity) (*tls.Conn, error) {
 	ctx, cancel := dial.WithSoftTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	under := &outgoing{Conn: c, trust: t, keys: t.keys.Load()}
+	under := &clientConn{Conn: c, trust: t, keys: t.keys.Load()}
 	secured := tls.Client(under, &tls.Config{
 		MinVersion:           tls.VersionTLS13,
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &under.keys.own, nil },
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &under.keys.cert, nil },
 		InsecureSkipVerify:   true, // Skip the host name check. VerifyConnection checks the chain and the identity.
 		VerifyConnection:     func(s tls.ConnectionState) error { return under.verifyServer(s.PeerCertificates, want) },
 	})
@@ -86,16 +86,16 @@ func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn,
 	return secured, nil
 }
 
-func (c *outgoing) verifyServer(sent []*x509.Certificate, want Holder) error {
-	if want == (Holder{}) {
+func (c *clientConn) verifyServer(sent []*x509.Certificate, want Identity) error {
+	if want == (Identity{}) {
 		return errors.New("topology.yaml does not have the address")
 	}
-	return cmp.Or(c.accept(&Chain{sent: sent, usage: x509.ExtKeyUsageServerAuth}), checkHolder(sent[0], want))
+	return cmp.Or(c.acceptChain(&Chain{certs: sent, usage: x509.ExtKeyUsageServerAuth}), checkIdentity(sent[0], want))
 }
 
 // IsCertRejected reports whether a read error means that the server rejected the client certificate. In TLS 1.3 that
 // alert arrives after the handshake appears complete. The server has not read any request.
-func Rejected(err error) bool {
+func IsCertRejected(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
 	return ok && op.Op == "remote error"
 }
@@ -105,21 +105,21 @@ func Rejected(err error) bool {
 const TokenVariable = "PANGEA_TOKEN"
 
 // ToolAccess holds the dialer and credentials with which a command-line tool connects to regions and routers.
-type Tool struct {
+type ToolAccess struct {
 	Dial          Dial
 	Authorization string // value of the Authorization header; "" without TLS or without a token
 }
 
 // NewToolAccess returns the ToolAccess for world. If the credentials cannot be read, its Dial returns that error.
-func ToolFor(world *topology.Topology) Tool {
-	t, err := Open(In(world, Holder{}))
+func NewToolAccess(world *topology.Topology) ToolAccess {
+	t, err := Open(ConfigFor(world, Identity{}))
 	if err != nil {
-		return Tool{Dial: func(_ context.Context, network, _ string) (net.Conn, error) {
+		return ToolAccess{Dial: func(_ context.Context, network, _ string) (net.Conn, error) {
 			return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 		}}
 	}
-	tool := Tool{Dial: t.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return world })}
-	if t.Secures() {
+	tool := ToolAccess{Dial: t.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return world })}
+	if t.TLSEnabled() {
 		if token := cmp.Or(os.Getenv(TokenVariable), Token(t.cfg.Dir)); token != "" {
 			tool.Authorization = "Bearer " + token
 		}
@@ -128,24 +128,24 @@ func ToolFor(world *topology.Topology) Tool {
 }
 
 // Client returns an HTTP client that uses transport and sends the token. It overwrites transport.DialContext.
-func (t Tool) Client(transport *http.Transport) *http.Client {
+func (t ToolAccess) Client(transport *http.Transport) *http.Client {
 	if transport.DialContext = t.Dial; t.Authorization == "" {
 		return &http.Client{Transport: transport}
 	}
-	return &http.Client{Transport: authorized{transport, t.Authorization}}
+	return &http.Client{Transport: tokenTransport{transport, t.Authorization}}
 }
 
 // DirectClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of world.
-func Direct(world *topology.Topology) *http.Client {
-	return ToolFor(world).Client(&http.Transport{DisableKeepAlives: true})
+func DirectClient(world *topology.Topology) *http.Client {
+	return NewToolAccess(world).Client(&http.Transport{DisableKeepAlives: true})
 }
 
-type authorized struct {
+type tokenTransport struct {
 	*http.Transport
 	authorization string
 }
 
-func (a authorized) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a tokenTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		if _, secured := got.Conn.(*tls.Conn); secured { // Never send the token in plaintext, to which "insecure: true" may fall back.
 			r.Header.Set("Authorization", a.authorization)

@@ -1,4 +1,4 @@
 package trust
 
 // Read is what Watch does each second.
-func (t *Trust) Read() error { return t.read() }
+func (t *Trust) Read() error { return t.reload() }

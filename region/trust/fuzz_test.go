@@ -16,20 +16,20 @@ import (
 func FuzzTokens(f *testing.F) {
 	f.Add("# comment\r\n  0123456789abcdef:#x\t# mine\nshort\n", "00:ab\nzz", "bearer  x")
 	f.Fuzz(func(t *testing.T, tokens, revoked, header string) {
-		a := parseLists("d", map[string]string{TokenFile("d", Writer): tokens, RevokedFile("d"): revoked}, &access{})
-		err := a.invalid
-		if token := tokenIn([]byte(header)); a.roles[sha256.Sum256(token)] != Nobody && (len(token) < minToken || !strings.Contains(tokens, string(token))) {
+		a := parsePolicy("d", map[string]string{TokenFile("d", RoleWriter): tokens, RevokedFile("d"): revoked}, &accessPolicy{})
+		err := a.parseErr
+		if token := parseToken([]byte(header)); a.roles[sha256.Sum256(token)] != RoleNone && (len(token) < minTokenLength || !strings.Contains(tokens, string(token))) {
 			t.Errorf("%q is admitted", header)
 		}
-		for _, line := range lines(tokens) {
-			if a.roles[sha256.Sum256([]byte(line))] == Nobody && err == nil {
+		for _, line := range contentLines(tokens) {
+			if a.roles[sha256.Sum256([]byte(line))] == RoleNone && err == nil {
 				t.Errorf("%q is neither a token nor an error", line)
 			}
-			if a.roles[sha256.Sum256([]byte(line))] == Nobody {
+			if a.roles[sha256.Sum256([]byte(line))] == RoleNone {
 				continue
 			}
 			for _, header := range []string{"Bearer " + line, "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+line))} {
-				if got := string(tokenIn([]byte(header))); got != line {
+				if got := string(parseToken([]byte(header))); got != line {
 					t.Errorf("%q has the token %q, want %q", header, got, line)
 				}
 			}
@@ -47,12 +47,12 @@ func FuzzRevoked(f *testing.F) {
 		if err != nil {
 			return
 		}
-		a := parseLists("d", map[string]string{RevokedFile("d"): string(text)}, &access{revoked: map[string]bool{"former": true}})
-		err = a.invalid
+		a := parsePolicy("d", map[string]string{RevokedFile("d"): string(text)}, &accessPolicy{revoked: map[string]bool{"former": true}})
+		err = a.parseErr
 		if a.revoked["former"] != (err != nil) {
 			t.Errorf("the error is %v, and revoked are %v", err, a.revoked)
 		}
-		for _, line := range lines(string(text)) {
+		for _, line := range contentLines(string(text)) {
 			digits := strings.ReplaceAll(line, ":", "")
 			serial, notHex := hex.DecodeString(strings.Repeat("0", len(digits)%2) + digits)
 			if valid := notHex == nil && digits != ""; valid && !a.revoked[Serial(&x509.Certificate{SerialNumber: new(big.Int).SetBytes(serial)})] || !valid && err == nil {

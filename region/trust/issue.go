@@ -34,28 +34,28 @@ func AuthorityKeyFile(dir string) string { return filepath.Join(dir, "ca.key") }
 
 // MakeAuthority creates a certificate authority in dir, replacing any existing one.
 func MakeAuthority(dir string) error {
-	certificate, key, err := sign(&x509.Certificate{
+	certificate, key, err := newCertificate(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "Pangea " + rand.Text()[:8]}, NotAfter: time.Now().Add(AuthorityLife),
 		IsCA: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
 	if err != nil {
 		return err
 	}
-	if err := replace(AuthorityKeyFile(dir), key, 0o600); err != nil {
+	if err := writeAtomically(AuthorityKeyFile(dir), key, 0o600); err != nil {
 		return err
 	}
-	return replace(AuthorityFile(dir), certificate, 0o644)
+	return writeAtomically(AuthorityFile(dir), certificate, 0o644)
 }
 
 // Issue writes a new certificate and key for h, signed by the CA in dir. hosts become the subject alternative names,
 // which external clients verify. The certificate expires no later than the CA.
-func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
+func Issue(dir string, h Identity, hosts []string, life time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {
 		return fmt.Errorf("read the authority in %s: %w", dir, err)
 	}
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{unitPrefix + string(h.Kind)}}, NotAfter: time.Now().Add(life),
+		Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{orgUnitPrefix + string(h.Kind)}}, NotAfter: time.Now().Add(life),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	if end := authority.Leaf.NotAfter; time.Now().After(end) {
@@ -63,7 +63,7 @@ func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 	} else if end.Before(template.NotAfter) {
 		template.NotAfter = end
 	}
-	if h.Serves() {
+	if h.IsServer() {
 		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	}
 	for _, host := range hosts {
@@ -73,15 +73,15 @@ func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
-	certificate, key, err := sign(template, &authority)
+	certificate, key, err := newCertificate(template, &authority)
 	if err != nil {
 		return fmt.Errorf("make the certificate of %s: %w", h, err)
 	}
-	return replace(CertificateFile(dir, h), append(certificate, key...), 0o600)
+	return writeAtomically(CertificateFile(dir, h), append(certificate, key...), 0o600)
 }
 
 // newCertificate generates a key and its certificate, both in PEM. If authority is nil, the certificate is self-signed.
-func sign(template *x509.Certificate, authority *tls.Certificate) (certificate, key []byte, err error) {
+func newCertificate(template *x509.Certificate, authority *tls.Certificate) (certificate, key []byte, err error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
@@ -99,7 +99,7 @@ func sign(template *x509.Certificate, authority *tls.Certificate) (certificate, 
 }
 
 // writeAtomically replaces file by a rename, so that readers see either the old or the new content.
-func replace(file string, content []byte, mode os.FileMode) error {
+func writeAtomically(file string, content []byte, mode os.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
@@ -116,8 +116,8 @@ func replace(file string, content []byte, mode os.FileMode) error {
 }
 
 // ServerHosts returns the identity of each server in world, with the host names that its certificate must cover.
-func Parts(world *topology.Topology) map[Holder][]string {
-	parts := map[Holder][]string{}
+func ServerHosts(world *topology.Topology) map[Identity][]string {
+	parts := map[Identity][]string{}
 	for h, host := range hostsOf(world) {
 		parts[h] = slices.Compact(slices.Sorted(slices.Values([]string{host, "localhost", "127.0.0.1", "::1"})))
 	}
@@ -125,21 +125,21 @@ func Parts(world *topology.Topology) map[Holder][]string {
 }
 
 // hostsOf returns the host that topology.yaml configures for each server.
-func hostsOf(world *topology.Topology) map[Holder]string {
-	hosts := map[Holder]string{}
+func hostsOf(world *topology.Topology) map[Identity]string {
+	hosts := map[Identity]string{}
 	for _, r := range world.Regions {
-		hosts[Holder{Region, r.Name}], _, _ = net.SplitHostPort(r.HTTP)
-		hosts[Holder{Router, r.Name}], _, _ = net.SplitHostPort(r.Router)
+		hosts[Identity{KindRegion, r.Name}], _, _ = net.SplitHostPort(r.HTTP)
+		hosts[Identity{KindRouter, r.Name}], _, _ = net.SplitHostPort(r.Router)
 	}
 	if w := world.Witness; w != nil {
-		hosts[Holder{Witness, string(Witness)}], _, _ = net.SplitHostPort(w.HTTP)
+		hosts[Identity{KindWitness, string(KindWitness)}], _, _ = net.SplitHostPort(w.HTTP)
 	}
 	return hosts
 }
 
 // CreateMissing creates the credentials that the trust directory lacks: the CA, a certificate for each server, and a
 // token for each role. It returns the paths of the new files.
-func Complete(world *topology.Topology) (made []string, err error) {
+func CreateMissing(world *topology.Topology) (made []string, err error) {
 	dir := world.TrustDir()
 	unless := func(file string, write func() error) {
 		if _, missing := os.Stat(file); err == nil && errors.Is(missing, os.ErrNotExist) {
@@ -149,11 +149,11 @@ func Complete(world *topology.Topology) (made []string, err error) {
 		}
 	}
 	unless(AuthorityFile(dir), func() error { return MakeAuthority(dir) })
-	for h, hosts := range Parts(world) {
+	for h, hosts := range ServerHosts(world) {
 		unless(CertificateFile(dir, h), func() error { return Issue(dir, h, hosts, CertificateLife) })
 	}
 	for _, role := range Roles() {
-		unless(TokenFile(dir, role), func() error { return replace(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
+		unless(TokenFile(dir, role), func() error { return writeAtomically(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
 	}
 	slices.Sort(made)
 	return made, err

@@ -21,28 +21,28 @@ import (
 func AuthorityFile(dir string) string { return filepath.Join(dir, "ca.pem") }
 
 // CertificateFile returns the path of h's certificate.
-func CertificateFile(dir string, h Holder) string {
+func CertificateFile(dir string, h Identity) string {
 	return filepath.Join(dir, "certs", h.String()+".pem")
 }
 
 // CertStatus describes the expiry and revocation of a certificate and its chain.
-type Description struct {
-	Leaf  *x509.Certificate // nil if the file contains no certificate
-	Limit *x509.Certificate // the certificate in the chain that expires first
+type CertStatus struct {
+	Leaf          *x509.Certificate // nil if the file contains no certificate
+	FirstToExpire *x509.Certificate // the certificate in the chain that expires first
 	// RenewAt is when renewal is due: 30 days before the chain expires or, if that is less, a third of the longer
 	// validity period of Leaf and FirstToExpire.
-	Due     time.Time
+	RenewAt time.Time
 	Revoked bool
 }
 
-func describe(path []*x509.Certificate, revoked bool) Description {
+func newCertStatus(path []*x509.Certificate, revoked bool) CertStatus {
 	leaf, limit := path[0], firstToExpire(path)
 	life := max(leaf.NotAfter.Sub(leaf.NotBefore), limit.NotAfter.Sub(limit.NotBefore))
-	return Description{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, life/3)), revoked}
+	return CertStatus{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, life/3)), revoked}
 }
 
 // CheckHost returns an error if the certificate is not valid for host.
-func (d Description) Covers(host string) error {
+func (d CertStatus) CheckHost(host string) error {
 	if host == "" || net.ParseIP(host).IsUnspecified() || d.Leaf.VerifyHostname(host) == nil {
 		return nil
 	}
@@ -50,40 +50,40 @@ func (d Description) Covers(host string) error {
 }
 
 // Authorities returns the status of each CA certificate in ca.pem.
-func (t *Trust) Authorities() (list []Description) {
-	a := t.access.Load()
+func (t *Trust) Authorities() (list []CertStatus) {
+	a := t.policy.Load()
 	for _, c := range a.authorities {
-		list = append(list, describe([]*x509.Certificate{c}, a.names(c)))
+		list = append(list, newCertStatus([]*x509.Certificate{c}, a.isCertRevoked(c)))
 	}
 	return list
 }
 
 // Inspect returns the status of h's certificate in the trust directory. It returns an error if a process could not
 // start with that certificate.
-func (t *Trust) Inspect(h Holder) (Description, error) {
-	k, err := t.readKeys(h, &keys{})
-	return k.Description, err
+func (t *Trust) Inspect(h Identity) (CertStatus, error) {
+	k, err := t.readKeys(h, &keyPair{})
+	return k.CertStatus, err
 }
 
 // keyPair is an immutable snapshot of this process's certificate and private key. It is zero for a command-line tool.
-type keys struct {
-	Description
-	source []byte  // contents of the certificate and key files
-	access *access // the policy against which the certificate was verified
-	own    tls.Certificate
+type keyPair struct {
+	CertStatus
+	source []byte        // contents of the certificate and key files
+	policy *accessPolicy // the policy against which the certificate was verified
+	cert   tls.Certificate
 }
 
-func (t *Trust) renewedSince(former *keys) bool { return !t.keys.Load().Leaf.Equal(former.Leaf) }
+func (t *Trust) renewedSince(previous *keyPair) bool { return !t.keys.Load().Leaf.Equal(previous.Leaf) }
 
 // readKeys reads and verifies h's certificate and key. It returns previous if neither the files nor the policy have
 // changed. On error the result is partially filled.
-func (t *Trust) readKeys(h Holder, former *keys) (k *keys, err error) {
-	file, k := CertificateFile(t.cfg.Dir, h), &keys{access: t.access.Load()}
+func (t *Trust) readKeys(h Identity, previous *keyPair) (k *keyPair, err error) {
+	file, k := CertificateFile(t.cfg.Dir, h), &keyPair{policy: t.policy.Load()}
 	if k.source, err = readPair(file); err != nil {
-		return k, advise(err)
+		return k, withRemedy(err)
 	}
-	if k.access == former.access && bytes.Equal(k.source, former.source) {
-		return former, nil
+	if k.policy == previous.policy && bytes.Equal(k.source, previous.source) {
+		return previous, nil
 	}
 	if err := k.load(h); err != nil {
 		return k, fmt.Errorf("%s: %w", file, err)
@@ -106,33 +106,33 @@ func readPair(file string) ([]byte, error) {
 
 // load parses and verifies k.source. It requires the private key only for a server, because a user's key may be stored
 // elsewhere.
-func (k *keys) load(h Holder) error {
+func (k *keyPair) load(h Identity) error {
 	sent, err := parseCertificates(k.source)
 	if err != nil {
 		return err
 	}
-	path, err := k.access.verify(&Chain{sent: sent, usage: x509.ExtKeyUsageClientAuth})
-	if err == nil && h.Serves() {
-		_, err = k.access.verify(&Chain{sent: sent, usage: x509.ExtKeyUsageServerAuth})
+	path, err := k.policy.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageClientAuth})
+	if err == nil && h.IsServer() {
+		_, err = k.policy.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageServerAuth})
 	}
-	k.Description = describe(path, errors.Is(err, ErrRevoked) || err != nil && k.access.revokes(sent))
+	k.CertStatus = newCertStatus(path, errors.Is(err, ErrRevoked) || err != nil && k.policy.isPathRevoked(sent))
 	if errors.Is(err, ErrRevoked) {
 		err = nil // A process with a revoked certificate still starts, and reports a problem.
 	} else if errors.As(err, new(x509.UnknownAuthorityError)) {
 		err = fmt.Errorf("%w: add the certificate of %q to this file if it is an intermediate, or else to ca.pem", err, sent[len(sent)-1].Issuer)
 	}
-	if err = cmp.Or(err, checkHolder(sent[0], h)); err != nil || !h.Serves() {
+	if err = cmp.Or(err, checkIdentity(sent[0], h)); err != nil || !h.IsServer() {
 		return err
 	}
-	if k.own, err = tls.X509KeyPair(k.source, k.source); err != nil {
+	if k.cert, err = tls.X509KeyPair(k.source, k.source); err != nil {
 		return fmt.Errorf("put its key into this file or into %s.key: %w", h, err)
 	}
 	return nil
 }
 
-func checkHolder(c *x509.Certificate, want Holder) error {
-	if HolderOf(c) != want {
-		return fmt.Errorf("the certificate is of %q, want one of %s, with OU=%s%s and CN=%s", c.Subject, want, unitPrefix, want.Kind, want.Name)
+func checkIdentity(c *x509.Certificate, want Identity) error {
+	if IdentityOf(c) != want {
+		return fmt.Errorf("the certificate is of %q, want one of %s, with OU=%s%s and CN=%s", c.Subject, want, orgUnitPrefix, want.Kind, want.Name)
 	}
 	return nil
 }

@@ -8,30 +8,30 @@ import (
 
 // clientConn is the transport beneath a TLS client connection. Reads and writes fail once the server's chain is no
 // longer trusted.
-type outgoing struct {
+type clientConn struct {
 	net.Conn
-	trust  *Trust
-	keys   *keys  // this process's certificate at the time of the handshake
-	server *Chain // nil until the server's chain is verified
+	trust       *Trust
+	keys        *keyPair // this process's certificate at the time of the handshake
+	serverChain *Chain   // nil until the server's chain is verified
 }
 
 // acceptChain verifies and records the server's chain. An untrusted chain is not recorded, because Write would then
 // block the TLS alert.
-func (c *outgoing) accept(server *Chain) (err error) {
+func (c *clientConn) acceptChain(server *Chain) (err error) {
 	if err = c.trust.Check(server); err == nil {
-		c.server = server
+		c.serverChain = server
 	}
 	return err
 }
 
-func (c *outgoing) check() error {
-	if c.server == nil {
+func (c *clientConn) check() error {
+	if c.serverChain == nil {
 		return nil
 	}
-	return c.trust.Check(c.server)
+	return c.trust.Check(c.serverChain)
 }
 
-func (c *outgoing) Read(p []byte) (int, error) {
+func (c *clientConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if err := c.check(); err != nil {
 		return 0, err
@@ -39,7 +39,7 @@ func (c *outgoing) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (c *outgoing) Write(p []byte) (int, error) {
+func (c *clientConn) Write(p []byte) (int, error) {
 	if err := c.check(); err != nil {
 		return 0, err
 	}
@@ -47,27 +47,27 @@ func (c *outgoing) Write(p []byte) (int, error) {
 }
 
 // UnderlyingConn returns the connection that was passed to ClientHandshake, or c itself if c is plaintext.
-func Under(c net.Conn) net.Conn {
+func UnderlyingConn(c net.Conn) net.Conn {
 	if secured, ok := c.(*tls.Conn); ok {
-		return secured.NetConn().(*outgoing).Conn
+		return secured.NetConn().(*clientConn).Conn
 	}
 	return c
 }
 
 // IsStale reports whether a connection returned by ClientHandshake should not be reused: its server is no longer
 // trusted, or this process has a new certificate.
-func Stale(secured net.Conn) bool {
-	c := secured.(*tls.Conn).NetConn().(*outgoing)
+func IsStale(secured net.Conn) bool {
+	c := secured.(*tls.Conn).NetConn().(*clientConn)
 	return c.check() != nil || c.trust.renewedSince(c.keys)
 }
 
 // PrepareExternal sets up c and config for TLS to a third-party server, such as a NATS cluster. The caller sets the
 // server name, and runs the handshake over the returned connection.
-func (t *Trust) External(c net.Conn, config *tls.Config) net.Conn {
-	under := &outgoing{Conn: c, trust: t}
-	config.RootCAs, config.Certificates = t.access.Load().externalRoots(), []tls.Certificate{t.keys.Load().own}
+func (t *Trust) PrepareExternal(c net.Conn, config *tls.Config) net.Conn {
+	under := &clientConn{Conn: c, trust: t}
+	config.RootCAs, config.Certificates = t.policy.Load().externalRoots(), []tls.Certificate{t.keys.Load().cert}
 	config.VerifyConnection = func(s tls.ConnectionState) error {
-		return under.accept(&Chain{sent: s.PeerCertificates, usage: x509.ExtKeyUsageServerAuth, external: true})
+		return under.acceptChain(&Chain{certs: s.PeerCertificates, usage: x509.ExtKeyUsageServerAuth, useSystemRoots: true})
 	}
 	return under
 }

@@ -14,15 +14,15 @@ var ErrRevoked = errors.New("its certificate is revoked, or that of its issuer")
 
 // minUniqueSerialDigits is the length from which a serial number is assumed to be globally unique. CAs that count from
 // 1 or 1000 issue the same short numbers.
-const longSerial = 12
+const minUniqueSerialDigits = 12
 
 // Serial returns c's serial number in hexadecimal, as used in the revocation list.
 func Serial(c *x509.Certificate) string { return c.SerialNumber.Text(16) }
 
 // RevocationID returns the revocation list entry that identifies c unambiguously: its serial number or, if that is
 // short, the fingerprint of its public key.
-func Identifier(c *x509.Certificate) string {
-	if serial := Serial(c); len(serial) >= longSerial {
+func RevocationID(c *x509.Certificate) string {
+	if serial := Serial(c); len(serial) >= minUniqueSerialDigits {
 		return serial
 	}
 	return fingerprint(c.RawSubjectPublicKeyInfo) // Hash only the key: ECDSA signatures are malleable, and so is the hash of the whole certificate.
@@ -35,7 +35,7 @@ func fingerprint(der []byte) string {
 
 // revoke adds one line of the revocation list to the policy. A long number with only decimal digits is revoked both as
 // decimal and as hexadecimal. The labels that OpenSSL prints are ignored.
-func (a *access) revoke(line string) error {
+func (a *accessPolicy) revoke(line string) error {
 	line = strings.ToLower(line)
 	for _, label := range []string{"serial=", "sha256 fingerprint=", "0x"} {
 		line = strings.TrimPrefix(line, label)
@@ -45,8 +45,8 @@ func (a *access) revoke(line string) error {
 		return errors.New("want a serial number or a SHA-256 fingerprint in hexadecimal, or a comment after #")
 	}
 	a.revoked[n.Text(16)] = true
-	if len(n.Text(16)) < longSerial {
-		a.ambiguous = line
+	if len(n.Text(16)) < minUniqueSerialDigits {
+		a.ambiguousSerial = line
 	} else if _, decimal := n.SetString(line, 10); decimal {
 		a.revoked[n.Text(16)] = true
 	}
@@ -55,10 +55,10 @@ func (a *access) revoke(line string) error {
 
 // isPathRevoked reports whether any certificate in path is revoked. A short serial number matches only the leaf,
 // because a CA often has the same short number as a certificate that it issued.
-func (a *access) revokes(path []*x509.Certificate) bool {
-	return a.revoked[Serial(path[0])] || slices.ContainsFunc(path, a.names)
+func (a *accessPolicy) isPathRevoked(path []*x509.Certificate) bool {
+	return a.revoked[Serial(path[0])] || slices.ContainsFunc(path, a.isCertRevoked)
 }
 
-func (a *access) names(c *x509.Certificate) bool {
-	return a.revoked[Identifier(c)] || a.revoked[fingerprint(c.RawSubjectPublicKeyInfo)] || a.revoked[fingerprint(c.Raw)]
+func (a *accessPolicy) isCertRevoked(c *x509.Certificate) bool {
+	return a.revoked[RevocationID(c)] || a.revoked[fingerprint(c.RawSubjectPublicKeyInfo)] || a.revoked[fingerprint(c.Raw)]
 }

@@ -12,7 +12,7 @@ import (
 func TestNeeds_KnowsEveryRoute(t *testing.T) {
 	for _, route := range openapitest.Read(t).Routes("data", "accounts", "peers", "router") {
 		method, path, _ := strings.Cut(route, " ")
-		if _, _, known := trust.Needs(method, path); !known {
+		if _, _, known := trust.RequiredRole(method, path); !known {
 			t.Errorf("routes.go gives %s no role", route)
 		}
 	}
@@ -21,11 +21,11 @@ func TestNeeds_KnowsEveryRoute(t *testing.T) {
 // Servers find routes under several spellings. None needs less than the usual one.
 func TestNeeds_OfOtherSpellings(t *testing.T) {
 	for request, want := range map[string]trust.Role{
-		"GET log/us": trust.Operator, "HEAD /snapshot": trust.Operator, "POST /console/%66aults": trust.Operator, "POST /console//faults": trust.Operator,
-		"POST /console/notes": trust.Operator, "get /profile/a": trust.Writer, "GET /healthzz": trust.Reader, "GET //healthz": trust.Reader, "POST /reader": trust.Writer,
+		"GET log/us": trust.RoleOperator, "HEAD /snapshot": trust.RoleOperator, "POST /console/%66aults": trust.RoleOperator, "POST /console//faults": trust.RoleOperator,
+		"POST /console/notes": trust.RoleOperator, "get /profile/a": trust.RoleWriter, "GET /healthzz": trust.RoleReader, "GET //healthz": trust.RoleReader, "POST /reader": trust.RoleWriter,
 	} {
 		method, path, _ := strings.Cut(request, " ")
-		if got, _, _ := trust.Needs(method, path); got != want {
+		if got, _, _ := trust.RequiredRole(method, path); got != want {
 			t.Errorf("%s needs the role %s, want %s", request, got, want)
 		}
 	}
@@ -44,8 +44,8 @@ func TestNeeds_IsWhatTheManualSays(t *testing.T) {
 		"region region true":     "reserve settle",
 	} {
 		for path := range strings.FieldsSeq(paths) {
-			read, peers, _ := trust.Needs("GET", "/"+path)
-			write, _, _ := trust.Needs("POST", "/"+path)
+			read, peers, _ := trust.RequiredRole("GET", "/"+path)
+			write, _, _ := trust.RequiredRole("POST", "/"+path)
 			if got := fmt.Sprint(read, write, peers); got != want {
 				t.Errorf("/%s: got %s, want %s", path, got, want)
 			}

@@ -19,31 +19,31 @@ import (
 
 // Config names a process's identity and the location of its credentials.
 type Config struct {
-	Dir        string // trust directory; "" disables TLS
-	Insecure   bool   // whether plaintext connections are allowed too
-	Self       Holder // this process's identity; zero for a command-line tool, which has no certificate
-	Host       string // host name by which clients reach this process
+	Dir        string   // trust directory; "" disables TLS
+	Insecure   bool     // whether plaintext connections are allowed too
+	Self       Identity // this process's identity; zero for a command-line tool, which has no certificate
+	Host       string   // host name by which clients reach this process
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger // nil disables logging
 }
 
 // ConfigFor returns the Config of the process self in world.
-func In(world *topology.Topology, self Holder) Config {
+func ConfigFor(world *topology.Topology, self Identity) Config {
 	return Config{Dir: world.TrustDir(), Insecure: world.Insecure, Self: self, Host: hostsOf(world)[self]}
 }
 
 // Trust holds the credentials and access policy of one process. A nil Trust means that TLS is disabled.
 type Trust struct {
 	cfg      Config
-	keys     atomic.Pointer[keys]
-	access   atomic.Pointer[access]
-	unusable atomic.Pointer[error] // error of the last reload; it would prevent a restart
+	keys     atomic.Pointer[keyPair]
+	policy   atomic.Pointer[accessPolicy]
+	loadErr  atomic.Pointer[error] // error of the last reload; it would prevent a restart
 	refusals *prometheus.CounterVec
 
 	// After Open, only the Watch goroutine uses the following fields.
-	lists    map[string]string // contents of the policy files at the last read
-	logged   []region.Problem
-	loggedAt time.Time
+	lastFiles      map[string]string // contents of the policy files at the last read
+	loggedProblems []region.Problem
+	loggedAt       time.Time
 }
 
 // Open reads the credentials and registers the metrics. It fails if a file is unusable. Invalid entries within a file
@@ -51,45 +51,45 @@ type Trust struct {
 func Open(cfg Config) (*Trust, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	t := &Trust{cfg: cfg}
-	t.keys.Store(&keys{})
-	t.access.Store(&access{})
-	t.unusable.Store(new(error))
-	t.register()
-	if !t.Secures() {
+	t.keys.Store(&keyPair{})
+	t.policy.Store(&accessPolicy{})
+	t.loadErr.Store(new(error))
+	t.registerMetrics()
+	if !t.TLSEnabled() {
 		return t, nil
 	}
-	return t, t.read()
+	return t, t.reload()
 }
 
 // TLSEnabled reports whether TLS is configured.
-func (t *Trust) Secures() bool { return t != nil && t.cfg.Dir != "" }
+func (t *Trust) TLSEnabled() bool { return t != nil && t.cfg.Dir != "" }
 
 // TLSRequired reports whether TLS is configured and plaintext access is not allowed.
-func (t *Trust) Strict() bool { return t.Secures() && !t.cfg.Insecure }
+func (t *Trust) TLSRequired() bool { return t.TLSEnabled() && !t.cfg.Insecure }
 
 // reload reads all credential files. It returns an error for unusable files, whose previous content remains in effect.
-func (t *Trust) read() error {
-	err := t.readAccess()
-	if former := t.keys.Load(); t.cfg.Self != (Holder{}) && len(t.access.Load().authorities) > 0 {
-		k, keysErr := t.readKeys(t.cfg.Self, former)
+func (t *Trust) reload() error {
+	err := t.reloadPolicy()
+	if previous := t.keys.Load(); t.cfg.Self != (Identity{}) && len(t.policy.Load().authorities) > 0 {
+		k, keysErr := t.readKeys(t.cfg.Self, previous)
 		if err = errors.Join(err, keysErr); keysErr == nil && t.renewedSince(t.keys.Swap(k)) {
-			t.cfg.Logger.Info("certificate loaded", "holder", t.cfg.Self, "serial", Serial(k.Leaf), "expires", k.Limit.NotAfter)
+			t.cfg.Logger.Info("certificate loaded", "holder", t.cfg.Self, "serial", Serial(k.Leaf), "expires", k.FirstToExpire.NotAfter)
 		}
 	}
-	t.unusable.Store(&err)
+	t.loadErr.Store(&err)
 	return err
 }
 
 // reloadPolicy applies changed policy files once two consecutive reads agree, so that a half-written file is not used.
-func (t *Trust) readAccess() error {
-	former := t.access.Load()
-	files, err := readLists(t.cfg.Dir, t.cfg.Self != Holder{}, former.files)
-	settled := t.lists == nil || maps.Equal(files, t.lists)
-	if t.lists = files; settled && !maps.Equal(files, former.files) {
-		a := parseLists(t.cfg.Dir, files, former)
-		if t.access.Store(a); a.ambiguous != "" {
+func (t *Trust) reloadPolicy() error {
+	previous := t.policy.Load()
+	files, err := readPolicyFiles(t.cfg.Dir, t.cfg.Self != Identity{}, previous.files)
+	settled := t.lastFiles == nil || maps.Equal(files, t.lastFiles)
+	if t.lastFiles = files; settled && !maps.Equal(files, previous.files) {
+		a := parsePolicy(t.cfg.Dir, files, previous)
+		if t.policy.Store(a); a.ambiguousSerial != "" {
 			t.cfg.Logger.Warn("a short serial number revokes the certificate of every issuer with that hexadecimal number, and no authority: write the fingerprint of the key instead",
-				"file", RevokedFile(t.cfg.Dir), "serial", a.ambiguous)
+				"file", RevokedFile(t.cfg.Dir), "serial", a.ambiguousSerial)
 		}
 	}
 	return err
@@ -98,7 +98,7 @@ func (t *Trust) readAccess() error {
 // Watch reads the files again each second, until ctx is cancelled.
 func (t *Trust) Watch(ctx context.Context) error {
 	var tick <-chan time.Time
-	if t.Secures() {
+	if t.TLSEnabled() {
 		tick = time.Tick(time.Second)
 	}
 	for {
@@ -106,7 +106,7 @@ func (t *Trust) Watch(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick:
-			_ = t.read() // Problems reports the error.
+			_ = t.reload() // Problems reports the error.
 			t.logProblems()
 		}
 	}
@@ -115,27 +115,27 @@ func (t *Trust) Watch(ctx context.Context) error {
 // logProblems logs the credential problems when they change, and repeats them once an hour.
 func (t *Trust) logProblems() {
 	problems := t.Problems()
-	if slices.Equal(problems, t.logged) && time.Since(t.loggedAt) < time.Hour {
+	if slices.Equal(problems, t.loggedProblems) && time.Since(t.loggedAt) < time.Hour {
 		return
 	}
 	for _, p := range problems {
 		t.cfg.Logger.Warn("the credentials need attention", "holder", t.cfg.Self, "err", p.Detail, "remedy", p.Remedy)
 	}
-	if len(problems) == 0 && len(t.logged) > 0 {
+	if len(problems) == 0 && len(t.loggedProblems) > 0 {
 		t.cfg.Logger.Info("the credentials are in order again")
 	}
-	t.logged, t.loggedAt = problems, time.Now()
+	t.loggedProblems, t.loggedAt = problems, time.Now()
 }
 
-func (t *Trust) register() {
+func (t *Trust) registerMetrics() {
 	with := promauto.With(t.cfg.Registerer)
 	t.refusals = with.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_refusals_total", Help: "Requests and connections that were refused for their credentials, by reason.",
 	}, []string{"reason"})
-	for _, why := range []reason{plain, noCredentials, badToken, badCertificate, beyondRole, badHandshake, noPeer} {
+	for _, why := range []refusalReason{plaintextRefused, noCredentials, badToken, badCertificate, insufficientRole, badHandshake, notAPeer} {
 		t.refusals.WithLabelValues(string(why))
 	}
-	gauge := func(name, help string, value func(*keys) int64) {
+	gauge := func(name, help string, value func(*keyPair) int64) {
 		with.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help + "; 0 without TLS."}, func() float64 {
 			if k := t.keys.Load(); k.Leaf != nil {
 				return float64(value(k))
@@ -143,12 +143,12 @@ func (t *Trust) register() {
 			return 0
 		})
 	}
-	gauge("pangea_certificate_expiry_timestamp_seconds", "When the first certificate in the chain of this process expires", func(k *keys) int64 { return k.Limit.NotAfter.Unix() })
-	gauge("pangea_certificate_due_timestamp_seconds", "When the chain of this process is due for renewal", func(k *keys) int64 { return k.Due.Unix() })
-	gauge("pangea_credential_problems", "Problems with the credentials of this process, other than a renewal that is due", func(*keys) int64 { return int64(len(t.faults())) })
+	gauge("pangea_certificate_expiry_timestamp_seconds", "When the first certificate in the chain of this process expires", func(k *keyPair) int64 { return k.FirstToExpire.NotAfter.Unix() })
+	gauge("pangea_certificate_due_timestamp_seconds", "When the chain of this process is due for renewal", func(k *keyPair) int64 { return k.RenewAt.Unix() })
+	gauge("pangea_credential_problems", "Problems with the credentials of this process, other than a renewal that is due", func(*keyPair) int64 { return int64(len(t.configProblems())) })
 }
 
-func (t *Trust) refused(why reason) {
+func (t *Trust) countRefusal(why refusalReason) {
 	if t != nil {
 		t.refusals.WithLabelValues(string(why)).Inc()
 	}

@@ -23,7 +23,7 @@ type rig struct {
 
 func newRig(t *testing.T) rig {
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
-	return rig{t, world, trusttest.Open(t, world, trust.Voter("us"))}
+	return rig{t, world, trusttest.Open(t, world, trust.PeerIdentity("us"))}
 }
 
 func (r rig) must(err error) {
@@ -78,24 +78,24 @@ func (r rig) status(accepted net.Conn, authorization string) int {
 
 func TestAdmit_FollowsTheTokens(t *testing.T) {
 	r := newRig(t)
-	c, token := r.visit(trusttest.TLS(t, r.world)), trusttest.Token(t, r.world, trust.Writer)
+	c, token := r.visit(trusttest.TLS(t, r.world)), trusttest.Token(t, r.world, trust.RoleWriter)
 	want := func(status int, when string) {
 		t.Helper()
 		if got := r.status(c, "Bearer "+token); got != status {
 			t.Errorf("%s: got %d, want %d", when, got, status)
 		}
 	}
-	r.write(trust.TokenFile(r.world.Trust, trust.Writer), "")
+	r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "")
 	r.must(r.us.Read())
 	want(200, "while the file is being written")
 	r.must(r.us.Read())
 	want(401, "without the token")
-	r.write(trust.TokenFile(r.world.Trust, trust.Writer), "short\n"+token)
+	r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "short\n"+token)
 	if r.must(settle(r.us)); len(r.us.Problems()) != 1 {
 		t.Error("a short token is no problem")
 	}
 	want(200, "beside a bad token")
-	r.write(trust.TokenFile(r.world.Trust, trust.Reader), token)
+	r.write(trust.TokenFile(r.world.Trust, trust.RoleReader), token)
 	_ = settle(r.us)
 	want(403, "in the files of two roles")
 }
@@ -103,14 +103,14 @@ func TestAdmit_FollowsTheTokens(t *testing.T) {
 // A certificate ends on the connections that are open too.
 func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	t.Parallel()
-	r, ada, bob := newRig(t), trust.Holder{Kind: "writer", Name: "ada"}, trust.Holder{Kind: "writer", Name: "bob"}
+	r, ada, bob := newRig(t), trust.Identity{Kind: "writer", Name: "ada"}, trust.Identity{Kind: "writer", Name: "bob"}
 	ends := time.Now().Add(6 * time.Second)
 	r.must(trust.Issue(r.world.Trust, bob, nil, time.Until(ends)))
 	ofBob, ofAda := r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, bob)), r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, ada))
 	want := func(c net.Conn, status int, when string) {
 		t.Helper()
-		if got := r.status(c, ""); got != status || trust.Aged(c) != (status == 401) {
-			t.Errorf("%s: got %d, want %d; the connection is closed: %t", when, got, status, trust.Aged(c))
+		if got := r.status(c, ""); got != status || trust.ShouldClose(c) != (status == 401) {
+			t.Errorf("%s: got %d, want %d; the connection is closed: %t", when, got, status, trust.ShouldClose(c))
 		}
 	}
 	want(ofAda, 200, "at first")
@@ -126,9 +126,9 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 
 func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 	r := newRig(t)
-	for h, want := range map[trust.Holder]bool{trust.Voter("eu"): true, trust.Voter("ap"): false, {Kind: trust.Router, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
+	for h, want := range map[trust.Identity]bool{trust.PeerIdentity("eu"): true, trust.PeerIdentity("ap"): false, {Kind: trust.KindRouter, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
 		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, h)), Method: "GET", Path: "/handle/a"})
-		if refusal != nil || caller.Is("eu") != want || caller.Is("") {
+		if refusal != nil || caller.MayActAs("eu") != want || caller.MayActAs("") {
 			t.Errorf("%s is taken for %+v: %v", h, caller, refusal)
 		}
 	}
@@ -137,29 +137,29 @@ func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 func TestSecure_ChecksTheServer(t *testing.T) {
 	r := newRig(t)
 	ofEU := trusttest.Copy(t, r.world)
-	eu, stranger := trusttest.Open(t, ofEU, trust.Voter("eu")), trusttest.Open(t, trusttest.Secure(t, r.world), trust.Holder{})
-	dial := func(own *trust.Trust, want trust.Holder) (client, accepted net.Conn, err error) {
-		return r.connect(func(c net.Conn) (*tls.Conn, error) { return own.Secure(t.Context(), c, want) })
+	eu, stranger := trusttest.Open(t, ofEU, trust.PeerIdentity("eu")), trusttest.Open(t, trusttest.Secure(t, r.world), trust.Identity{})
+	dial := func(own *trust.Trust, want trust.Identity) (client, accepted net.Conn, err error) {
+		return r.connect(func(c net.Conn) (*tls.Conn, error) { return own.ClientHandshake(t.Context(), c, want) })
 	}
-	refuses := func(own *trust.Trust, want trust.Holder, why string) {
+	refuses := func(own *trust.Trust, want trust.Identity, why string) {
 		if _, _, err := dial(own, want); err == nil {
 			t.Errorf("connected, although %s", why)
 		}
 	}
-	refuses(eu, trust.Voter("ap"), "it is another region")
-	refuses(eu, trust.Holder{Kind: trust.Router, Name: "us"}, "it is no router")
-	refuses(stranger, trust.Voter("us"), "it has another authority")
+	refuses(eu, trust.PeerIdentity("ap"), "it is another region")
+	refuses(eu, trust.Identity{Kind: trust.KindRouter, Name: "us"}, "it is no router")
+	refuses(stranger, trust.PeerIdentity("us"), "it has another authority")
 	var clients [2]net.Conn
 	for i := range clients {
-		client, accepted, err := dial(eu, trust.Voter("us"))
+		client, accepted, err := dial(eu, trust.PeerIdentity("us"))
 		r.must(err)
 		_, err = io.WriteString(accepted, "a")
 		r.must(err)
 		clients[i] = client
 	}
-	trusttest.Revoke(t, ofEU, trust.Voter("us"))
+	trusttest.Revoke(t, ofEU, trust.PeerIdentity("us"))
 	r.must(settle(eu))
-	if _, _, err := dial(eu, trust.Voter("us")); err == nil || !strings.Contains(err.Error(), "TLS with region-us: its certificate is revoked") {
+	if _, _, err := dial(eu, trust.PeerIdentity("us")); err == nil || !strings.Contains(err.Error(), "TLS with region-us: its certificate is revoked") {
 		t.Errorf("a handshake with a revoked server: %v", err)
 	}
 	if _, err := clients[0].Read(make([]byte, 1)); err == nil {
@@ -172,14 +172,14 @@ func TestSecure_ChecksTheServer(t *testing.T) {
 
 func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
 	r := newRig(t)
-	config, us := trusttest.TLS(t, r.world), trust.Voter("us")
+	config, us := trusttest.TLS(t, r.world), trust.PeerIdentity("us")
 	config.ServerName = "renewed.example"
 	r.must(trust.Issue(r.world.Trust, us, []string{config.ServerName}, time.Hour))
 	r.must(r.us.Read())
 	r.visit(config)
 	r.must(trust.Issue(r.world.Trust, us, nil, -time.Minute))
 	expired := r.us.Read()
-	r.must(os.Rename(trust.CertificateFile(r.world.Trust, trust.Voter("eu")), trust.CertificateFile(r.world.Trust, us)))
+	r.must(os.Rename(trust.CertificateFile(r.world.Trust, trust.PeerIdentity("eu")), trust.CertificateFile(r.world.Trust, us)))
 	if foreign := r.us.Read(); expired == nil || foreign == nil {
 		t.Errorf("an expired certificate: %v; that of another region: %v", expired, foreign)
 	}

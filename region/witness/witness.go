@@ -42,7 +42,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	if cfg.Topology.Witness == nil {
 		return nil, errors.New("topology.yaml has no witness: write witness: {} for one on this machine")
 	}
-	w, credentials := &Witness{cfg: cfg}, trust.In(cfg.Topology, trust.Voter(region.Witness))
+	w, credentials := &Witness{cfg: cfg}, trust.ConfigFor(cfg.Topology, trust.PeerIdentity(region.Witness))
 	credentials.Logger = cfg.Logger
 	if w.trust, err = trust.Open(credentials); err != nil {
 		return nil, err

@@ -52,7 +52,7 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 
 // credentials returns the TLS configuration and token for an https target. A token from the world's trust directory is
 // sent only to servers certified by that world's CA.
-func credentials(cmd *cli.Command) (*trust.Tool, error) {
+func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
 	if top, err := loadTopology(cmd); file == "" && err == nil && top.Trust != "" {
 		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
@@ -67,7 +67,7 @@ func credentials(cmd *cli.Command) (*trust.Tool, error) {
 			return nil, fmt.Errorf("ca: %s has no certificate in PEM", file)
 		}
 	}
-	tool := &trust.Tool{Dial: (&tls.Dialer{Config: config}).DialContext}
+	tool := &trust.ToolAccess{Dial: (&tls.Dialer{Config: config}).DialContext}
 	if strings.ContainsFunc(token, unicode.IsSpace) {
 		return nil, fmt.Errorf("%s has several words: want one token", trust.TokenVariable)
 	} else if token != "" {

@@ -73,14 +73,14 @@ func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) 
 func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err error) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: p.region.Name})
+	credentials := trust.ConfigFor(top, trust.Identity{Kind: trust.KindRouter, Name: p.region.Name})
 	credentials.Registerer, credentials.Logger = reg, p.log
 	own, err := trust.Open(credentials)
 	if err != nil {
 		return nil, err
 	}
 	program.WarnIfExposed(p.log, top)
-	p.requiredCredentials = p.requiredCredentials || own.Strict()
+	p.requiredCredentials = p.requiredCredentials || own.TLSRequired()
 	shown := console.Config{
 		Title: "router " + p.region.Name, Region: p.region.Name, Links: linkStatusFetcher(top), Listener: p.address, Trust: own,
 		Chaos: p.cmd.String("console-faults"), Root: filepath.Dir(p.cmd.String("topology")), Log: p.log,

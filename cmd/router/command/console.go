@@ -59,7 +59,7 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 
 // consoleTrust loads the credentials of the router named by -region, or else of the first region's router.
 func consoleTrust(c *cli.Command, top *topology.Topology, log *slog.Logger) (*trust.Trust, error) {
-	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
+	credentials := trust.ConfigFor(top, trust.Identity{Kind: trust.KindRouter, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
 	credentials.Logger = log
 	return trust.Open(credentials)
 }

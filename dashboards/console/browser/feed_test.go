@@ -78,7 +78,7 @@ func TestFeed_ResumesInBrowsersOverTLS(t *testing.T) {
 			site.await("native cart:1", "polyfill cart:1")
 
 			// A new token revokes the ticket, so the page gets another one.
-			if err := os.WriteFile(trust.TokenFile(site.top.Trust, trust.Writer), []byte("the-next-token-of-the-site"), 0o600); err != nil {
+			if err := os.WriteFile(trust.TokenFile(site.top.Trust, trust.RoleWriter), []byte("the-next-token-of-the-site"), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			site.await("native start")
@@ -120,7 +120,7 @@ func (s *feedSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		_, code, _ := strings.Cut(string(manual), "```js")
 		code, _, _ = strings.Cut(code, "```")
-		fmt.Fprintf(w, feedPage, "https://"+s.top.Regions[0].Router, trusttest.Token(s.t, s.top, trust.Reader), code)
+		fmt.Fprintf(w, feedPage, "https://"+s.top.Regions[0].Router, trusttest.Token(s.t, s.top, trust.RoleReader), code)
 	case "/polyfill.js":
 		http.ServeFile(w, r, "../node_modules/event-source-polyfill/src/eventsource.js")
 	case "/my-ticket":
@@ -136,7 +136,7 @@ func (s *feedSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // call sends a request to the region as a writer, and copies the response's body.
 func (s *feedSite) call(method, path string, body io.Writer) http.Header {
 	req, _ := http.NewRequest(method, "https://"+s.top.Regions[0].HTTP+path, nil)
-	req.Header.Set("Authorization", "Bearer "+trusttest.Token(s.t, s.top, trust.Writer))
+	req.Header.Set("Authorization", "Bearer "+trusttest.Token(s.t, s.top, trust.RoleWriter))
 	resp, err := (&http.Transport{TLSClientConfig: trusttest.TLS(s.t, s.top), DisableKeepAlives: true}).RoundTrip(req)
 	if err != nil {
 		s.t.Error(err)

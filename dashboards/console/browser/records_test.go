@@ -128,23 +128,23 @@ func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 	}
 	top := new(*start(t, root).Topology())
 	top.Trust = top.TrustDir() // not relative to the root
-	for _, role := range []trust.Role{trust.Operator, trust.Writer, trust.Reader} {
+	for _, role := range []trust.Role{trust.RoleOperator, trust.RoleWriter, trust.RoleReader} {
 		t.Run(role.String(), func(t *testing.T) {
 			p := open(t, loggedIn(t, top, role)+"/")
 			p.look(1440, 900, "light")
 			p.says("#verdict", "all regions hold the same data")
 			p.openRecord("counter", "a")
-			if role >= trust.Writer {
+			if role >= trust.RoleWriter {
 				p.edit("ap", "incr", "1")
 			}
 			for selector, need := range map[string]trust.Role{
-				"#record .copies": trust.Reader, "#record .edits button": trust.Writer, "#load": trust.Operator, "#tour": trust.Operator, "[data-fault]": trust.Operator,
+				"#record .copies": trust.RoleReader, "#record .edits button": trust.RoleWriter, "#load": trust.RoleOperator, "#tour": trust.RoleOperator, "[data-fault]": trust.RoleOperator,
 			} {
 				if shown := evaluate[bool](p, fmt.Sprintf(`document.querySelector(%q).checkVisibility()`, selector)); shown != (role >= need) {
 					t.Errorf("%s is shown: %t", selector, shown)
 				}
 			}
-			if role == trust.Operator {
+			if role == trust.RoleOperator {
 				p.click("#load")
 				p.until("the load arrives", `[...document.querySelectorAll('.card tbody td:nth-child(2)')].every(e => parseFloat(e.innerText) > 5)`, time.Minute)
 			}
@@ -157,7 +157,7 @@ func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 
 func (p *page) isRefusedBeyond(role trust.Role) {
 	for asked, need := range map[string]trust.Role{
-		"POST record/us": trust.Writer, "POST restore/us-1": trust.Operator, "DELETE load": trust.Operator, "GET erasures": trust.Operator, "GET %65rasures": trust.Operator,
+		"POST record/us": trust.RoleWriter, "POST restore/us-1": trust.RoleOperator, "DELETE load": trust.RoleOperator, "GET erasures": trust.RoleOperator, "GET %65rasures": trust.RoleOperator,
 	} {
 		method, path, _ := strings.Cut(asked, " ")
 		if status := evaluate[int](p, fmt.Sprintf(`fetch('/console/%s', {method: '%s'}).then(r => r.status)`, path, method)); (status == 403) != (role < need) {

@@ -25,7 +25,7 @@ type Issued struct {
 }
 
 // Issue signs a certificate for holder h and 127.0.0.1. If h has no Kind, the result is a CA certificate.
-func (by Issued) Issue(t testing.TB, h trust.Holder, serial int64, life time.Duration) Issued {
+func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, life time.Duration) Issued {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{
@@ -64,7 +64,7 @@ func Write(t testing.TB, file, content string) string {
 // AddRoot adds a new root CA to the trusted authorities in dir. It returns the CA and a function that removes it.
 func AddRoot(t testing.TB, dir string) (root Issued, remove func()) {
 	t.Helper()
-	root, file := Issued{}.Issue(t, trust.Holder{Name: "root"}, 1<<60, trust.AuthorityLife), trust.AuthorityFile(dir)
+	root, file := Issued{}.Issue(t, trust.Identity{Name: "root"}, 1<<60, trust.AuthorityLife), trust.AuthorityFile(dir)
 	former := Write(t, file, string(read(t, file))+root.Chain)
 	return root, func() { Write(t, file, former) }
 }

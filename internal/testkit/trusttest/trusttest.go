@@ -17,16 +17,16 @@ func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	secure := *world
 	secure.Trust = t.TempDir()
-	if _, err := trust.Complete(&secure); err != nil {
+	if _, err := trust.CreateMissing(&secure); err != nil {
 		t.Fatal(err)
 	}
 	return &secure
 }
 
 // Open loads the credentials of the holder self.
-func Open(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
+func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
-	own, err := trust.Open(trust.In(world, self))
+	own, err := trust.Open(trust.ConfigFor(world, self))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func Open(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trus
 }
 
 // Watch is like Open, but reloads the credentials when their files change, until the test ends.
-func Watch(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
+func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
 	own, ended := Open(t, world, self), make(chan error)
 	go func() { ended <- own.Watch(t.Context()) }()
@@ -54,7 +54,7 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 }
 
 // Revoke replaces the world's revocation list with the certificate of h.
-func Revoke(t testing.TB, world *topology.Topology, h trust.Holder) {
+func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 	t.Helper()
 	own, _ := ClientTLS(t, world, world.Trust, h).GetClientCertificate(nil)
 	if err := os.WriteFile(trust.RevokedFile(world.Trust), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
@@ -78,7 +78,7 @@ func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 
 // ClientTLS is like TLS, but presents the certificate of h from the directory issuer, creating it if necessary. The
 // certificate is sent whichever authorities the server asks for.
-func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Holder) *tls.Config {
+func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Identity) *tls.Config {
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
 	if _, err := os.Stat(file); err != nil {

@@ -12,15 +12,15 @@ import (
 type Role uint8
 
 const (
-	Nobody Role = iota
-	Reader
-	Writer
-	Operator
-	Peers // pseudo-role for routes that only other regions may use
+	RoleNone Role = iota
+	RoleReader
+	RoleWriter
+	RoleOperator
+	RolePeer // pseudo-role for routes that only other regions may use
 )
 
 // Roles returns the roles that users can have, least privileged first.
-func Roles() []Role { return []Role{Reader, Writer, Operator} }
+func Roles() []Role { return []Role{RoleReader, RoleWriter, RoleOperator} }
 
 // String returns the role's name as used in file names and responses.
 func (r Role) String() string {
@@ -31,60 +31,62 @@ func (r Role) String() string {
 type Kind string
 
 const (
-	Region  Kind = "region"
-	Router  Kind = "router"
-	Witness Kind = "witness"
+	KindRegion  Kind = "region"
+	KindRouter  Kind = "router"
+	KindWitness Kind = "witness"
 )
 
 // Identity is the server or user that a certificate identifies. The certificate's subject has OU=pangea-<Kind> and
 // CN=<Name>.
-type Holder struct {
+type Identity struct {
 	Kind Kind
 	Name string
 }
 
-const unitPrefix = "pangea-"
+const orgUnitPrefix = "pangea-"
 
 // PeerIdentity returns the identity of the region or witness with the given name.
-func Voter(name string) Holder {
+func PeerIdentity(name string) Identity {
 	if name == region.Witness {
-		return Holder{Witness, name}
+		return Identity{KindWitness, name}
 	}
-	return Holder{Region, name}
+	return Identity{KindRegion, name}
 }
 
 // String returns the identity's name, which is also the base name of its certificate file: region-us, witness, or
 // writer-shop.
-func (h Holder) String() string {
-	if h.Kind == Witness {
-		return string(Witness)
+func (h Identity) String() string {
+	if h.Kind == KindWitness {
+		return string(KindWitness)
 	}
 	return string(h.Kind) + "-" + h.Name
 }
 
 // IsServer reports whether h is a region, a router or the witness, rather than a user.
-func (h Holder) Serves() bool { return h.Kind == Region || h.Kind == Router || h.Kind == Witness }
+func (h Identity) IsServer() bool {
+	return h.Kind == KindRegion || h.Kind == KindRouter || h.Kind == KindWitness
+}
 
 // Role returns the role that h's certificate grants. A router gets RoleOperator, because it checks its clients' roles
 // itself. Regions and the witness get RoleNone.
-func (h Holder) Role() Role {
+func (h Identity) Role() Role {
 	if at := slices.IndexFunc(Roles(), func(r Role) bool { return r.String() == string(h.Kind) }); at >= 0 {
 		return Roles()[at]
 	}
-	if h.Kind == Router {
-		return Operator
+	if h.Kind == KindRouter {
+		return RoleOperator
 	}
-	return Nobody
+	return RoleNone
 }
 
 // IdentityOf returns the identity in c's subject, or the zero Identity if the subject names no kind or several.
-func HolderOf(c *x509.Certificate) (h Holder) {
+func IdentityOf(c *x509.Certificate) (h Identity) {
 	for _, unit := range c.Subject.OrganizationalUnit {
-		if kind, ours := strings.CutPrefix(unit, unitPrefix); ours {
+		if kind, ours := strings.CutPrefix(unit, orgUnitPrefix); ours {
 			if h.Kind != "" {
-				return Holder{}
+				return Identity{}
 			}
-			h = Holder{Kind(kind), c.Subject.CommonName}
+			h = Identity{Kind(kind), c.Subject.CommonName}
 		}
 	}
 	return h
