@@ -50,7 +50,7 @@ func (b *batch) add(r region.EncodedEntry) error {
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errWrongLog, e.Origin, b.origin)
 	}
-	switch b.end.judge(e) {
+	switch b.end.classify(e) {
 	case entryDuplicate:
 		b.duplicates++
 	case entryAfterGap:

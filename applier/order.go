@@ -20,7 +20,7 @@ const (
 
 // classify returns how e relates to the log that ends at t. It is the applier's only check of ordering (I5), and relies
 // on sequence numbers and checksums, not on guarantees of the transport.
-func (t logTail) judge(e *region.Entry) entryOrder {
+func (t logTail) classify(e *region.Entry) entryOrder {
 	switch {
 	case e.Seq > t.seq+1:
 		return entryAfterGap

@@ -28,7 +28,7 @@ func history(salt string, n int) []*region.Entry {
 
 func at(e *region.Entry) logTail { return logTail{e.Seq, e.Checksum} }
 
-func TestJudge(t *testing.T) {
+func TestClassify(t *testing.T) {
 	ours, theirs := history("ours", 5), history("theirs", 5)
 	damaged := *ours[2]
 	damaged.Payload = append([]byte(nil), damaged.Payload...)
@@ -49,7 +49,7 @@ func TestJudge(t *testing.T) {
 		{"the last one of another history", at(ours[1]), theirs[1], entryForked},
 		{"the next, damaged", at(ours[1]), &damaged, entryForked},
 	} {
-		if got := c.at.judge(c.e); got != c.want {
+		if got := c.at.classify(c.e); got != c.want {
 			t.Errorf("%s: got %d, want %d", c.name, got, c.want)
 		}
 	}

@@ -102,7 +102,7 @@ func TestMeasurement_ForecastsTheFirstLimit(t *testing.T) {
 
 // A peer is de-registered for its silence or for what is kept for it, and taken back when
 // that is well below the limit and the own log reaches back to what it has.
-func TestMeasurement_JudgesAPeer(t *testing.T) {
+func TestMeasurement_ShouldRegister(t *testing.T) {
 	out := func(p position.PeerState) position.PeerState { p.Registered = false; return p }
 	unheard := func(p position.PeerState) position.PeerState { p.Heard = false; return p }
 	listened := silent(at("ap", 199, 100), time.Hour) // remembered as of long ago
@@ -128,7 +128,7 @@ func TestMeasurement_JudgesAPeer(t *testing.T) {
 		{"out, silent", out(silent(at("ap", 199, 100), 10*time.Second)), 1000, false},
 	} {
 		limits := topology.Retention{PeerBytes: c.bytes, PeerAge: time.Minute}
-		if got, why := measured(c.peer).judge(limits, c.peer); got != c.want || !got && c.peer.Registered && why == "" {
+		if got, why := measured(c.peer).shouldRegister(limits, c.peer); got != c.want || !got && c.peer.Registered && why == "" {
 			t.Errorf("%s: registered is %t because of %q, want %t", c.what, got, why, c.want)
 		}
 	}

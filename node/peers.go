@@ -15,7 +15,7 @@ import (
 // the retained log.
 func (k *keeper) updateRegistrations(m *measurement) {
 	for _, p := range m.peers {
-		registered, why := m.judge(k.node.cfg.Topology.Retention, p)
+		registered, why := m.shouldRegister(k.node.cfg.Topology.Retention, p)
 		if registered == p.Registered {
 			continue
 		}
@@ -31,7 +31,7 @@ func (k *keeper) updateRegistrations(m *measurement) {
 // shouldRegister reports whether logs should be retained for p. If p exceeds a limit, why describes it. A de-registered
 // peer must be below half of the byte limit to return, because its backlog also shrinks when the entries that it needs
 // are deleted.
-func (m *measurement) judge(limits topology.Retention, p position.PeerState) (registered bool, why string) {
+func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerState) (registered bool, why string) {
 	held := m.heldBytes[p.Region]
 	switch {
 	case timeSinceReport(p) > limits.PeerAge:

@@ -41,7 +41,7 @@ func newBatchGroups(batches []*multiOp) (all []*batchGroup) {
 
 // checkBatches checks atomicity: a read that shows the receipt of a batch must show all of the batch's writes, and any
 // other read none of them. It also records which batches are part of the final state.
-func (j *judgement) judgeBatches() {
+func (j *checker) checkBatches() {
 	looks, ends := map[string][]*multiOp{}, j.state.atomicViews()
 	for _, look := range j.multiOps(workload.Read) {
 		looks[look.request.Key] = append(looks[look.request.Key], look)
@@ -49,9 +49,9 @@ func (j *judgement) judgeBatches() {
 	j.appliedBatches = map[*multiOp]bool{}
 	for _, c := range newBatchGroups(j.multiOps(workload.Batch)) {
 		for _, look := range looks[c.key] {
-			j.judgeLook(c, look)
+			j.checkGroupRead(c, look)
 		}
-		j.judgeLeft(c, ends)
+		j.checkFinalGroup(c, ends)
 	}
 	for _, name := range j.state.Reserved {
 		j.batches.addViolation(fmt.Sprintf("handle %s is still reserved, though all regions serve", name))
@@ -59,27 +59,27 @@ func (j *judgement) judgeBatches() {
 }
 
 // checkGroupRead checks one atomic read of the records of batch group c.
-func (j *judgement) judgeLook(c *batchGroup, look *multiOp) {
+func (j *checker) checkGroupRead(c *batchGroup, look *multiOp) {
 	shown := atomicView{}
 	for _, o := range look.lines {
 		if o.ok() {
 			shown[o.recordID()] = &o.body
 		}
 	}
-	if f := c.judge(shown, j.state.SkipHandles); f != nil {
+	if f := c.check(shown, j.state.SkipHandles); f != nil {
 		j.batches.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.ServedBy, f.text), append([]*operation{look.request}, f.proof...)...)
 	}
 }
 
 // checkFinalGroup checks the final state of batch group c, and that no acknowledged batch with handles is lost.
-func (j *judgement) judgeLeft(c *batchGroup, ends map[string]atomicView) {
+func (j *checker) checkFinalGroup(c *batchGroup, ends map[string]atomicView) {
 	for _, region := range j.state.Regions {
 		for b := range c.applied(ends[region]) {
 			j.appliedBatches[b] = true
 		}
 	}
 	for _, region := range j.state.Regions {
-		if f := c.judge(ends[region], j.state.SkipHandles); f != nil {
+		if f := c.check(ends[region], j.state.SkipHandles); f != nil {
 			j.batches.addViolation(fmt.Sprintf("%s holds %s", region, f.text), f.proof...)
 			break
 		}
@@ -122,7 +122,7 @@ func (c *batchGroup) applied(shown atomicView) map[*multiOp]bool {
 
 // check returns nil if each record in shown reflects exactly the batches whose receipts are in shown. The parameter
 // unowned is State.SkipHandles.
-func (c *batchGroup) judge(shown atomicView, unowned bool) *mismatch {
+func (c *batchGroup) check(shown atomicView, unowned bool) *mismatch {
 	applied := c.applied(shown)
 	if applied == nil {
 		return nil
@@ -137,7 +137,7 @@ func (c *batchGroup) judge(shown atomicView, unowned bool) *mismatch {
 		if shown[at] == nil || unowned && s.restsOnNames() {
 			continue
 		}
-		if f := s.judge(shown[at]); f != nil {
+		if f := s.check(shown[at]); f != nil {
 			f.text = fmt.Sprintf("in %v %s", at, f.text)
 			return f
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 // X-Ack: local lets a batch go with the disks of its region, unless it has names and a majority had to store it.
-func TestJudge_ABatchWithNamesSurvivesTheDisks(t *testing.T) {
+func TestCheck_ABatchWithHandlesSurvivesDiskLoss(t *testing.T) {
 	for _, c := range []struct {
 		lines         string
 		witness, lost bool
@@ -23,7 +23,7 @@ func TestJudge_ABatchWithNamesSurvivesTheDisks(t *testing.T) {
 		}
 		sc.state.Vector, sc.state.Epochs, sc.state.Witness = crdt.Vector{}, map[string]uint32{"us": 2}, c.witness
 		sc.state.Lost = func(crdt.Origin) bool { return true }
-		if report, err := Judge(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != c.lost {
+		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != c.lost {
 			t.Errorf("%+v: %v, %+v", c, err, report)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // checkLedgers checks the accounting of events (I9). In each region, committed = live + merged + replaced, removed or
 // lost. For each class, counted from the start of the run, acknowledged ≤ committed ≤ acknowledged + unknown outcome.
 // Ledgers that were lost are skipped.
-func (j *judgement) judgeBooks() {
+func (j *checker) checkLedgers() {
 	for _, name := range j.state.Regions {
 		for _, row := range j.state.Ledgers[name] {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
@@ -40,7 +40,7 @@ func (j *judgement) judgeBooks() {
 
 // eventBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
-func (j *judgement) eventBounds(class workload.Class) (low, high int64) {
+func (j *checker) eventBounds(class workload.Class) (low, high int64) {
 	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.bookless)
 	for _, o := range j.ops {
 		if o.Class != class {
@@ -73,7 +73,7 @@ const maxReservations = 32
 
 // maxExtraEvents returns how many events expiries, deletions and reservations can have added to class, beyond one per
 // write.
-func (j *judgement) maxExtraEvents(class workload.Class) (n int64) {
+func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.mortals {
 		if key.class == class {
@@ -89,13 +89,13 @@ func (j *judgement) maxExtraEvents(class workload.Class) (n int64) {
 }
 
 // ledgerLost reports whether the ledger of log is unavailable, because its region lost its disks or left the world.
-func (j *judgement) bookless(log crdt.Origin) bool {
+func (j *checker) bookless(log crdt.Origin) bool {
 	_, lost := j.lost[log]
 	return lost || !slices.Contains(j.state.Regions, log.Region)
 }
 
 // committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *judgement) committedEvents(books history.Ledgers, class workload.Class) (sum int64) {
+func (j *checker) committedEvents(books history.Ledgers, class workload.Class) (sum int64) {
 	for name, rows := range books {
 		for _, row := range rows {
 			log, own := logOf(row, name)

@@ -51,7 +51,7 @@ func (l *logWrites) upTo(seq uint64) (last, latest *operation) {
 
 // checkCausality checks that a version vector which covers an entry also covers the entry's dependencies (I6), and that
 // no response shows a write before the write was sent.
-func (j *judgement) judgeCauses() {
+func (j *checker) checkCausality() {
 	logs := groupByLog(j.ops)
 	for _, o := range j.ops {
 		j.bar.Step()
@@ -73,7 +73,7 @@ func (j *judgement) judgeCauses() {
 			}
 		}
 		if o.isRead() {
-			if f := j.judgeAnswer(o, o.seen); f != nil && f.premature {
+			if f := j.checkRead(o, o.seen); f != nil && f.premature {
 				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.proof, o)...)
 			}
 		}

@@ -15,37 +15,37 @@ type rules struct {
 	property string                                     // the name of the Property under which errors in the final state are reported
 	split    func(*cells, *operation)                   // adds a write to the cells that it changes
 	views    func(*answer) (map[string]cellView, error) // returns the cells that a response shows, by member
-	judge    func(*cell, cellView) *mismatch            // returns nil if some order of the cell's writes explains the view
+	check    func(*cell, cellView) *mismatch            // returns nil if some order of the cell's writes explains the view
 	format   func(*answer) string                       // formats a response for a message
 
 	// The remaining fields are optional.
 
-	mayBeNoOp        func(*operation) bool                     // reports whether an acknowledged write may have made no event
-	checkAcrossCells func(j *judgement, wrong map[cellID]bool) // checks rules that span cells, skipping the records in wrong
-	opaqueBody       bool                                      // whether the body of a write is the client's own JSON value rather than arguments
-	lives            bool                                      // whether a deletion also removes concurrent writes, so that only later writes survive
-	mayShowLater     bool                                      // whether the response to a write may show entries later than the write's own
+	mayBeNoOp        func(*operation) bool                   // reports whether an acknowledged write may have made no event
+	checkAcrossCells func(j *checker, wrong map[cellID]bool) // checks rules that span cells, skipping the records in wrong
+	opaqueBody       bool                                    // whether the body of a write is the client's own JSON value rather than arguments
+	lives            bool                                    // whether a deletion also removes concurrent writes, so that only later writes survive
+	mayShowLater     bool                                    // whether the response to a write may show entries later than the write's own
 }
 
 func rulesOf(class workload.Class) rules {
 	switch class {
 	case workload.Counter:
-		return rules{property: "counters", split: splitIncrement, views: counterViews, judge: (*cell).judgeCounter, format: showValue}
+		return rules{property: "counters", split: splitIncrement, views: counterViews, check: (*cell).checkCounter, format: showValue}
 	case workload.Profile:
-		return rules{property: "registers", split: splitPut, views: profileViews, judge: (*cell).judgeRegister, format: showValue, opaqueBody: true, lives: true}
+		return rules{property: "registers", split: splitPut, views: profileViews, check: (*cell).checkRegister, format: showValue, opaqueBody: true, lives: true}
 	case workload.Tags:
-		return rules{property: "tags", split: splitTag, views: memberViews, judge: (*cell).judgeTag, format: showTags, mayBeNoOp: removesTag}
+		return rules{property: "tags", split: splitTag, views: memberViews, check: (*cell).checkTag, format: showTags, mayBeNoOp: removesTag}
 	case workload.Prefs:
 		return rules{
-			property: "registers", split: splitPatch, views: fieldViews, judge: (*cell).judgeRegister, format: showValue,
+			property: "registers", split: splitPatch, views: fieldViews, check: (*cell).checkRegister, format: showValue,
 			mayBeNoOp: removesField, opaqueBody: true, lives: true,
 		}
 	case workload.Handle:
 		return rules{property: "handles", format: (*answer).holder}
 	case workload.Text:
 		return rules{
-			property: "texts", split: splitEdit, views: memberViews, judge: (*cell).judgeTag, format: showText,
-			checkAcrossCells: (*judgement).judgeVersions, mayShowLater: true, lives: true,
+			property: "texts", split: splitEdit, views: memberViews, check: (*cell).checkTag, format: showText,
+			checkAcrossCells: (*checker).checkTextVersions, mayShowLater: true, lives: true,
 		}
 	}
 	panic("audit: no rules for class " + class.String())

@@ -33,7 +33,7 @@ func counterViews(a *answer) (map[string]cellView, error) {
 
 // checkCounter checks the counter's value. Every acknowledged write that the view's vector covers must count exactly
 // once, and any other write that had been sent may count.
-func (c *cell) judgeCounter(v cellView) *mismatch {
+func (c *cell) checkCounter(v cellView) *mismatch {
 	var must counterTotals
 	for origin, log := range c.logs {
 		if n := countUpTo(log, v.vector[origin]); n > 0 {

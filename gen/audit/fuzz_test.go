@@ -40,7 +40,7 @@ func FuzzHistory(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if report, err := Judge(h, states[int(state)%len(states)], nil); err == nil && report.Operations != len(h.Records) {
+		if report, err := Check(h, states[int(state)%len(states)], nil); err == nil && report.Operations != len(h.Records) {
 			t.Errorf("%d of %d operations are checked", report.Operations, len(h.Records))
 		}
 	})

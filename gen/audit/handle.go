@@ -18,7 +18,7 @@ const linearizationTimeout = 20 * time.Second
 
 // checkHandles checks that the operations on each handle are linearizable and lead to the regions' final state (I10). A
 // search that times out is reported as inconclusive.
-func (j *judgement) judgeHandles() {
+func (j *checker) checkHandles() {
 	if j.state.SkipHandles {
 		return
 	}
@@ -52,7 +52,7 @@ func (j *judgement) judgeHandles() {
 }
 
 // modelOperation converts o to an operation of the linearizability model. It returns false if o must be left out.
-func (j *judgement) modelOperation(o *operation) (porcupine.Operation, bool) {
+func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 	op, alone := o.linearOperation(), j.dependsOnLostEntry(o)
 	switch {
 	case o.batched() && o.parent.request.Outcome == measure.Refused:
@@ -75,7 +75,7 @@ func (j *judgement) modelOperation(o *operation) (porcupine.Operation, bool) {
 
 // dependsOnLostEntry reports whether the response to handle operation o depends on an entry that was lost with a
 // region's disks. That is permitted only with a witness, whose vote lets a single region lead without a second copy.
-func (j *judgement) dependsOnLostEntry(o *operation) bool {
+func (j *checker) dependsOnLostEntry(o *operation) bool {
 	if !j.state.Witness {
 		return false
 	}

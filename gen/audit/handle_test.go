@@ -14,8 +14,8 @@ import (
 
 // Forty claims that may have happened in any order, and a holder who is none of the
 // claimants: there are 2^40 sets of them to try, and no time for that.
-func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
-	j := &judgement{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
+func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
+	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
 	j.initProperties()
 	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: 1, End: 2, Outcome: measure.Unanswered}
 	for i := range 40 {
@@ -23,7 +23,7 @@ func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
 	}
 	holder, read := "nobody", history.Record{Class: workload.Handle, Key: "h", Start: 3, End: 4, Outcome: measure.OK, Status: 200}
 	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
-	j.judgeHandles()
+	j.checkHandles()
 	report := j.report()
 	if report.Violated() != 0 || report.Undecided() != 1 {
 		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.Violated(), report.Undecided())
@@ -43,7 +43,7 @@ func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
 }
 
 // A region that leads with only the witness's vote may lose decisions with its disks. A majority of regions may not.
-func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
+func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 	log := crdt.Origin{Region: "eu", Epoch: 1}
 	claim := func(claimant string, at int64, seq uint64) *operation {
 		return &operation{
@@ -53,24 +53,24 @@ func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 	}
 	lost := claim("user:1", 1, 8)
 	for _, witness := range []bool{true, false} {
-		j := &judgement{header: &history.Header{}, state: &State{Witness: witness}, searchTimeout: time.Second, lost: crdt.Vector{log: 7}}
+		j := &checker{header: &history.Header{}, state: &State{Witness: witness}, searchTimeout: time.Second, lost: crdt.Vector{log: 7}}
 		j.initProperties()
 		j.ops = []*operation{lost, claim("user:2", 3, 5)}
-		j.judgeHandles()
+		j.checkHandles()
 		if got := j.report().Violated() == 0; got != witness {
 			t.Errorf("with a witness: %t, it is permitted: %t", witness, got)
 		}
 		j.ops = []*operation{claim("user:2", 3, 5), claim("user:3", 5, 6), lost}
-		if j.judgeHandles(); j.report().Violated() == 0 {
+		if j.checkHandles(); j.report().Violated() == 0 {
 			t.Error("two claimants, whose claims have survived, are permitted because of a lost one")
 		}
 	}
 }
 
 // The holder is one of forty claimants who got no response. Porcupine alone times out.
-func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
+func TestCheck_LinearizesManyClaimsOfUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	j := &judgement{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
+	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
 	j.initProperties()
 	for i := range int64(40) {
 		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: i, End: i + 1, Outcome: measure.Unanswered}
@@ -78,7 +78,7 @@ func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
 	}
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", Start: 50, End: 51, Outcome: measure.OK, Status: 200}
 	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
-	j.judgeHandles()
+	j.checkHandles()
 	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
 		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Undecided())
 	}

@@ -21,7 +21,7 @@ type LostWrite struct {
 }
 
 // lostLogs returns the last surviving entry of each previous log that State.Lost reports as possibly truncated.
-func (j *judgement) lostLogs() crdt.Vector {
+func (j *checker) lostLogs() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
 		for log := range o.seen {
@@ -36,7 +36,7 @@ func (j *judgement) lostLogs() crdt.Vector {
 // inferLostLogs is like lostLogs, but infers the loss of disks from the ledgers. A region loses its ledger with its
 // disks, so a previous log then contains more increments than the ledger counts. An epoch that ends for any other
 // reason keeps its ledger.
-func (j *judgement) lostBooks() crdt.Vector {
+func (j *checker) lostBooks() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
 		if o.ok() && o.Class == workload.Counter && o.mayHaveWritten() && o.logHead.seq <= j.state.Vector[o.logHead.origin] {
@@ -65,7 +65,7 @@ func (j *judgement) lostBooks() crdt.Vector {
 
 // lostLogsAtRecovery returns, for each lost log, the last entry that other regions had shown when the log's region
 // began its next epoch. A restored backup may have brought back more entries later.
-func (j *judgement) lostLogsAtRecovery() crdt.Vector {
+func (j *checker) lostLogsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
 	for log := range j.lost {
 		ended[log], absent[log] = math.MaxInt64, 0
@@ -160,7 +160,7 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 
 // checkLostWrites finds the acknowledged writes that were lost with disks. Losing a write with X-Ack: peer is a
 // violation, because a peer stored it. Text edits are exempt: their actual entry may precede the lost ones.
-func (j *judgement) judgeGone() {
+func (j *checker) checkLostWrites() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
 		last[o.logHead.origin] = max(last[o.logHead.origin], o.End)
@@ -180,7 +180,7 @@ func (j *judgement) judgeGone() {
 }
 
 // withoutLost lowers v, in place, to exclude entries that were lost with disks, and returns v.
-func (j *judgement) withoutLost(v crdt.Vector) crdt.Vector { return clampVector(v, j.lost) }
+func (j *checker) withoutLost(v crdt.Vector) crdt.Vector { return clampVector(v, j.lost) }
 
 func clampVector(v, ends crdt.Vector) crdt.Vector {
 	for log, end := range ends {

@@ -77,9 +77,9 @@ func (m *mortal) add(o *operation) {
 }
 
 // check returns nil if a single deletion scenario explains everything that response a shows of the record.
-func (m *mortal) judge(members []*cell, a *answer, s observation) (first *mismatch) {
+func (m *mortal) check(members []*cell, a *answer, s observation) (first *mismatch) {
 	for _, f := range m.scenarios(s) {
-		wrong := m.judgeFate(f, members, a, s)
+		wrong := m.checkScenario(f, members, a, s)
 		if wrong == nil {
 			return nil
 		}
@@ -92,17 +92,17 @@ func (m *mortal) judge(members []*cell, a *answer, s observation) (first *mismat
 	return first
 }
 
-func (m *mortal) judgeFate(f deletionScenario, members []*cell, a *answer, s observation) *mismatch {
+func (m *mortal) checkScenario(f deletionScenario, members []*cell, a *answer, s observation) *mismatch {
 	left, written := make([]*cell, len(members)), false
 	for i, c := range members {
 		left[i] = c.afterDeletions(f)
 		written = written || len(left[i].writes) > 0
 	}
-	wrong := judgeCells(m.rules, left, a, s)
+	wrong := checkCells(m.rules, left, a, s)
 	if wrong == nil && m.rules.lives && !written && len(a.Value) > 0 {
 		return &mismatch{text: fmt.Sprintf("shows %s, and nobody wrote it", a.Value)}
 	}
-	return cmp.Or(wrong, m.judgeExpiry(f, a, s))
+	return cmp.Or(wrong, m.checkExpiry(f, a, s))
 }
 
 // scenarios returns the deletion scenarios that are consistent with observation s. There is at least one.
@@ -176,7 +176,7 @@ func (m *mortal) maxExtraEvents(logs int64) (n int64) {
 }
 
 // checkConditions checks that a write with If-Match was acknowledged only if its record may have existed.
-func (j *judgement) judgeConditions() {
+func (j *checker) checkConditions() {
 	for _, o := range j.ops {
 		m := j.cells.mortals[o.recordID()]
 		if m == nil || !o.IfMatch || !o.isLogged() || o.mayShowLater() {

@@ -81,7 +81,7 @@ func (t *multiOp) firstHandleLine() *operation {
 }
 
 // multiOps returns the atomic batches or atomic reads, as selected by kind, in the order in which they were sent.
-func (j *judgement) multiOps(kind workload.Kind) (all []*multiOp) {
+func (j *checker) multiOps(kind workload.Kind) (all []*multiOp) {
 	seen := map[*multiOp]bool{}
 	for _, o := range j.ops {
 		if o.parent != nil && o.parent.request.Kind == kind && !seen[o.parent] {

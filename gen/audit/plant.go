@@ -87,11 +87,11 @@ func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Ve
 func violates(records []history.Record, s *State) bool {
 	of := *s
 	of.Answers = slices.DeleteFunc(slices.Clone(s.Answers), func(a Answer) bool { return a.Class != records[0].Class || a.Key != records[0].Key })
-	j, err := newJudgement(&history.History{Records: records}, &of)
+	j, err := newChecker(&history.History{Records: records}, &of)
 	if err != nil {
 		return true
 	}
-	j.judgeEnd()
-	j.judgeHandles()
+	j.checkFinalState()
+	j.checkHandles()
 	return j.report().Violated() > 0
 }

@@ -44,7 +44,7 @@ func fields(object json.RawMessage) map[string]json.RawMessage {
 
 // checkRegister checks that the view shows a value, or an absence, that no write covered by its vector has overwritten.
 // Either of two concurrent writes may win, because the checker does not know their stamps.
-func (c *cell) judgeRegister(v cellView) *mismatch {
+func (c *cell) checkRegister(v cellView) *mismatch {
 	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- { // the matching write is usually a recent one
 		w := c.writes[i]
@@ -65,7 +65,7 @@ func (c *cell) judgeRegister(v cellView) *mismatch {
 	case v.set:
 		return wrong
 	}
-	return c.judgeEmpty(v, wrong)
+	return c.checkEmpty(v, wrong)
 }
 
 // checkVisible returns nil if view v is allowed to show write w.
@@ -100,7 +100,7 @@ func (w *write) describeValue() string {
 
 // checkEmpty checks a cell that is shown without a value although no removal explains that. This is correct only if the
 // view covers no write that set the cell. The parameter wrong is the reason why a removal was ruled out, or nil.
-func (c *cell) judgeEmpty(v cellView, wrong *mismatch) *mismatch {
+func (c *cell) checkEmpty(v cellView, wrong *mismatch) *mismatch {
 	for origin := range c.logs {
 		if w := c.latest(origin, v.vector, (*write).isSet); w != nil {
 			if wrong != nil {

@@ -24,9 +24,9 @@ type SelfTestReport struct {
 // Finding counts, for one kind of fault, the histories in which it was planted, in which it was detected, and in which
 // the checker raised a false alarm.
 type Finding struct {
-	Fault, Property           string
-	Planted, Found, Misjudged int
-	Misjudgement              string // the text of the first false alarm
+	Fault, Property             string
+	Planted, Found, FalseAlarms int
+	FirstFalseAlarm             string // the text of the first false alarm
 }
 
 // SelfTest verifies that Check detects each fault in the example histories of written.txt and reports nothing else. The
@@ -37,13 +37,13 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 	r, none, random := &SelfTestReport{Seed: seed}, Finding{Fault: "none"}, rand.New(rand.NewPCG(seed, 1))
 	for _, t := range parseTestCases(text) {
 		if t.fault == "" {
-			if err := none.judge(t, random); err != nil {
+			if err := none.check(t, random); err != nil {
 				return nil, err
 			}
 			continue
 		}
 		f := Finding{Fault: t.fault, Property: t.breaks[0]}
-		if err := f.judge(t, random); err != nil {
+		if err := f.check(t, random); err != nil {
 			return nil, err
 		}
 		r.Findings = append(r.Findings, f)
@@ -53,7 +53,7 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 }
 
 // check checks the history of t in several random orders and adds the results to f.
-func (f *Finding) judge(t testCase, random *rand.Rand) error {
+func (f *Finding) check(t testCase, random *rand.Rand) error {
 	sc, err := t.build()
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (f *Finding) judge(t testCase, random *rand.Rand) error {
 	lines := sc.history.Records
 	for range shuffles {
 		random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
-		report, err := Judge(&sc.history, &sc.state, nil)
+		report, err := Check(&sc.history, &sc.state, nil)
 		if err != nil {
 			return fmt.Errorf("%s -> %s: %w", t.lines[t.variedLine].request, t.answer, err)
 		}
@@ -90,8 +90,8 @@ func (f *Finding) add(breaks []string, report *Report) {
 		f.Found++
 	}
 	if wrong != "" {
-		f.Misjudged++
-		f.Misjudgement = cmp.Or(f.Misjudgement, wrong)
+		f.FalseAlarms++
+		f.FirstFalseAlarm = cmp.Or(f.FirstFalseAlarm, wrong)
 	}
 }
 
@@ -101,8 +101,8 @@ func (r *SelfTestReport) Err() error {
 		if f.Found < f.Planted {
 			return fmt.Errorf("the checker misses a fault: %q was found in %d of %d histories", f.Fault, f.Found, f.Planted)
 		}
-		if f.Misjudged > 0 {
-			return fmt.Errorf("the checker raises a false alarm in %d of %d histories with the fault %q: %s", f.Misjudged, f.Planted, f.Fault, f.Misjudgement)
+		if f.FalseAlarms > 0 {
+			return fmt.Errorf("the checker raises a false alarm in %d of %d histories with the fault %q: %s", f.FalseAlarms, f.Planted, f.Fault, f.FirstFalseAlarm)
 		}
 	}
 	return nil
@@ -120,7 +120,7 @@ func (r *SelfTestReport) Print(out io.Writer) {
 		if f.Property == "" {
 			found = "" // the correct histories have no fault to find
 		}
-		t.AppendRow(table.Row{f.Fault, f.Property, f.Planted, found, f.Misjudged})
+		t.AppendRow(table.Row{f.Fault, f.Property, f.Planted, found, f.FalseAlarms})
 	}
 	fmt.Fprintf(out, "%s\nseed %d\n", t.Render(), r.Seed)
 }

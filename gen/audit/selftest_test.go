@@ -10,7 +10,7 @@ import (
 )
 
 // The checker must detect each planted fault, and raise no false alarm.
-func TestJudge_FindsEachPlantedFault(t *testing.T) {
+func TestCheck_FindsEachPlantedFault(t *testing.T) {
 	r, err := SelfTest(1)
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 }
 
 // A self-test that cannot fail proves nothing.
-func TestSelfTest_SaysWhatTheJudgeMissed(t *testing.T) {
+func TestSelfTest_ReportsWhatTheCheckerMissed(t *testing.T) {
 	const story = `ann us counter incr {"by":1} -> us=1
 end counter -> `
 	for text, want := range map[string]string{
@@ -56,7 +56,7 @@ end counter -> `
 }
 
 // The ledger of a region that has left the world is unavailable, but the region's writes are still checked.
-func TestJudge_ARegionMayHaveLeft(t *testing.T) {
+func TestCheck_ARegionMayHaveLeft(t *testing.T) {
 	for shown, want := range map[string]bool{`{"tags":["a"]}`: false, `{"tags":[]}`: true} {
 		sc, err := parseTestCases(`ann ap tags add {"tag":"a"} -> ap=1
 end tags -> ` + shown)[0].build()
@@ -66,7 +66,7 @@ end tags -> ` + shown)[0].build()
 		delete(sc.state.Ledgers, "ap")
 		sc.state.Regions = []string{"us", "eu"}
 		sc.state.Answers = slices.DeleteFunc(sc.state.Answers, func(a Answer) bool { return a.Region == "ap" })
-		if report, err := Judge(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != want {
+		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != want {
 			t.Errorf("the others show %s: %v, violations %+v, want some: %t", shown, err, report, want)
 		}
 	}

@@ -25,7 +25,7 @@ type sessionEvent struct {
 }
 
 // checkSessions replays each client's operations in time order, and checks read-your-writes and monotonic reads.
-func (j *judgement) judgeSessions() {
+func (j *checker) checkSessions() {
 	bySession := map[int][]sessionEvent{}
 	for _, o := range j.ops {
 		if o.Class != workload.Handle && o.ok() {
@@ -41,8 +41,8 @@ func (j *judgement) judgeSessions() {
 			if m.start {
 				j.bar.Step()
 				j.forget(s, m.operation)
-				j.judgeOwn(s, m.operation)
-				j.judgeBack(s, m.operation)
+				j.checkReadYourWrites(s, m.operation)
+				j.checkMonotonicReads(s, m.operation)
 			} else {
 				s.recordResponse(m.operation)
 			}
@@ -53,7 +53,7 @@ func (j *judgement) judgeSessions() {
 // resetAfterDiskLoss drops what session s has observed at o's region if that region has lost its disks since its last
 // response. While cut off, such a region serves the data that it has, possibly in the same epoch. The minimum vector
 // that a client sends must still be honoured.
-func (j *judgement) forget(s *session, o *operation) {
+func (j *checker) forget(s *session, o *operation) {
 	last, known := s.logs[o.ServedBy]
 	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
 	if _, lost := j.lost[last.origin]; !known || same || !lost {
@@ -94,7 +94,7 @@ func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
 
 // checkReadYourWrites checks that read o shows the client's earlier writes that the same region accepted, or that the
 // request's minimum vector covers.
-func (j *judgement) judgeOwn(s *session, o *operation) {
+func (j *checker) checkReadYourWrites(s *session, o *operation) {
 	if !o.isRead() {
 		return
 	}
@@ -110,12 +110,12 @@ func (j *judgement) judgeOwn(s *session, o *operation) {
 		return
 	}
 	j.readYourWrites.Checked++
-	j.judgePromise(&j.readYourWrites, o, promised, "the client's own write")
+	j.checkPromised(&j.readYourWrites, o, promised, "the client's own write")
 }
 
 // checkMonotonicReads checks that the response to o covers the same region's earlier responses to the client, and the
 // request's minimum vector.
-func (j *judgement) judgeBack(s *session, o *operation) {
+func (j *checker) checkMonotonicReads(s *session, o *operation) {
 	promised := o.minVector()
 	promised.Join(s.shown[o.ServedBy])
 	promised = clampVector(promised, j.lostAtRecovery)
@@ -128,13 +128,13 @@ func (j *judgement) judgeBack(s *session, o *operation) {
 		return
 	}
 	if o.isRead() {
-		j.judgePromise(&j.monotonicReads, o, promised, "what the client was shown before")
+		j.checkPromised(&j.monotonicReads, o, promised, "what the client was shown before")
 	}
 }
 
 // checkPromised checks read o against the vector promised instead of the vector of its response.
-func (j *judgement) judgePromise(p *Property, o *operation, promised crdt.Vector, what string) {
-	if f := j.judgeAnswer(o, promised); f != nil && !f.premature {
+func (j *checker) checkPromised(p *Property, o *operation, promised crdt.Vector, what string) {
+	if f := j.checkRead(o, promised); f != nil && !f.premature {
 		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.proof, o)...)
 	}
 }

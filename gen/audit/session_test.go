@@ -15,13 +15,13 @@ import (
 
 // A region that lost its disks has nothing until it reaches another one: a client that asks it again is promised
 // nothing of before. A region that shows as little for another reason breaks its promise.
-func TestJudge_ExcusesARegionWithoutItsDisks(t *testing.T) {
+func TestCheck_PermitsOlderReadsAfterDiskLoss(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"%s"}}`
 	for _, shown := range []string{"", "us=0"} {
 		for _, lost := range []bool{true, false} {
 			state := &State{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 1}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return lost }}
-			if accused := judgeSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused == lost {
+			if accused := checkSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused == lost {
 				t.Errorf("disks lost %t, shown %q: accused %t", lost, shown, accused)
 			}
 		}
@@ -29,17 +29,17 @@ func TestJudge_ExcusesARegionWithoutItsDisks(t *testing.T) {
 }
 
 // The same if all responses since the loss show an empty log, and so have undone what was shown of it.
-func TestJudge_ExcusesAnEmptyLog(t *testing.T) {
+func TestCheck_PermitsAnEmptyLog(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"read","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"eu=3,us=2"}}
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
 	state := &State{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 3}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return true }}
-	if accused := judgeSessions(t, lines, state); accused > 0 {
+	if accused := checkSessions(t, lines, state); accused > 0 {
 		t.Errorf("%d responses are reported as violations", accused)
 	}
 }
 
 // An empty database undoes no entry that another region has shown: what depends on that entry still has its cause.
-func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
+func TestCheck_KeepsEntriesThatPeersHaveShown(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":%s,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
 {"i":2,"session":2,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=2"}}
 {"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
@@ -48,8 +48,8 @@ func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
 		j := read(t, strings.Replace(lines, "%s", end, 1), &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
 		j.bar = progress.Start(io.Discard, "operations", len(j.ops))
 		defer j.bar.End()
-		j.judgeSessions()
-		if j.judgeCauses(); j.causality.Violated+j.monotonicReads.Violated > 0 {
+		j.checkSessions()
+		if j.checkCausality(); j.causality.Violated+j.monotonicReads.Violated > 0 {
 			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causality.Violated, j.monotonicReads.Violated)
 		}
 	}
@@ -65,7 +65,7 @@ func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
 }
 
 // Entry 2 of us was lost with its disks, and comes back with an older copy of them. Nobody could show it meanwhile.
-func TestJudge_ExcusesWhatWasAwayUntilACopyCameBack(t *testing.T) {
+func TestCheck_PermitsEntriesMissingUntilARestore(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":2,"version_vector":"us=2"}}
 {"i":2,"session":2,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"us=%s"}}
 {"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"us=1,us=5.1"}}
@@ -73,26 +73,26 @@ func TestJudge_ExcusesWhatWasAwayUntilACopyCameBack(t *testing.T) {
 	us, next := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "us", Epoch: 5}
 	for _, shown := range []string{"1", "2"} { // by eu, before us lost its disks
 		state := &State{Vector: crdt.Vector{us: 2, next: 1}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return true }}
-		if accused := judgeSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused != (shown == "2") {
+		if accused := checkSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused != (shown == "2") {
 			t.Errorf("eu had shown entry %s: accused %t", shown, accused)
 		}
 	}
 }
 
 // The same client had sent that entry along, with a read that showed it.
-func TestJudge_ExcusesWhatWasSentAlongBeforeACopyCameBack(t *testing.T) {
+func TestCheck_PermitsMinVectorsFromBeforeARestore(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"read","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=2"}}
 {"i":2,"session":1,"class":"counter","key":"b","op":"read","min":"us=2","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=2"}}
 {"i":3,"session":2,"class":"counter","key":"b","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=1"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	state := &State{Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return true }}
-	if accused := judgeSessions(t, lines, state); accused > 0 {
+	if accused := checkSessions(t, lines, state); accused > 0 {
 		t.Errorf("%d responses are reported as violations", accused)
 	}
 }
 
 // A copy of the disks of us lacks the first increment, and its log goes on with the same number.
-func TestJudge_ExcusesWhatACopyHasUndone(t *testing.T) {
+func TestCheck_PermitsRolledBackWrites(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":5},"ack":"%s","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":5,"version_vector":"us=1"}}
 {"i":2,"session":2,"class":"counter","key":"a","op":"incr","arg":{"by":2},"start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":2,"version_vector":"us=1"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
@@ -103,7 +103,7 @@ func TestJudge_ExcusesWhatACopyHasUndone(t *testing.T) {
 				Answers: []Answer{{Region: "us", Class: workload.Counter, Key: "a", body: answer{Value: json.RawMessage("2")}}},
 			}
 			j := read(t, strings.Replace(lines, "%s", ack, 1), state)
-			j.judgeEnd()
+			j.checkFinalState()
 			if accused := j.finalProperty(workload.Counter).Violated > 0; accused != (!lost || ack == "peer") {
 				t.Errorf("disks lost %t, acknowledged by %s: accused %t", lost, ack, accused)
 			}
@@ -112,7 +112,7 @@ func TestJudge_ExcusesWhatACopyHasUndone(t *testing.T) {
 }
 
 // A client read entry 2 of us, which a copy of the disks of us lacks. Its log goes on with another entry 2.
-func TestJudge_ExcusesWhoSawWhatACopyHasUndone(t *testing.T) {
+func TestCheck_PermitsReadsOfRolledBackWrites(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"read","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=2"}}
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=1"}}
 {"i":3,"session":2,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=2"}}`
@@ -122,8 +122,8 @@ func TestJudge_ExcusesWhoSawWhatACopyHasUndone(t *testing.T) {
 			state := &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": epoch}, Lost: func(crdt.Origin) bool { return lost }}
 			j := read(t, lines, state)
 			j.bar = progress.Start(io.Discard, "operations", len(j.ops))
-			j.judgeSessions()
-			j.judgeCauses()
+			j.checkSessions()
+			j.checkCausality()
 			j.bar.End()
 			if back, causes := j.monotonicReads.Violated > 0, j.causality.Violated > 0; back == lost || causes == lost {
 				t.Errorf("epoch %d, disks lost %t: accused of less than before %t, of an effect before its cause %t", epoch, lost, back, causes)
@@ -133,17 +133,17 @@ func TestJudge_ExcusesWhoSawWhatACopyHasUndone(t *testing.T) {
 }
 
 // checkSessions returns how many responses violate monotonic reads.
-func judgeSessions(t *testing.T, lines string, state *State) int {
+func checkSessions(t *testing.T, lines string, state *State) int {
 	t.Helper()
 	j := read(t, lines, state)
 	j.bar = progress.Start(io.Discard, "operations", len(j.ops))
 	defer j.bar.End()
-	j.judgeSessions()
+	j.checkSessions()
 	return j.monotonicReads.Violated
 }
 
 // read prepares to check the records of a history.
-func read(t *testing.T, lines string, state *State) *judgement {
+func read(t *testing.T, lines string, state *State) *checker {
 	t.Helper()
 	h := &history.History{}
 	for line := range strings.Lines(lines) {
@@ -153,7 +153,7 @@ func read(t *testing.T, lines string, state *State) *judgement {
 		}
 		h.Records = append(h.Records, r)
 	}
-	j, err := newJudgement(h, state)
+	j, err := newChecker(h, state)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := judge(t, s, h, time.Minute)
+	report, err := checkHistory(t, s, h, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,12 +68,12 @@ func refuses(t *testing.T, s *stack.Stack, world *chaos.World, h *history.Histor
 	t.Helper()
 	other := *h
 	other.Run = "another"
-	if _, err := judge(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "not of this stack") {
+	if _, err := checkHistory(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "not of this stack") {
 		t.Errorf("a history of another run: got %v, want that said", err)
 	}
 	other = *h
 	other.Prefix = "elsewhere-"
-	if _, err := judge(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "emptied since") {
+	if _, err := checkHistory(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "emptied since") {
 		t.Errorf("a history of another stack: got %v, want that said", err)
 	}
 	for _, pair := range [][]string{{"us", "ap"}, {"eu", "ap"}} {
@@ -91,7 +91,7 @@ func refuses(t *testing.T, s *stack.Stack, world *chaos.World, h *history.Histor
 		}()
 	}
 	increment(t, s, "elsewhere")
-	if _, err := judge(t, s, h, 0); err == nil || !strings.Contains(err.Error(), "pangea verify") {
+	if _, err := checkHistory(t, s, h, 0); err == nil || !strings.Contains(err.Error(), "pangea verify") {
 		t.Errorf("regions that are not equal: got %v, want what to do", err)
 	}
 }
@@ -109,7 +109,7 @@ func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	for range more {
 		increment(t, s, h.Records[i].Key)
 	}
-	report, err := judge(t, s, h, time.Minute)
+	report, err := checkHistory(t, s, h, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,13 +192,13 @@ func harm(ctx context.Context, world *chaos.World) error {
 	return nil
 }
 
-func judge(t *testing.T, s *stack.Stack, h *history.History, wait time.Duration) (*audit.Report, error) {
+func checkHistory(t *testing.T, s *stack.Stack, h *history.History, wait time.Duration) (*audit.Report, error) {
 	t.Helper()
 	state, err := audit.Read(t.Context(), audit.Config{History: h, Regions: gen.Regions(s.Topology()), Wait: wait})
 	if err != nil {
 		return nil, err
 	}
-	report, err := audit.Judge(h, state, nil)
+	report, err := audit.Check(h, state, nil)
 	if err == nil {
 		report.Print(t.Output())
 	}

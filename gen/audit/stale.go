@@ -13,10 +13,10 @@ func Stale(h *history.History, required crdt.Vector, wanted func(*history.Record
 	if err != nil {
 		return nil, err
 	}
-	j := &judgement{cells: newCells(ops, UsualSkew)}
+	j := &checker{cells: newCells(ops, UsualSkew)}
 	for _, o := range ops {
 		if o.isRead() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
-			if f := j.judgeAnswer(o, required); f != nil && !f.premature {
+			if f := j.checkRead(o, required); f != nil && !f.premature {
 				stale = append(stale, o.Record)
 			}
 		}

@@ -27,9 +27,9 @@ func memberViews(a *answer) (map[string]cellView, error) {
 
 // checkTag checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
 // observed.
-func (c *cell) judgeTag(v cellView) *mismatch {
+func (c *cell) checkTag(v cellView) *mismatch {
 	if v.set {
-		return c.judgePresent(v)
+		return c.checkPresent(v)
 	}
 	for origin := range c.logs {
 		// Only the last covered add of each log matters, because it supersedes the earlier ones.
@@ -40,7 +40,7 @@ func (c *cell) judgeTag(v cellView) *mismatch {
 	return nil
 }
 
-func (c *cell) judgePresent(v cellView) *mismatch {
+func (c *cell) checkPresent(v cellView) *mismatch {
 	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- {
 		add := c.writes[i]

@@ -15,7 +15,7 @@ func splitEdit(all *cells, o *operation) {
 
 // checkTextVersions checks that responses with the same version show the same text, and that no two words ever swap
 // places. It skips the texts in wrong, which were already reported.
-func (j *judgement) judgeVersions(wrong map[cellID]bool) {
+func (j *checker) checkTextVersions(wrong map[cellID]bool) {
 	versions, order := map[cellID]*operation{}, j.state.wordPositions()
 	for _, o := range j.ops {
 		if o.Class != workload.Text || !o.ok() || wrong[o.recordID()] || !j.showsVersion(o) {
@@ -46,7 +46,7 @@ func (j *judgement) judgeVersions(wrong map[cellID]bool) {
 
 // showsVersion reports whether the response to o contains exactly the text at its version vector, with nothing rolled
 // back or hidden by an expiry.
-func (j *judgement) showsVersion(o *operation) bool {
+func (j *checker) showsVersion(o *operation) bool {
 	m := j.cells.mortals[o.recordID()]
 	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.body.Vector && (m == nil || len(m.expirySetters) == 0)
 }

@@ -32,16 +32,16 @@ type mismatch struct {
 }
 
 // check checks response a for the record key.
-func (all *cells) judge(key cellID, a *answer, s observation) *mismatch {
+func (all *cells) check(key cellID, a *answer, s observation) *mismatch {
 	if m := all.mortals[key]; m != nil {
-		return m.judge(all.members[key], a, s)
+		return m.check(all.members[key], a, s)
 	}
-	return judgeCells(rulesOf(key.class), all.members[key], a, s)
+	return checkCells(rulesOf(key.class), all.members[key], a, s)
 }
 
 // checkCells checks every cell of a record, including those absent from response a. A mismatch that is marked as
 // premature is returned only if there is no other.
-func judgeCells(rules rules, members []*cell, a *answer, s observation) (worst *mismatch) {
+func checkCells(rules rules, members []*cell, a *answer, s observation) (worst *mismatch) {
 	views, err := rules.views(a)
 	if err != nil {
 		return &mismatch{text: err.Error()}
@@ -50,7 +50,7 @@ func judgeCells(rules rules, members []*cell, a *answer, s observation) (worst *
 		v := views[c.member]
 		delete(views, c.member)
 		v.observation = s
-		if f := rules.judge(c, v); f != nil && (worst == nil || worst.premature) {
+		if f := rules.check(c, v); f != nil && (worst == nil || worst.premature) {
 			worst = f
 			if c.member != "" {
 				worst.text = c.member + ": " + f.text

@@ -32,7 +32,7 @@ func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Runne
 	for _, do := range between {
 		do()
 	}
-	report, err := c.Judge(t.Context(), shots)
+	report, err := c.Check(t.Context(), shots)
 	if err != nil {
 		t.Fatal(err)
 	}

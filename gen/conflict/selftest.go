@@ -21,7 +21,7 @@ func (c *Runner) SelfTest(ctx context.Context) (found bool, err error) {
 	}
 	s.Sent[1], s.Done[1] = time.Now(), time.Now()
 	for begun := time.Now(); ; {
-		v, err := c.judge(s)
+		v, err := c.checkPair(s)
 		if err != nil {
 			return false, err
 		}

@@ -14,8 +14,8 @@ import (
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
 // flawless is a check result that found nothing wrong.
-func flawless() *experiment.Judgement {
-	j := &experiment.Judgement{}
+func flawless() *experiment.CheckResult {
+	j := &experiment.CheckResult{}
 	for _, name := range []string{"counters", "tags", "registers", "handles"} {
 		j.Properties = append(j.Properties, audit.Property{Name: name, Checked: 10})
 	}

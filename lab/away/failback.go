@@ -68,14 +68,14 @@ func Failback() experiment.Experiment {
 // FailbackResult holds the measurements of one outage and recovery of the victim region.
 type FailbackResult struct {
 	Outage
-	Readiness         bool                  `json:"readiness"`     // whether the readiness guard was on
-	EntriesBeforeKill uint64                `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
-	Changes           measure.Row           `json:"changes"`       // writes in the other regions during the outage
-	Backlog           uint64                `json:"lacked_entries"`
-	CatchUpTime       time.Duration         `json:"drained_ns"` // time from the restart until the victim had applied its backlog
-	Missing           []trend.Point         `json:"missing"`    // remaining backlog in entries, by seconds since the restart
-	Reads             Reads                 `json:"reads"`
-	Told              *experiment.Judgement `json:"told"`
+	Readiness         bool                    `json:"readiness"`     // whether the readiness guard was on
+	EntriesBeforeKill uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
+	Changes           measure.Row             `json:"changes"`       // writes in the other regions during the outage
+	Backlog           uint64                  `json:"lacked_entries"`
+	CatchUpTime       time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
+	Missing           []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
+	Reads             Reads                   `json:"reads"`
+	Told              *experiment.CheckResult `json:"told"`
 
 	target crdt.Vector // vector that the other regions had applied when the victim restarted
 }
@@ -83,7 +83,7 @@ type FailbackResult struct {
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
 	f = &FailbackResult{Readiness: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victim, FaultDelay: 3 * time.Second}}
 	load := w.LoadConfig("failback", workload.DefaultMix)
-	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
+	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
 		n := 12 * w.Int("subjects")
 		if _, err := told.Send(ctx, updateLoad(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
 			return err

@@ -56,7 +56,7 @@ func TestFailback_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
-	nothing := &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}
+	nothing := &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}
 	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{Readiness: true, Told: nothing}, {Told: nothing}}, 500))
 }
 

@@ -67,7 +67,7 @@ type FailoverResult struct {
 	Rounds   []FailoverRound         `json:"rounds"`
 	Outcomes map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
 	Writes   uint64                  `json:"writes"`   // number of successful writes
-	Told     *experiment.Judgement   `json:"told"`
+	Told     *experiment.CheckResult `json:"told"`
 }
 
 // FailoverRound is one kill. Gap is the longest time in which clients near the victim got no successful response.
@@ -79,7 +79,7 @@ type FailoverRound struct {
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
 	f = &FailoverResult{Policy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
 	load := w.LoadConfig("failover-"+f.Policy, workload.MixWithHandles)
-	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
+	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {

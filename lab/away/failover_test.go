@@ -49,5 +49,5 @@ func TestFailover_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Told: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
 }

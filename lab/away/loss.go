@@ -96,10 +96,10 @@ func validateLoss(l *experiment.Lab) error {
 
 // LossResult holds the results of all rounds with one kind of fault.
 type LossResult struct {
-	Fault  string                `json:"fault"`
-	Rounds []LossRound           `json:"rounds"`
-	Acks   map[WriteKind]Acks    `json:"own_acks"` // writes that the failed regions acknowledged before their faults
-	Told   *experiment.Judgement `json:"told"`
+	Fault  string                  `json:"fault"`
+	Rounds []LossRound             `json:"rounds"`
+	Acks   map[WriteKind]Acks      `json:"own_acks"` // writes that the failed regions acknowledged before their faults
+	Told   *experiment.CheckResult `json:"told"`
 
 	Unchecked int `json:"unchecked"` // (round, region, class) combinations without a peer-acknowledged write
 }
@@ -125,7 +125,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		w.LostDisks = nil
 	}
 	loads := lossLoads(w, fault)
-	f.Told, err = w.Judged(ctx, loads[0], func(told experiment.Recording) error {
+	f.Told, err = w.RecordAndCheck(ctx, loads[0], func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {

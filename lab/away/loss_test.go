@@ -50,7 +50,7 @@ func TestLoss_Claims(t *testing.T) {
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Told: &experiment.Judgement{SelfTestFailure: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Told: &experiment.CheckResult{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.

@@ -49,10 +49,10 @@ func Ownership() experiment.Experiment {
 
 // OwnershipResult holds the results of all rounds of the ownership experiment.
 type OwnershipResult struct {
-	Rounds  []OwnershipRound      `json:"rounds"`
-	Handles int                   `json:"handles"`
-	Writes  uint64                `json:"writes"` // claims and releases that were granted
-	Told    *experiment.Judgement `json:"told"`
+	Rounds  []OwnershipRound        `json:"rounds"`
+	Handles int                     `json:"handles"`
+	Writes  uint64                  `json:"writes"` // claims and releases that were granted
+	Told    *experiment.CheckResult `json:"told"`
 }
 
 // OwnershipRound is one outage of an owner, and its effect on clients in other regions.
@@ -69,7 +69,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
 	load.Rate, load.Workload.Releases = 150, true
-	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
+	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {

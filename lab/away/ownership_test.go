@@ -44,5 +44,5 @@ func TestOwnership_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Told: &experiment.Judgement{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Told: &experiment.CheckResult{Difference: "?"}}))
 }

@@ -74,14 +74,14 @@ const partitionedRegion, killedRegion, restoredRegion = "ap", "us", "eu"
 
 // findings holds the measurements of one run.
 type findings struct {
-	Rounds          []*round              `json:"rounds"`
-	RetainedMarkers map[string]int        `json:"others"`    // final marker counts of people who were not erased, by storage location
-	Leftovers       []string              `json:"left"`      // traces of erased people found by the final search
-	Expected        int                   `json:"sought"`    // records and handles of retained people expected in tables and snapshots
-	Missing         []string              `json:"missing"`   // expected records and handles that were not found
-	Conflicts       [2]int                `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
-	Told            *experiment.Judgement `json:"told"`
-	Logs            []*logUsage           `json:"logs"`
+	Rounds          []*round                `json:"rounds"`
+	RetainedMarkers map[string]int          `json:"others"`    // final marker counts of people who were not erased, by storage location
+	Leftovers       []string                `json:"left"`      // traces of erased people found by the final search
+	Expected        int                     `json:"sought"`    // records and handles of retained people expected in tables and snapshots
+	Missing         []string                `json:"missing"`   // expected records and handles that were not found
+	Conflicts       [2]int                  `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
+	Told            *experiment.CheckResult `json:"told"`
+	Logs            []*logUsage             `json:"logs"`
 }
 
 // trial is the state of one run of the experiment.
@@ -124,7 +124,7 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.Keys, others.Ack = 1000, "peer"
-		t.Told, err = w.Judged(ctx, others, func(told experiment.Recording) error {
+		t.Told, err = w.RecordAndCheck(ctx, others, func(told experiment.Recording) error {
 			_, err := told.SendDuring(ctx, t.measure, others)
 			return err
 		})

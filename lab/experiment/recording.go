@@ -38,7 +38,7 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 // RecordAndCheck records the history of the loads that do sends, and checks that history against the final state of the
 // regions. The loads must have the same key prefix as load. No other client may write meanwhile, unless HasOtherWriters
 // is set. The history's directory is preserved if the check fails.
-func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) error) (j *Judgement, err error) {
+func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(Recording) error) (j *CheckResult, err error) {
 	dir := w.HistoryDir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "pangea-"+w.Name+"-"); err != nil {
@@ -50,7 +50,7 @@ func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) 
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	if err = errors.Join(do(Recording{r}), r.Close()); err == nil {
-		j, err = w.judge(ctx, dir)
+		j, err = w.checkHistory(ctx, dir)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; the history is in %s", err, dir)
@@ -90,7 +90,7 @@ func (r Recording) SendDuring(ctx context.Context, do func(context.Context) erro
 }
 
 // CheckResult is the result of checking a history against the final state of the regions.
-type Judgement struct {
+type CheckResult struct {
 	audit.Report
 	Difference      string           `json:"difference"` // how the regions differ; if set, no property was checked
 	SelfTestFailure string           `json:"unfound"`    // deliberately injected violations that the checker missed
@@ -99,12 +99,12 @@ type Judgement struct {
 }
 
 // checkHistory waits for the regions to converge, and checks the history in dir against their state.
-func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
+func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, error) {
 	h, err := history.Read(dir)
 	if err != nil {
 		return nil, err
 	}
-	j := &Judgement{History: h, Difference: w.Difference(ctx)}
+	j := &CheckResult{History: h, Difference: w.Difference(ctx)}
 	if j.Difference != "" {
 		j.SelfTestFailure = "not tried"
 		return j, ctx.Err()
@@ -124,7 +124,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	if w.LostDisks != nil {
 		state.Lost = func(log crdt.Origin) bool { return w.LostDisks[log.Region] }
 	}
-	found, err := audit.Judge(h, state, nil)
+	found, err := audit.Check(h, state, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 }
 
 // SumProperties adds up the counts of the named properties. An inconclusive check counts as a violation.
-func (j *Judgement) SumProperties(names ...string) (sum audit.Property) {
+func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
 			if p.Name == name {
@@ -149,7 +149,7 @@ func (j *Judgement) SumProperties(names ...string) (sum audit.Property) {
 }
 
 // ClaimNoViolations adds the claim that every property was checked conclusively and none was violated.
-func (j *Judgement) ClaimTold(of report.ClaimGroup) {
+func (j *CheckResult) ClaimTold(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.Checked == 0 || len(p.Undecided) > 0 {
@@ -175,7 +175,7 @@ func ToldTable(column string) report.Table {
 }
 
 // AddTo adds a row for each property to t, which must come from PropertiesTable.
-func (j *Judgement) AddTo(t *report.Table, of any) {
+func (j *CheckResult) AddTo(t *report.Table, of any) {
 	for _, p := range j.Properties {
 		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unanswered, len(p.Undecided), p.Violated)
 	}

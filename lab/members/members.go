@@ -72,12 +72,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 
 // Round is one run of the load on a fresh world, with or without membership changes.
 type Round struct {
-	ChangesMembership bool                  `json:"changes"`
-	Stages            []*Stage              `json:"stages"`
-	LostRegion        string                `json:"lost,omitempty"` // name of the destroyed region
-	LostRegionAcks    int                   `json:"taken"`          // writes that the destroyed region had acknowledged
-	FinalStageWrites  map[string]int        `json:"served"`         // writes that each region acknowledged in the last stage
-	Told              *experiment.Judgement `json:"told"`
+	ChangesMembership bool                    `json:"changes"`
+	Stages            []*Stage                `json:"stages"`
+	LostRegion        string                  `json:"lost,omitempty"` // name of the destroyed region
+	LostRegionAcks    int                     `json:"taken"`          // writes that the destroyed region had acknowledged
+	FinalStageWrites  map[string]int          `json:"served"`         // writes that each region acknowledged in the last stage
+	Told              *experiment.CheckResult `json:"told"`
 
 	steadyDuration time.Duration // duration of each stage without a membership change
 	joining        []string
@@ -94,7 +94,7 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
 		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]
 		load.Targets = load.Targets[:initialRegions]
-		r.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
+		r.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
 			_, err := told.SendDuring(ctx, func(ctx context.Context) error {
 				n := &newRegionClients{World: w, told: told, stops: map[string]func() error{}}
 				defer n.stopAll()

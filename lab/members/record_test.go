@@ -14,7 +14,7 @@ import (
 func sound() (changing, still *Round) {
 	begun := time.Now()
 	of := func(changes bool, took float64) *Round {
-		r := &Round{ChangesMembership: changes, Told: &experiment.Judgement{}}
+		r := &Round{ChangesMembership: changes, Told: &experiment.CheckResult{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
 			r.Told.Properties = append(r.Told.Properties, audit.Property{Name: name, Checked: 10})
 		}
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{ChangesMembership: changes, Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, Told: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

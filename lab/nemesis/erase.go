@@ -63,7 +63,7 @@ func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p pl
 	if err != nil {
 		return err
 	}
-	return o.recordIfBroken(o.judgeErasures(ctx, w, t))
+	return o.recordIfBroken(o.checkErasures(ctx, w, t))
 }
 
 func (t *erasureLoad) logf(format string, args ...any) {
@@ -111,7 +111,7 @@ func (t *erasureLoad) writeLate(order *people.Order) {
 }
 
 // checkErasures waits for each erasure, and searches the regions for traces as soon as it is done.
-func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
+func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
 	regions := slices.Collect(maps.Values(w.Regions))
 	orders, err := o.survivingOrders(ctx, w, t)
 	if err != nil {
@@ -131,7 +131,7 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *era
 	if err != nil {
 		return err
 	}
-	return o.judgeRest(ctx, w, t, erased)
+	return o.checkFinalTraces(ctx, w, t, erased)
 }
 
 // survivingOrders returns the erasures that the regions still know. Only an erasure with X-Ack: local may be lost with
@@ -157,7 +157,7 @@ func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *e
 
 // checkFinalTraces waits until restored regions have deleted the erased persons again, and checks that the data of all
 // other persons is intact.
-func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
+func (o *outcome) checkFinalTraces(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
 	var traces people.Traces
 	var left []string
 	err := experiment.PollUntil(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {

@@ -106,8 +106,8 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	if err != nil {
 		return err
 	}
-	told, err := o.runWithWatchers(ctx, w, p, func() (*experiment.Judgement, error) {
-		return w.Judged(ctx, loads[0], func(told experiment.Recording) error {
+	told, err := o.runWithWatchers(ctx, w, p, func() (*experiment.CheckResult, error) {
+		return w.RecordAndCheck(ctx, loads[0], func(told experiment.Recording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
 					_, err := told.SendDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
@@ -122,7 +122,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	case err != nil:
 		return err
 	}
-	if o.judge(told); o.brokenPromise != "" {
+	if o.recordAudit(told); o.brokenPromise != "" {
 		return nil
 	}
 	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.EndedAt))
@@ -181,7 +181,7 @@ func (o *outcome) recordIfBroken(err error) error {
 	return err
 }
 
-func (o *outcome) judge(told *experiment.Judgement) {
+func (o *outcome) recordAudit(told *experiment.CheckResult) {
 	o.operations, o.undecided = told.Operations, told.Undecided()
 	if told.Difference != "" {
 		o.brokenPromise, o.proof = "all regions hold the same", told.Difference

@@ -43,7 +43,7 @@ func (w feedStats) String() string {
 
 // runWithWatchers runs watchers while play injects the faults, and then compares the changes that they received with
 // the history.
-func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.Judgement, error)) (*experiment.Judgement, error) {
+func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
 	if p.load.watchers == 0 {
 		return play()
 	}
@@ -67,7 +67,7 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 	if err != nil || told.Difference != "" || told.Err() != nil {
 		return told, err
 	}
-	return told, o.judgeWatchers(ctx, a, p, told)
+	return told, o.checkWatchers(ctx, a, p, told)
 }
 
 func urls(endpoints []gen.Endpoint) (all []string) {
@@ -122,7 +122,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
-func (o *outcome) judgeWatchers(ctx context.Context, a *watcherGroup, p plan, told *experiment.Judgement) error {
+func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, told *experiment.CheckResult) error {
 	all, err := a.world.AppliedByAny(a.world.Topology.Names()...)
 	if err != nil {
 		return err
@@ -133,8 +133,8 @@ func (o *outcome) judgeWatchers(ctx context.Context, a *watcherGroup, p plan, to
 	}
 	deadline := time.Now().Add(recoveryTimeout)
 	for _, w := range a.watchers {
-		v := w.judge(writes)
-		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.judge(writes) {
+		v := w.check(writes)
+		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.check(writes) {
 			if err := chaos.Sleep(ctx, 100*time.Millisecond); err != nil {
 				return err
 			}

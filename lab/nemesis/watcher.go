@@ -157,7 +157,7 @@ type verdict struct {
 
 // check verifies that the watcher was notified of each write between a Start event and the last ID before the next
 // Start. Writes outside these spans need no notification, because an application rereads its data at each Start.
-func (w *watcher) judge(writes []write) (v verdict) {
+func (w *watcher) check(writes []write) (v verdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {

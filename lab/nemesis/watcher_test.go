@@ -10,7 +10,7 @@ import (
 )
 
 // Entry 2 of us changes the records a and b, and entry 4 changes a. A record of a watcher is pairs of a key, or "start", and an id.
-func TestWatcher_IsJudgedByItsRecord(t *testing.T) {
+func TestWatcher_ChecksRecordedChanges(t *testing.T) {
 	changed := func(key string, seq uint64) write {
 		return write{client.Ref{Class: client.ClassCounter, Key: keyPrefix + key}, region.Position{Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: seq}}
 	}
@@ -32,7 +32,7 @@ func TestWatcher_IsJudgedByItsRecord(t *testing.T) {
 		for words := strings.Fields(record); len(words) > 0; words = words[2:] {
 			_ = w.recordChange(client.Change{Ref: changed(words[0], 0).Ref, Start: words[0] == "start", Version: words[1]})
 		}
-		if v := w.judge(writes); (v.missed != "") != (want == "missed") || (v.awaited != "") != (want == "awaited") {
+		if v := w.check(writes); (v.missed != "") != (want == "missed") || (v.awaited != "") != (want == "awaited") {
 			t.Errorf("%s: got %q and %q, want it %s", record, v.missed, v.awaited, want)
 		}
 	}

@@ -44,7 +44,7 @@ func runOrders(ctx context.Context, w *experiment.World, atomic bool) (outcome, 
 			return outcome{}, err
 		}
 	}
-	return s.judge(ctx)
+	return s.checkOrders(ctx)
 }
 
 // open makes the clients, fills a cart for each order, and waits until all regions have the carts.

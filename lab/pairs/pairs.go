@@ -65,15 +65,15 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 	}
 	f := &Finding{Difference: w.Difference(ctx), Pairs: make([]Outcome, len(runs))}
 	for i, run := range runs {
-		if err := f.Pairs[i].judge(ctx, run, shots[i]); err != nil {
+		if err := f.Pairs[i].check(ctx, run, shots[i]); err != nil {
 			return nil, err
 		}
 	}
 	return f, nil
 }
 
-func (o *Outcome) judge(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
-	if o.Report, err = run.Judge(ctx, shots); err != nil {
+func (o *Outcome) check(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
+	if o.Report, err = run.Check(ctx, shots); err != nil {
 		return err
 	}
 	if o.Booked, err = run.Books(); err != nil {

@@ -36,7 +36,7 @@ func TestFit_IntervalHoldsTheSlope(t *testing.T) {
 
 // Six lines without a slope are tested together: at least one is said to rise in about one
 // run of forty, and not in one of seven. One that rises is seen all the same.
-func TestFlatAmong_JudgesLinesTogether(t *testing.T) {
+func TestFlatAmong_TestsLinesTogether(t *testing.T) {
 	r, rises := rand.New(rand.NewPCG(7, 4)), 0
 	const runs, lines = 1000, 6
 	for range runs {

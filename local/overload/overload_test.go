@@ -45,7 +45,7 @@ func (w *world) overload(t *testing.T, prefix, address string) {
 	s.run()
 	end()
 	watchers.Wait()
-	s.judge(t)
+	s.check(t)
 	w.servesAgain(t, address)
 	for _, r := range w.Topology().Regions {
 		w.holds(t, r.HTTP, prefix, s.written)

@@ -174,7 +174,7 @@ func (s *storm) note(a answer, written ...string) {
 }
 
 // check also checks that it was an overload, and that writes of each size were served in it.
-func (s *storm) judge(t *testing.T) {
+func (s *storm) check(t *testing.T) {
 	shed := 0
 	for _, a := range slices.SortedFunc(maps.Keys(s.answers), func(a, b answer) int { return cmp.Or(cmp.Compare(a.kind, b.kind), a.status-b.status) }) {
 		if a.wrong != "" {

@@ -39,7 +39,7 @@ func (w *world) changesToTLS(t *testing.T) {
 			w.follow(t, name)
 		}
 		h := end()
-		w.judge(t, h)
+		w.checkHistory(t, h)
 		allServed(t, h)
 	}
 	for _, r := range w.Topology().Regions {

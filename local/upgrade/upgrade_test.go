@@ -78,7 +78,7 @@ func upgrade(t *testing.T, from release) {
 		h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
 			region.LedgerRow{Origin: "us", Class: "counter", Committed: 7}, region.LedgerRow{Origin: "us", Class: "profile", Committed: 1})
 	}
-	w.judge(t, h)
+	w.checkHistory(t, h)
 	w.write(t, w.Topology().Regions[0], "POST /conflicts/"+data.lost+"/restore")
 	if got := w.read(t, w.Topology().Regions[0], "/profile/both"); strings.TrimSpace(got) != `{"key":"both","value":"lost"}` {
 		t.Errorf("the lost write is restored as %s", got)
@@ -136,14 +136,14 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 }
 
 // checkHistory compares the regions with the responses that the clients of a load received.
-func (w *world) judge(t *testing.T, h *history.History) {
+func (w *world) checkHistory(t *testing.T, h *history.History) {
 	t.Helper()
 	w.decided(t, h)
 	state, err := audit.Read(w.ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology()), Wait: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := audit.Judge(h, state, nil)
+	report, err := audit.Check(h, state, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

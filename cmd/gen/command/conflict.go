@@ -65,7 +65,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 	}
 	defer c.Close()
 	shots := c.Send(ctx)
-	report, err := c.Judge(context.WithoutCancel(ctx), shots)
+	report, err := c.Check(context.WithoutCancel(ctx), shots)
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func checkHistory(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint)
 		return err
 	}
 	state.Skew = cmd.Duration("skew").Abs()
-	report, err := audit.Judge(h, state, os.Stderr)
+	report, err := audit.Check(h, state, os.Stderr)
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ const pollInterval = 300 * time.Millisecond
 
 // Check reads the pairs from every region, and rereads unconverged pairs until Config.Wait has passed. It returns an
 // error only if a region cannot be read or ctx is done.
-func (c *Runner) Judge(ctx context.Context, shots []SentPair) (*Report, error) {
+func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
 	verdicts := make([]Verdict, len(shots))
 	pending := make([]int, len(shots))
 	for i := range shots {
@@ -73,7 +73,7 @@ func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			verdicts[i], err = c.judge(shots[i])
+			verdicts[i], err = c.checkPair(shots[i])
 			bar.Step()
 			return err
 		})
@@ -81,7 +81,7 @@ func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []
 	return group.Wait()
 }
 
-func (c *Runner) judge(s SentPair) (Verdict, error) {
+func (c *Runner) checkPair(s SentPair) (Verdict, error) {
 	v := Verdict{SentPair: s}
 	for region := range c.clients {
 		body, err := c.read(region, request.Read(c.cfg.Class.String(), s.Pair.Key))

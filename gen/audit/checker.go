@@ -14,7 +14,7 @@ import (
 )
 
 // checker holds the inputs and the accumulated results of checking one history.
-type judgement struct {
+type checker struct {
 	header         *history.Header
 	ops            []*operation
 	cells          *cells
@@ -35,8 +35,8 @@ type judgement struct {
 
 // Check compares history h with the regions' final state and writes a progress bar to out. Violations are listed in the
 // report; an error means that the history or a response is malformed.
-func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
-	j, err := newJudgement(h, state)
+func Check(h *history.History, state *State, out io.Writer) (*Report, error) {
+	j, err := newChecker(h, state)
 	if err != nil {
 		return nil, err
 	}
@@ -47,21 +47,21 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 			p.count(o)
 		}
 	}
-	j.judgeGone()
-	j.judgeEnd()
-	j.judgeAnswers()
-	j.judgeSessions()
-	j.judgeCauses()
-	j.judgeBatches()
-	j.judgeHandles()
-	j.judgeBooks()
-	j.judgeConditions()
+	j.checkLostWrites()
+	j.checkFinalState()
+	j.checkReads()
+	j.checkSessions()
+	j.checkCausality()
+	j.checkBatches()
+	j.checkHandles()
+	j.checkLedgers()
+	j.checkConditions()
 	report := j.report()
 	report.Operations = len(h.Records) // a batch counts as one operation
 	return report, nil
 }
 
-func newJudgement(h *history.History, state *State) (*judgement, error) {
+func newChecker(h *history.History, state *State) (*checker, error) {
 	ops, err := parseHistory(h)
 	if err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func newJudgement(h *history.History, state *State) (*judgement, error) {
 	if state.Lost != nil {
 		discardRolledBack(ops, state)
 	}
-	j := &judgement{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, searchTimeout: linearizationTimeout}
+	j := &checker{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, searchTimeout: linearizationTimeout}
 	if state.Lost == nil {
 		j.lost = j.lostBooks()
 	} else {
@@ -86,7 +86,7 @@ func newJudgement(h *history.History, state *State) (*judgement, error) {
 const progressPasses = 3
 
 // initProperties sets the name, unit and description of each property.
-func (j *judgement) initProperties() {
+func (j *checker) initProperties() {
 	j.finalProperties = finalProperties()
 	for p, words := range map[*Property][3]string{
 		&j.answers:        {"answers", "reads", "a read shows all that its version vector claims"},
@@ -102,7 +102,7 @@ func (j *judgement) initProperties() {
 	}
 }
 
-func (j *judgement) report() *Report {
+func (j *checker) report() *Report {
 	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.answers, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.books})
 	for _, p := range slices.Concat(j.finalProperties[alwaysReported:], []Property{j.conditions, j.batches}) {
 		if p.Checked > 0 || p.Violated > 0 {
@@ -113,7 +113,7 @@ func (j *judgement) report() *Report {
 }
 
 // finalProperty returns the property of the final state of class, or nil for handles.
-func (j *judgement) finalProperty(class workload.Class) *Property {
+func (j *checker) finalProperty(class workload.Class) *Property {
 	if class == workload.Handle {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (j *judgement) finalProperty(class workload.Class) *Property {
 
 // checkFinalState checks each final read as a response that must reflect every write, and compares the regions with
 // each other (I7).
-func (j *judgement) judgeEnd() {
+func (j *checker) checkFinalState() {
 	all := j.state.Vector.Clone()
 	for _, o := range j.ops {
 		all.Join(o.seen) // every entry that a response covered must still exist
@@ -135,12 +135,12 @@ func (j *judgement) judgeEnd() {
 		if p == nil || wrong[at] {
 			continue
 		}
-		if f := j.cells.judge(at, &a.body, last); f != nil {
+		if f := j.cells.check(at, &a.body, last); f != nil {
 			wrong[at] = true
 			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.describeRecord(a.Class, a.Key)), f.proof...)
 		}
 	}
-	j.judgeEqual(wrong, last)
+	j.checkRegionsEqual(wrong, last)
 	for _, class := range workload.Classes() {
 		if across := rulesOf(class).checkAcrossCells; across != nil {
 			across(j, wrong)
@@ -149,13 +149,13 @@ func (j *judgement) judgeEnd() {
 }
 
 // finalObservation returns the observation that describes the final reads.
-func (j *judgement) finalObservation(claim crdt.Vector) observation {
+func (j *checker) finalObservation(claim crdt.Vector) observation {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
 	return observation{vector: claim, sentBefore: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
 }
 
 // checkRegionsEqual reports records that differ between regions, unless they may have expired while they were read.
-func (j *judgement) judgeEqual(wrong map[cellID]bool, last observation) {
+func (j *checker) checkRegionsEqual(wrong map[cellID]bool, last observation) {
 	first := map[cellID]*Answer{}
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
@@ -173,20 +173,20 @@ func (j *judgement) judgeEqual(wrong map[cellID]bool, last observation) {
 }
 
 // checkReads checks every read against the version vector of its response.
-func (j *judgement) judgeAnswers() {
+func (j *checker) checkReads() {
 	for _, o := range j.ops {
 		j.bar.Step()
 		if !o.isRead() || !o.ok() || o.Class == workload.Handle {
 			continue
 		}
 		j.answers.Checked++
-		if f := j.judgeAnswer(o, o.seen); f != nil && !f.premature {
+		if f := j.checkRead(o, o.seen); f != nil && !f.premature {
 			j.answers.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.proof, o)...)
 		}
 	}
 }
 
 // checkRead checks that read o reflects all writes that the vector claim covers.
-func (j *judgement) judgeAnswer(o *operation, claim crdt.Vector) *mismatch {
-	return j.cells.judge(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.End, from: o.Start, to: o.End})
+func (j *checker) checkRead(o *operation, claim crdt.Vector) *mismatch {
+	return j.cells.check(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.End, from: o.Start, to: o.End})
 }

@@ -55,14 +55,14 @@ func (s *stage) write(at ...gen.Endpoint) {
 	}
 }
 
-// judge compares the history, changed or not, with the regions.
-func (s *stage) judge(h *history.History) *audit.Report {
+// check compares the history, changed or not, with the regions.
+func (s *stage) check(h *history.History) *audit.Report {
 	s.t.Helper()
 	state, err := audit.Read(s.t.Context(), audit.Config{History: h, Regions: gen.Regions(s.Topology), Wait: time.Minute})
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	report, err := audit.Judge(h, state, nil)
+	report, err := audit.Check(h, state, nil)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func (s *stage) judge(h *history.History) *audit.Report {
 
 // What only a destroyed region had may be gone, and is counted. Had a peer stored it, that would
 // be a violation.
-func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
+func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 	s := newStage(t)
 	s.write()
 	s.WaitConverged(t)
@@ -91,7 +91,7 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	report := s.judge(h)
+	report := s.check(h)
 	if report.Violated() > 0 || len(report.LostWrites) < 100 {
 		report.Print(t.Output())
 		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.Violated(), len(report.LostWrites))
@@ -104,7 +104,7 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 	for i := range h.Records {
 		h.Records[i].Ack = ackPeer
 	}
-	if report := s.judge(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
+	if report := s.check(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
 		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.LostWrites))
 	}
 }

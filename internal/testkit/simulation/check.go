@@ -90,11 +90,11 @@ func (w *World) readFinalState() (*audit.State, error) {
 
 // checkHistory compares the clients' history with the final state. It must run outside the synctest bubble, because the
 // checker's timeouts need real time.
-func (w *World) judge() error {
+func (w *World) checkHistory() error {
 	if w.state == nil {
 		return nil
 	}
-	report, err := audit.Judge(w.history(), w.state, io.Discard)
+	report, err := audit.Check(w.history(), w.state, io.Discard)
 	if err != nil {
 		return err
 	}

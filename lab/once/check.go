@@ -70,7 +70,7 @@ func (t *tally) add(o order, r orderState) {
 }
 
 // checkOrders summarises what the visitors observed, waits for replication, and checks every order in every region.
-func (s *shop) judge(ctx context.Context) (outcome, error) {
+func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
 	found := told(s.orders)
 	found.Faults = s.faults
 	if _, err := s.AwaitReplication(ctx); err != nil {
