@@ -321,16 +321,16 @@ func TestRelay_StopsAtADamagedEntry(t *testing.T) {
 
 // A holder that does not respond costs no other log anything.
 func TestRelay_AHolderThatHangs(t *testing.T) {
-	hangs, answers := newLogServer(t), newLogServer(t, filled(ap, 550), filled(crdt.Origin{Region: "eu", Epoch: 1}, 550))
+	hangs, responses := newLogServer(t), newLogServer(t, filled(ap, 550), filled(crdt.Origin{Region: "eu", Epoch: 1}, 550))
 	release := make(chan struct{})
 	hangs.stall = func(crdt.Origin) { <-release }
 	t.Cleanup(func() { close(release) })
-	r := newRelay(newSink(), map[string]*logServer{"af": hangs, "us": answers})
+	r := newRelay(newSink(), map[string]*logServer{"af": hangs, "us": responses})
 	r.says(af, crdt.Vector{us: 9}, nil)
 	r.says(us2, crdt.Vector{ap: 550, {Region: "eu", Epoch: 1}: 550}, nil)
 	r.run(t, time.Millisecond)
 	start := time.Now()
-	for _, h := range answers.logs {
+	for _, h := range responses.logs {
 		r.sink.await(t, h)
 	}
 	if took := time.Since(start); took > 4*time.Second { // af is given up after 5 s

@@ -37,24 +37,24 @@ type RegionStatus struct {
 // statusTimeout bounds a /status request, because a paused process accepts connections but never responds.
 const statusTimeout = 2 * time.Second
 
-func (w *World) fetchStatus(ctx context.Context, r topology.Region) (answer region.Status, err error) {
+func (w *World) fetchStatus(ctx context.Context, r topology.Region) (response region.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	err = request.GetJSON(ctx, trust.DirectClient(w.Topology), "http://"+r.HTTP, "/status", &answer)
-	return answer, err
+	err = request.GetJSON(ctx, trust.DirectClient(w.Topology), "http://"+r.HTTP, "/status", &response)
+	return response, err
 }
 
 func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) RegionStatus {
-	answer, err := w.fetchStatus(ctx, r)
+	response, err := w.fetchStatus(ctx, r)
 	if err != nil {
 		return RegionStatus{Name: r.Name, Error: rootCause(err).Error()}
 	}
 	s := RegionStatus{
-		Name: r.Name, Ready: answer.Ready, Reason: notReadyReason(answer), Isolated: answer.Isolated,
-		Skew: seconds(answer.Clock.SkewSeconds),
+		Name: r.Name, Ready: response.Ready, Reason: notReadyReason(response), Isolated: response.Isolated,
+		Skew: seconds(response.Clock.SkewSeconds),
 	}
-	s.ClockOffset = cmp.Or(s.Skew, seconds(answer.Clock.LeadSeconds).Round(time.Second))
-	if s.applied, err = crdt.ParseVector(answer.Vector); err != nil {
+	s.ClockOffset = cmp.Or(s.Skew, seconds(response.Clock.LeadSeconds).Round(time.Second))
+	if s.applied, err = crdt.ParseVector(response.Vector); err != nil {
 		s.Error = err.Error()
 	}
 	s.Vector = s.applied.String()

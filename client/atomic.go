@@ -34,9 +34,9 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	r := request.Atomic(b.lines.Bytes())
 	claims := b.guardingClaims()
 	t := &call{request: r, keys: b.keys, retryAnywhere: len(claims) > 0}
-	answer, err := s.run(ctx, t, opts)
+	response, err := s.run(ctx, t, opts)
 	if err == nil {
-		return s.atomicResults(answer, b.count)
+		return s.atomicResults(response, b.count)
 	}
 	refusal := (*LineError)(nil)
 	if errors.As(err, &refusal) && refusal.Line <= b.count {
@@ -50,8 +50,8 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 
 // atomicResults parses the response to a committed atomic batch of count writes. The only error that its lines can
 // report is ErrNotAcknowledged, which applies to the whole batch.
-func (s *Session) atomicResults(answer request.Answer, count int) ([]Result, error) {
-	results, err := s.parseResults(answer, count)
+func (s *Session) atomicResults(response request.Response, count int) ([]Result, error) {
+	results, err := s.parseResults(response, count)
 	if err != nil {
 		return nil, err
 	}
@@ -78,10 +78,10 @@ func (e *LineError) Error() string {
 func (e *LineError) Unwrap() error { return e.Err }
 
 // readAtomic parses the HTTP response to an atomic batch. It returns a *LineError if the response names a refused line.
-func readAtomic(resp *http.Response, body []byte) (request.Answer, error) {
-	answer, err := request.Batch(nil).ParseResponse(resp, body)
+func readAtomic(resp *http.Response, body []byte) (request.Response, error) {
+	response, err := request.Batch(nil).ParseResponse(resp, body)
 	if err == nil {
-		return answer, nil
+		return response, nil
 	}
 	var refused struct{ Line int }
 	if json.Unmarshal(body, &refused) == nil && refused.Line > 0 {
@@ -90,5 +90,5 @@ func readAtomic(resp *http.Response, body []byte) (request.Answer, error) {
 	if resp.Header.Get("X-Repeated") == "true" {
 		err = routerRetryError{err}
 	}
-	return answer, err
+	return response, err
 }

@@ -137,7 +137,7 @@ func (w shop) pinned(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	for i, m := range []mishap{answerLost, none} {
+	for i, m := range []mishap{responseLost, none} {
 		asked = nil
 		home.have(m)
 		b := order(fmt.Sprint("pinned-", i))

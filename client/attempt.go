@@ -16,7 +16,7 @@ import (
 type outcome uint8
 
 const (
-	answered        outcome = iota // a success, or an error that another attempt would get too
+	outcomeFinal    outcome = iota // a success, or an error that another attempt would get too
 	outcomeNoEffect                // the attempt had no effect
 	outcomeUnknown                 // the attempt may have taken effect
 )
@@ -26,21 +26,21 @@ const (
 const unresponsiveAfter = time.Second
 
 // attempt sends r to e, provided that the build at e supports r, and reports the result to Config.Observe.
-func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Answer, outcome, error) {
+func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Response, outcome, error) {
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
 	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, outcomeNoEffect
-	answer, err := c.checkFormat(ctx, e, r)
+	response, err := c.checkFormat(ctx, e, r)
 	if err == nil {
-		answer, seen.Status, o, err = c.send(ctx, e, r)
+		response, seen.Status, o, err = c.send(ctx, e, r)
 	}
-	seen.Region, seen.Err, seen.Took = answer.Region, err, time.Since(begun)
+	seen.Region, seen.Err, seen.Took = response.Region, err, time.Since(begun)
 	c.cfg.Observe(ctx, seen)
-	return answer, o, err
+	return response, o, err
 }
 
 // send sends r to e once. The status is 0 if there was no response.
-func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, status int, o outcome, err error) {
+func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o outcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
 		GetConn: func(string) { dialed = true }, // a custom transport may never call these hooks
@@ -49,12 +49,12 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 	r.TraceParent, r.TraceState = traceOf(ctx)
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
 	if err != nil {
-		if err = e.unanswered(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
-			return answer, 0, outcomeNoEffect, err
+		if err = e.recordNoResponse(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
+			return response, 0, outcomeNoEffect, err
 		}
-		return answer, 0, outcomeUnknown, err
+		return response, 0, outcomeUnknown, err
 	}
-	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
+	e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	read := r.ParseResponse
 	switch {
 	case r.Path == atomicPath:
@@ -62,14 +62,14 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 	case request.IsErasurePath(r.Path):
 		read = e.readErasure
 	}
-	answer, err = read(resp, body)
+	response, err = read(resp, body)
 	e.setAvailable(!errors.Is(err, request.NotReady))
-	return answer, resp.StatusCode, outcomeOf(err), err
+	return response, resp.StatusCode, outcomeOf(err), err
 }
 
 // recordNoResponse marks e as unavailable, unless the caller canceled the request or had a very short deadline. It
 // returns the error for the caller.
-func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error) error {
+func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err error) error {
 	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= unresponsiveAfter {
 		e.setAvailable(false)
 	}
@@ -87,13 +87,13 @@ func outcomeOf(err error) outcome {
 	p := (*Problem)(nil)
 	switch {
 	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write took effect
-		return answered
+		return outcomeFinal
 	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, errOtherRegion):
 		return outcomeNoEffect
 	case p.Status >= 500, p.Foreign() && (p.Status < 400 || p.Status == http.StatusRequestTimeout):
 		return outcomeUnknown
 	}
-	return answered
+	return outcomeFinal
 }
 
 // probe reports whether e is ready, and records which region serves it. Unavailable endpoints are probed so that no
@@ -103,7 +103,7 @@ func (c *Client) probe(ctx context.Context, e *endpoint) (serves bool) {
 	defer cancel()
 	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.probeClient, e.address)
 	if err == nil {
-		e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
+		e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	}
 	serves = err == nil && resp.StatusCode == http.StatusOK
 	e.setAvailable(serves)

@@ -145,11 +145,11 @@ func (b *Batch) subRequest(lines [][]byte, indexes []int) request.Request {
 // send sends the batch request r, which has count writes, and returns their results.
 func (s *Session) send(ctx context.Context, r request.Request, count int, opts []Option) ([]Result, error) {
 	t := &call{request: r, keys: []string{pinnableKey(r.Path)}}
-	answer, err := s.run(ctx, t, opts)
+	response, err := s.run(ctx, t, opts)
 	if err != nil {
 		return nil, err
 	}
-	results, err := s.parseResults(answer, count)
+	results, err := s.parseResults(response, count)
 	for i := range results {
 		results[i].Err = t.lineError(results[i].Err)
 	}
@@ -157,9 +157,9 @@ func (s *Session) send(ctx context.Context, r request.Request, count int, opts [
 }
 
 // parseResults parses the response to a batch of count writes.
-func (s *Session) parseResults(answer request.Answer, count int) ([]Result, error) {
+func (s *Session) parseResults(response request.Response, count int) ([]Result, error) {
 	results := make([]Result, 0, count)
-	for text := range bytes.Lines(answer.Lines) {
+	for text := range bytes.Lines(response.Lines) {
 		result, err := s.parseResult(text)
 		if err != nil {
 			return results, err

@@ -35,19 +35,19 @@ type call struct {
 }
 
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
-func (t *call) tryEndpoints(ctx context.Context) (answer request.Answer, final bool, err error) {
+func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
 	older := 0        // the number of endpoints whose build does not support the request
 	var lacking error // a refusal that another region may not give: an unknown erasure, or too small a share of a stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
-			return answer, false, nil
+			return response, false, nil
 		}
 		last, told := i == len(t.endpoints)-1, (*Problem)(nil)
-		answer, outcome, err := t.attempt(ctx, e, last)
-		if i == 0 || answer.RetryAfter < t.retryAfter {
-			t.retryAfter = answer.RetryAfter
+		response, outcome, err := t.attempt(ctx, e, last)
+		if i == 0 || response.RetryAfter < t.retryAfter {
+			t.retryAfter = response.RetryAfter
 		}
-		at := destination{e, cmp.Or(answer.Region, t.request.Region)}
+		at := destination{e, cmp.Or(response.Region, t.request.Region)}
 		t.pending = t.pending || outcome == outcomeUnknown
 		if t.namedWrite != nil && (outcome == outcomeUnknown || err == nil || errors.Is(err, ErrNotAcknowledged)) {
 			t.namedWrite.sentTo, t.namedWrite.pending = at, t.pending
@@ -55,39 +55,39 @@ func (t *call) tryEndpoints(ctx context.Context) (answer request.Answer, final b
 		switch {
 		case t.retryAnywhere && outcome == outcomeUnknown: // try the next endpoint
 		case t.unknownOutcome != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
-			return answer, true, &unknownOutcomeError{hideReason(err)}
+			return response, true, &unknownOutcomeError{hideReason(err)}
 		case !t.retryAnywhere && errors.As(err, new(routerRetryError)): // the router's own first attempt got no response
-			return answer, true, &unknownOutcomeError{err}
-		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == answered && !t.resolvesOutcome(err):
-			return answer, true, &unknownOutcomeError{err}
+			return response, true, &unknownOutcomeError{err}
+		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == outcomeFinal && !t.resolvesOutcome(err):
+			return response, true, &unknownOutcomeError{err}
 		case errors.As(err, &told) && errors.Is(err, ErrPinned):
 			t.client.pins.learn(told, t.keys...)
 			if last && !t.redirectToHome(e, told.Home) {
-				return answer, true, err
+				return response, true, err
 			}
 		case errors.Is(err, ErrOlderBuild):
 			if older, t.lastErr = older+1, cmp.Or(t.lastErr, err); older == len(t.endpoints) && t.unknownOutcome == nil {
-				return answer, true, err
+				return response, true, err
 			}
 		case t.isErasure() && errors.Is(err, ErrNotFound):
 			lacking = err
 		case errors.Is(err, ErrRightsAway):
 			lacking, t.lastErr = cmp.Or(lacking, err), err
-		case outcome == answered:
-			return answer, true, err
+		case outcome == outcomeFinal:
+			return response, true, err
 		case outcome == outcomeUnknown && !t.request.IsRead() && (at.region == "" || e.isMultiRegion()):
-			return answer, true, &unknownOutcomeError{err}
+			return response, true, &unknownOutcomeError{err}
 		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.bindTo(at, err)
-			return answer, false, nil
+			return response, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // keep ErrBehind, because the application can act on it
 			t.lastErr = err
 		}
 	}
 	if t.unknownOutcome != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get the units
-		return answer, false, nil
+		return response, false, nil
 	}
-	return answer, lacking != nil, lacking
+	return response, lacking != nil, lacking
 }
 
 // errKeyReused means that the idempotency key belongs to another request.
@@ -116,7 +116,7 @@ func (t *call) lineError(err error) error {
 }
 
 // attempt sends the request to e. A read times out after readTimeout, unless e is the last endpoint.
-func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Answer, outcome, error) {
+func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Response, outcome, error) {
 	if t.retryAnywhere {
 		return t.attemptAnywhere(ctx, e)
 	}
@@ -137,24 +137,24 @@ const maxRegionsPerAddress = 3
 // attemptWrite sends a write to e. Unless the call is bound to a region, the write is addressed to the region that last
 // responded at e. If other regions refuse it maxRegionsPerAddress times, it is readdressed once, to the region that
 // responded last.
-func (t *call) attemptWrite(ctx context.Context, e *endpoint) (answer request.Answer, o outcome, err error) {
+func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.Response, o outcome, err error) {
 	t.request.Region = t.region
 	chosen := t.region != "" || t.unknownOutcome != nil
 	if t.namedWrite != nil && !chosen && e.targetRegion(true) == "" {
 		t.client.probe(ctx, e) // learn the region first, in case the write gets no response
 		if ctx.Err() != nil {
-			return answer, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
+			return response, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
 		}
 	}
 	for n := range 2 * maxRegionsPerAddress {
 		if !chosen && n%maxRegionsPerAddress == 0 {
 			t.request.Region = e.targetRegion(t.namedWrite != nil)
 		}
-		if answer, o, err = t.client.attempt(ctx, e, t.request); !errors.Is(err, errOtherRegion) {
+		if response, o, err = t.client.attempt(ctx, e, t.request); !errors.Is(err, errOtherRegion) {
 			break
 		}
 	}
-	return answer, o, err
+	return response, o, err
 }
 
 // bindTo records that the write may have taken effect at dest. Unless retryAnywhere is set, all retries then go to

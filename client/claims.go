@@ -74,11 +74,11 @@ const claimPatience = 3 * time.Second
 
 // attemptAnywhere makes one attempt of a write that any region may perform: a batch with a claim, or an erasure. It
 // records whether the write may have taken effect.
-func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Answer, outcome, error) {
+func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Response, outcome, error) {
 	t.patience = cmp.Or(t.patience, claimPatience)
 	patient, cancel := context.WithTimeout(ctx, t.patience)
 	defer cancel()
-	answer, o, err := t.client.attempt(patient, e, t.request)
+	response, o, err := t.client.attempt(patient, e, t.request)
 	if patient.Err() != nil {
 		t.patience *= 2
 	}
@@ -89,9 +89,9 @@ func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Answer
 		t.unknownOutcome = hideReason(err)
 	}
 	if t.namedWrite != nil && t.unknownOutcome != nil {
-		t.namedWrite.sentTo = destination{e, answer.Region}
+		t.namedWrite.sentTo = destination{e, response.Region}
 	}
-	return answer, o, err
+	return response, o, err
 }
 
 // routerRetryError wraps the error of a request that a router retried after its own first attempt got no response.

@@ -56,7 +56,7 @@ var repeated, made = []client.Result{{Repeated: true}, {Repeated: true}}, []clie
 
 func (w shop) lost(t *testing.T) {
 	for name, r := range w.routes(t) {
-		for m, want := range map[mishap][]client.Result{answerLost: repeated, requestLost: made} {
+		for m, want := range map[mishap][]client.Result{responseLost: repeated, requestLost: made} {
 			key := fmt.Sprint("lost-", name, m)
 			s := r.before(t, m)
 			if results, err := s.Atomic(t.Context(), order(key)); err != nil || !slices.Equal(results, want) {
@@ -125,7 +125,7 @@ func (w shop) withoutClaim(t *testing.T) {
 				b.Claim(key+names[0], "a")
 				b.Release(key+names[1], "a")
 			}
-			results, err := r.before(t, answerLost).Atomic(t.Context(), &b)
+			results, err := r.before(t, responseLost).Atomic(t.Context(), &b)
 			if name == "client" && (err != nil || results[0] != client.Result{Count: 1}) || name != "client" && !errors.Is(err, client.ErrUnknown) {
 				t.Errorf("%s: %v, %v", key, results, err)
 			}
@@ -137,7 +137,7 @@ func (w shop) withoutClaim(t *testing.T) {
 // A call ends without a response. The next one with its name is a repeat.
 func (w shop) repeatedByName(t *testing.T) {
 	r := w.routes(t)["client"]
-	s := r.before(t, answerLate)
+	s := r.before(t, responseLate)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := make(chan error, 1)
@@ -173,7 +173,7 @@ func (w shop) handOver(t *testing.T) {
 	b.Claim("heirloom", "eva")
 	b.Claim("will", "attempt:1")
 	b.Add("will", 1)
-	if results, err := r.before(t, answerLost).Atomic(t.Context(), &b); err != nil || !results[0].Repeated {
+	if results, err := r.before(t, responseLost).Atomic(t.Context(), &b); err != nil || !results[0].Repeated {
 		t.Errorf("%v, %v", results, err)
 	}
 	w.counted(t, "will", "1")
@@ -181,7 +181,7 @@ func (w shop) handOver(t *testing.T) {
 
 func (w shop) silence(t *testing.T) {
 	r := w.routes(t)["client"]
-	if results, err := r.before(t, answerLate).Atomic(t.Context(), order("silence")); err != nil || !slices.Equal(results, repeated) {
+	if results, err := r.before(t, responseLate).Atomic(t.Context(), order("silence")); err != nil || !slices.Equal(results, repeated) {
 		t.Errorf("%v, %v", results, err)
 	}
 	w.counted(t, "silence", "1")
@@ -195,7 +195,7 @@ func (w shop) regionEnds(t *testing.T) {
 	defer calls.Wait()
 	routes := w.routes(t)
 	for _, name := range []string{"client", "router"} {
-		s := routes[name].before(t, answerLate)
+		s := routes[name].before(t, responseLate)
 		calls.Go(func() {
 			if results, err := s.Atomic(ctx, order("last-"+name)); err != nil || !slices.Equal(results, repeated) {
 				t.Errorf("%s: %v, %v", name, results, err)

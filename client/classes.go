@@ -54,7 +54,7 @@ func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option)
 	return parseCount(s.do(ctx, request.Add(key, by), opts...))
 }
 
-func parseCount(a request.Answer, err error) (int64, error) {
+func parseCount(a request.Response, err error) (int64, error) {
 	if err != nil {
 		return 0, err
 	}

@@ -59,7 +59,7 @@ const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 const readPatience = 2 * time.Second
 
 // do retries the request of t until it has a final result or ctx ends.
-func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
+func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.cfg.Timeout)
@@ -80,7 +80,7 @@ func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
 		case t.namedWrite.lock <- struct{}{}:
 			defer func() { <-t.namedWrite.lock }()
 		case <-ctx.Done():
-			return request.Answer{}, &unknownOutcomeError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
+			return request.Response{}, &unknownOutcomeError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
 		}
 		if at := t.namedWrite.sentTo; at.endpoint != nil {
 			t.pending = t.namedWrite.pending
@@ -88,8 +88,8 @@ func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
 		}
 	}
 	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
-		if answer, final, err := t.tryEndpoints(ctx); final {
-			return answer, err
+		if response, final, err := t.tryEndpoints(ctx); final {
+			return response, err
 		}
 		if p := (*Problem)(nil); errors.As(t.lastErr, &p) {
 			pause = maxBackoff
@@ -100,7 +100,7 @@ func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return request.Answer{}, t.timeoutError(ctx.Err())
+			return request.Response{}, t.timeoutError(ctx.Err())
 		case <-time.After(wait):
 		}
 	}

@@ -20,9 +20,9 @@ import (
 // server responds as scripted, and remembers the keys of the writes that reached it.
 type server struct {
 	*httptest.Server
-	mu      sync.Mutex
-	answers []string // the first is next, the last is repeated
-	keys    []string
+	mu        sync.Mutex
+	responses []string // the first is next, the last is repeated
+	keys      []string
 }
 
 // A server's responses.
@@ -42,8 +42,8 @@ const (
 	noRights = "503, another region has them"
 )
 
-func serve(t *testing.T, answers ...string) *server {
-	s := &server{answers: answers}
+func serve(t *testing.T, responses ...string) *server {
+	s := &server{responses: responses}
 	s.Server = httptest.NewServer(s)
 	t.Cleanup(s.Close)
 	return s
@@ -60,21 +60,21 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(io.Discard, r.Body)
 	s.mu.Lock()
 	if r.URL.Path == "/readyz" {
-		paused := s.answers[0] == silent
+		paused := s.responses[0] == silent
 		s.mu.Unlock()
 		if paused {
 			<-r.Context().Done()
 		}
 		return
 	}
-	answer := s.answers[0]
-	if len(s.answers) > 1 {
-		s.answers = s.answers[1:]
+	response := s.responses[0]
+	if len(s.responses) > 1 {
+		s.responses = s.responses[1:]
 	}
 	s.keys = append(s.keys, r.Header.Get("Idempotency-Key"))
 	s.mu.Unlock()
 	w.Header().Set("X-Served-By", "us")
-	switch answer {
+	switch response {
 	case routed:
 		w.Header().Set("X-Routed-By", "router")
 		fallthrough
@@ -219,7 +219,7 @@ func TestClient_LeavesASilentPlace(t *testing.T) {
 }
 
 // Reads go anywhere, and a place that was away is asked first again once it is back.
-func TestClient_ReadsFromWhoAnswers(t *testing.T) {
+func TestClient_ReadsFromARespondingRegion(t *testing.T) {
 	nobody, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ func (e *endpoint) isAvailable() bool {
 }
 
 // recordResponder records which region served a response, and which router, if any, forwarded it.
-func (e *endpoint) answeredBy(region, router string) {
+func (e *endpoint) recordResponder(region, router string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if router != "" || region != "" && e.region != "" && region != e.region {

@@ -58,13 +58,13 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 	if err := checkNames(t.keys...); err != nil {
 		return Matched{}, fmt.Errorf("client: %w", err)
 	}
-	answer, err := c.do(ctx, t)
+	response, err := c.do(ctx, t)
 	if err != nil {
 		return Matched{}, err
 	}
 	var told Erasure
-	if err := json.Unmarshal(answer.Value, &told); err != nil || told.Matched == nil {
-		return Matched{}, fmt.Errorf("client: the response is not a preview: %.200q", answer.Value)
+	if err := json.Unmarshal(response.Value, &told); err != nil || told.Matched == nil {
+		return Matched{}, fmt.Errorf("client: the response is not a preview: %.200q", response.Value)
 	}
 	return *told.Matched, nil
 }
@@ -90,14 +90,14 @@ func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id
 	if err := o.apply(&t.request); err != nil {
 		return "", err
 	}
-	answer, err := c.do(ctx, t)
+	response, err := c.do(ctx, t)
 	if p := (*Problem)(nil); errors.Is(err, ErrNotAcknowledged) && errors.As(err, &p) {
 		return p.ID, err
 	}
 	if err != nil && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
 		return "", &unknownOutcomeError{err}
 	}
-	e, err := parseErasure(answer, err)
+	e, err := parseErasure(response, err)
 	return e.ID, err
 }
 
@@ -144,18 +144,18 @@ func (e Erasure) equal(f Erasure) bool {
 func (t *call) isErasure() bool { return request.IsErasurePath(t.request.Path) }
 
 // readErasure parses the HTTP response to an erasure request. It returns the whole body as the Value.
-func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer, error) {
-	answer, err := request.Request{}.ParseResponse(resp, body)
+func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Response, error) {
+	response, err := request.Request{}.ParseResponse(resp, body)
 	if errors.Is(err, request.Reason("no-route")) {
 		err = fmt.Errorf("%w: the region at %s knows no erasures", ErrOlderBuild, e.address)
 	} else if errors.Is(err, request.Reason("wrong-method")) {
 		err = fmt.Errorf("%w: the region at %s cannot preview an erasure; upgrade it", ErrOlderBuild, e.address)
 	}
-	answer.Value = body
-	return answer, err
+	response.Value = body
+	return response, err
 }
 
-func parseErasure(answer request.Answer, err error) (Erasure, error) {
+func parseErasure(response request.Response, err error) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err
 	}
@@ -163,8 +163,8 @@ func parseErasure(answer request.Answer, err error) (Erasure, error) {
 		Erasure
 		Status string `json:"status"`
 	}
-	if err := json.Unmarshal(answer.Value, &told); err != nil || told.ID == "" {
-		return Erasure{}, fmt.Errorf("client: the response is not about an erasure: %.200q", answer.Value)
+	if err := json.Unmarshal(response.Value, &told); err != nil || told.ID == "" {
+		return Erasure{}, fmt.Errorf("client: the response is not about an erasure: %.200q", response.Value)
 	}
 	told.Done = told.Status == "done"
 	return told.Erasure, nil

@@ -67,14 +67,14 @@ func TestErase_InAWorldOfTwo(t *testing.T) {
 }
 
 // inTurn is an address that gives its responses in turn, and then the last one again. A number is the status of a problem.
-func inTurn(t *testing.T, answers ...any) string {
+func inTurn(t *testing.T, responses ...any) string {
 	var asked atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		switch answer := answers[min(int(asked.Add(1)), len(answers))-1].(type) {
+		switch response := responses[min(int(asked.Add(1)), len(responses))-1].(type) {
 		case string:
-			_, _ = io.WriteString(w, answer)
+			_, _ = io.WriteString(w, response)
 		case int:
-			problem(w, answer, map[int]string{403: "forbidden", 404: "absent", 503: "not-ready", 504: "unknown-outcome"}[answer])
+			problem(w, response, map[int]string{403: "forbidden", 404: "absent", 503: "not-ready", 504: "unknown-outcome"}[response])
 		}
 	}))
 	t.Cleanup(s.Close)

@@ -88,7 +88,7 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 			lacking = true
 		case errors.Is(err, errNoRoute):
 			older, err = older+1, fmt.Errorf("%w: %s has no feed", ErrOlderBuild, e.address)
-		case errors.As(err, new(*Problem)) && outcomeOf(err) == answered:
+		case errors.As(err, new(*Problem)) && outcomeOf(err) == outcomeFinal:
 			return nil, true, err
 		}
 	}
@@ -112,7 +112,7 @@ func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feed
 	r.TraceParent, r.TraceState = traceOf(ctx)
 	resp, err := r.Open(f.ctx, c.cfg.HTTP, e.address)
 	if err != nil {
-		err = e.unanswered(ctx, time.Since(f.openedAt), err)
+		err = e.recordNoResponse(ctx, time.Since(f.openedAt), err)
 	} else {
 		seen.Status, seen.Region, f.body = resp.StatusCode, resp.Header.Get("X-Served-By"), resp.Body
 		err = w.readHeaders(f, r, resp)
@@ -129,7 +129,7 @@ func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feed
 // readHeaders records the headers of resp in w and f. It returns an error unless the body is an event stream.
 func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Response) error {
 	region := resp.Header.Get("X-Served-By")
-	f.endpoint.answeredBy(region, resp.Header.Get("X-Routed-By"))
+	f.endpoint.recordResponder(region, resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK || !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
 		body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 		_, refusal := r.ParseBody(max(resp.StatusCode, http.StatusMultipleChoices), body)

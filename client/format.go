@@ -12,27 +12,27 @@ import (
 
 // checkFormat returns an error unless e supports the format that r needs. The result is not cached: a region or router
 // can be downgraded at the same address, and behind a proxy the client would not notice the restart.
-func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, err error) {
+func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (response request.Response, err error) {
 	if r.RequiredFormat() == 0 {
-		return answer, nil
+		return response, nil
 	}
 	begun, health := time.Now(), request.Request{Method: http.MethodGet, Path: request.HealthPath}
 	patient, cancel := context.WithTimeout(ctx, readPatience)
 	defer cancel()
 	resp, body, err := health.Send(patient, c.cfg.HTTP, e.address)
 	if err != nil {
-		return answer, e.unanswered(patient, time.Since(begun), err)
+		return response, e.recordNoResponse(patient, time.Since(begun), err)
 	}
-	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
+	e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {
-		answer, _ = health.ParseResponse(resp, body) // only the Retry-After header is needed
-		return answer, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
+		response, _ = health.ParseResponse(resp, body) // only the Retry-After header is needed
+		return response, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.RequiredFormat() {
-		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
+		return response, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
 			ErrOlderBuild, e.address, featuresOf(r.RequiredFormat()), health.Path, request.FormatHeader, r.RequiredFormat())
 	}
-	return answer, nil
+	return response, nil
 }
 
 // featuresOf names the features that version introduced, for error messages.

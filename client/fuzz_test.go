@@ -15,10 +15,10 @@ import (
 
 // parrot gives one response to every request, and ends the call after some.
 type parrot struct {
-	answer string
-	status int // of the response; 0 if it is no HTTP
-	asked  int
-	end    func()
+	response string
+	status   int // of the response; 0 if it is no HTTP
+	asked    int
+	end      func()
 }
 
 func (p *parrot) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -26,7 +26,7 @@ func (p *parrot) RoundTrip(r *http.Request) (*http.Response, error) {
 		p.end()
 		return nil, context.Canceled
 	}
-	resp, err := http.ReadResponse(bufio.NewReader(strings.NewReader(p.answer)), r)
+	resp, err := http.ReadResponse(bufio.NewReader(strings.NewReader(p.response)), r)
 	if err == nil {
 		p.status = resp.StatusCode
 	}
@@ -34,7 +34,7 @@ func (p *parrot) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // Whatever a server responds, a call succeeds only after a status of success and with a result for each line, and its session can be continued.
-func FuzzAnswer(f *testing.F) {
+func FuzzResponse(f *testing.F) {
 	calls := everyCall()
 	for call := range calls {
 		const head = "\r\nX-Format: 4\r\nX-Served-By: us\r\nX-Version-Vector: us=2.3\r\nX-Expires: 2030-01-01T00:00:00Z\r\nRetry-After: 2\r\n\r\n"
@@ -42,11 +42,11 @@ func FuzzAnswer(f *testing.F) {
 		f.Add(uint8(call), "409 Conflict"+head+`{"type":"/problems/taken","line":1,"claimant":"u","home":"eu","prefix":"a"}`)
 		f.Add(uint8(call), "302 Found"+head+`{"value":1}`)
 	}
-	f.Fuzz(func(t *testing.T, call uint8, answer string) {
+	f.Fuzz(func(t *testing.T, call uint8, response string) {
 		synctest.Test(t, func(t *testing.T) { // pauses between attempts take no time
 			ctx, end := context.WithCancel(t.Context())
 			defer end()
-			server := &parrot{answer: "HTTP/1.1 " + answer, end: end}
+			server := &parrot{response: "HTTP/1.1 " + response, end: end}
 			c, err := client.New(client.Config{Addresses: []string{"http://us.invalid", "http://eu.invalid"}, HTTP: &http.Client{Transport: server}})
 			if err != nil {
 				t.Fatal(err)

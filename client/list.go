@@ -16,7 +16,7 @@ type Range = request.Range
 
 // listPage is one page of the response to a list request.
 type listPage struct {
-	request.Answer
+	request.Response
 	records []Record
 }
 
@@ -71,7 +71,7 @@ func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region s
 }
 
 func (s *Session) readPage(ctx context.Context, r request.Request) (p listPage, err error) {
-	if p.Answer, err = s.do(ctx, r); err != nil {
+	if p.Response, err = s.do(ctx, r); err != nil {
 		return p, err
 	}
 	if err := json.Unmarshal(p.Items, &p.records); err != nil {

@@ -20,10 +20,10 @@ import (
 
 // The first call of a program is a named write without a response: its repeat goes where it may have happened.
 func TestOnce_TheFirstCallIsRepeatedAtTheSameAddress(t *testing.T) {
-	for _, answer := range []string{broken, lost, silent} {
-		t.Run(answer, func(t *testing.T) {
+	for _, response := range []string{broken, lost, silent} {
+		t.Run(response, func(t *testing.T) {
 			t.Parallel()
-			first, second := serve(t, answer, ok), serve(t, ok)
+			first, second := serve(t, response, ok), serve(t, ok)
 			s := session(t, first.URL, second.URL)
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 			defer cancel()

@@ -59,15 +59,15 @@ func TestSession_GoesToTheHomeOfAKey(t *testing.T) {
 }
 
 // destination is a region that responds only for keys of which it is the home.
-func destination(t *testing.T, name string, home *atomic.Value, answers ...int) string {
+func destination(t *testing.T, name string, home *atomic.Value, responses ...int) string {
 	t.Helper()
 	var asked atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		n := int(asked.Add(1)) - 1
 		w.Header().Set("X-Served-By", name)
 		switch {
-		case n < len(answers):
-			problem(w, answers[n], "unavailable")
+		case n < len(responses):
+			problem(w, responses[n], "unavailable")
 		case home.Load() != name:
 			w.Header().Set("Content-Type", "application/problem+json")
 			w.WriteHeader(421)

@@ -50,11 +50,11 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 // readRecords sends the multi-record read r, parses one record for each of refs, and caches the pins that the response
 // names.
 func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
-	answer, err := s.do(ctx, r)
+	response, err := s.do(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	records, lines := make([]Record, len(refs)), json.NewDecoder(bytes.NewReader(answer.Lines))
+	records, lines := make([]Record, len(refs)), json.NewDecoder(bytes.NewReader(response.Lines))
 	for i, ref := range refs {
 		var line json.RawMessage
 		p := &Problem{}

@@ -16,7 +16,7 @@ import (
 )
 
 // script is an address that gives atomic batches the responses of its script, such as "503 reserved". The last one is repeated.
-func script(t *testing.T, format string, answers ...string) (url string, asked *atomic.Int64) {
+func script(t *testing.T, format string, responses ...string) (url string, asked *atomic.Int64) {
 	asked = new(atomic.Int64)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -25,7 +25,7 @@ func script(t *testing.T, format string, answers ...string) (url string, asked *
 		}
 		var status int
 		var name string
-		_, _ = fmt.Sscan(answers[min(int(asked.Add(1)), len(answers))-1], &status, &name)
+		_, _ = fmt.Sscan(responses[min(int(asked.Add(1)), len(responses))-1], &status, &name)
 		w.WriteHeader(status)
 		fmt.Fprintf(w, `{"type":"/problems/%s","line":1,"claimant":"attempt:a","version_vector":"us=7"}`, name)
 	}))

@@ -45,24 +45,24 @@ func (s *Session) Forget() {
 }
 
 // do sends r with retries, and merges the version vector of the response into the session.
-func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (request.Answer, error) {
+func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (request.Response, error) {
 	return s.run(ctx, &call{request: r, keys: []string{pinnableKey(r.Path)}}, opts)
 }
 
 // run is like do, but takes a call that the caller has set up and can inspect afterwards.
-func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Answer, error) {
+func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Response, error) {
 	r := &t.request
 	if !r.IsRead() {
 		if err := (options{ack: s.client.cfg.Ack}).with(opts).apply(r); err != nil {
-			return request.Answer{}, err
+			return request.Response{}, err
 		}
 	}
 	r.MinVector = s.Seen()
-	answer, err := s.client.do(ctx, t)
-	if shown, failed := crdt.ParseVector(cmp.Or(answer.HeaderVector, answer.Vector)); failed == nil {
+	response, err := s.client.do(ctx, t)
+	if shown, failed := crdt.ParseVector(cmp.Or(response.HeaderVector, response.Vector)); failed == nil {
 		s.mergeVector(shown)
 	}
-	return answer, err
+	return response, err
 }
 
 // write sends r and asks for a minimal response without the record's new value, which may be large.

@@ -36,7 +36,7 @@ func (s *Session) TakeStock(ctx context.Context, key string, pieces int64, opts 
 	return parseStock(s.do(ctx, request.TakeStock(key, pieces), opts...))
 }
 
-func parseStock(a request.Answer, err error) (Stock, error) {
+func parseStock(a request.Response, err error) (Stock, error) {
 	return Stock{Left: a.Left, Here: a.Here, Frozen: a.Frozen, Shares: a.Shares, FrozenIn: a.FrozenIn}, err
 }
 

@@ -14,11 +14,11 @@ import (
 type mishap int32
 
 const (
-	none        mishap = iota
-	requestLost        // the connection ends before the region gets it
-	answerLost         // it ends when the response begins
-	answerLate         // the response never comes, and the connection remains open
-	requestLate        // the connection ends, and the region gets it by deliver
+	none         mishap = iota
+	requestLost         // the connection ends before the region gets it
+	responseLost        // it ends when the response begins
+	responseLate        // the response never comes, and the connection remains open
+	requestLate         // the connection ends, and the region gets it by deliver
 )
 
 // wire carries TCP connections to an address, and has a mishap with the next atomic batch.
@@ -59,7 +59,7 @@ func (w *wire) carry(near net.Conn) {
 	var back sync.WaitGroup
 	defer back.Wait()
 	defer far.Close()
-	back.Go(func() { carryAnswers(near, far, &had) })
+	back.Go(func() { forwardResponses(near, far, &had) })
 	buffer := make([]byte, 64<<10)
 	for n, err := near.Read(buffer); err == nil; n, err = near.Read(buffer) {
 		if bytes.Contains(buffer[:n], []byte("atomic=true")) {
@@ -76,11 +76,11 @@ func (w *wire) carry(near net.Conn) {
 	}
 }
 
-func carryAnswers(near, far net.Conn, had *atomic.Int32) {
+func forwardResponses(near, far net.Conn, had *atomic.Int32) {
 	defer near.Close()
 	buffer := make([]byte, 64<<10)
-	for n, err := far.Read(buffer); err == nil && mishap(had.Load()) != answerLost; n, err = far.Read(buffer) {
-		if mishap(had.Load()) != answerLate {
+	for n, err := far.Read(buffer); err == nil && mishap(had.Load()) != responseLost; n, err = far.Read(buffer) {
+		if mishap(had.Load()) != responseLate {
 			_, _ = near.Write(buffer[:n])
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // A board for each question, which Grafana 12 reads, and which leads to the others.
-func TestBoards_AnswerFiveQuestions(t *testing.T) {
+func TestBoards_CoverFiveQuestions(t *testing.T) {
 	questions := map[string]bool{}
 	for _, b := range boards(t) {
 		questions[strings.TrimLeft(b.Title, "12345. ")] = true

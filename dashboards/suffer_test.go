@@ -97,12 +97,12 @@ func (w *world) batches(t *testing.T) {
 	t.Helper()
 	line := `{"op":"counter.incr","key":"batched","by":1}` + "\n"
 	for _, r := range w.Topology.Regions {
-		answer, err := http.Post("http://"+r.HTTP+"/batch", "application/x-ndjson", strings.NewReader(strings.Repeat(line, 100)))
+		response, err := http.Post("http://"+r.HTTP+"/batch", "application/x-ndjson", strings.NewReader(strings.Repeat(line, 100)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if answer.Body.Close(); answer.StatusCode != http.StatusOK {
-			t.Fatalf("%s responds with %s to a batch", r.Name, answer.Status)
+		if response.Body.Close(); response.StatusCode != http.StatusOK {
+			t.Fatalf("%s responds with %s to a batch", r.Name, response.Status)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 // send sends an operation. A batch that claims handles and has an unknown outcome is sent once more, to the next
 // target.
 func (l *Load) send(o job) {
-	if l.attempt(o) != measure.Unanswered {
+	if l.attempt(o) != measure.Unknown {
 		return
 	}
 	if again, is := o.op.RetryBatch(); is {
@@ -149,7 +149,7 @@ func (l *Load) attempt(o job) measure.Outcome {
 		request.MinVector = session.vector()
 	}
 	s := measure.Sample{Op: o.op, Target: o.target, Due: o.due, Sent: time.Now()}
-	s.Answer, s.Err = l.sendWithRetries(o, body)
+	s.Response, s.Err = l.sendWithRetries(o, body)
 	s.Done = time.Now()
 	if l.cfg.SendMinVector && s.Err == nil {
 		session.observeResponse(body.Bytes())
@@ -160,7 +160,7 @@ func (l *Load) attempt(o job) measure.Outcome {
 			Sample: s, Session: l.firstSession + o.session, Target: l.cfg.Targets[o.target].Name, Body: body.Bytes(),
 		})
 	}
-	return measure.OutcomeOf(o.op.Kind, s.Answer.Status, s.Err)
+	return measure.OutcomeOf(o.op.Kind, s.Response.Status, s.Err)
 }
 
 // prepareEdit reads the text that o will edit, and bases the edit on that version. The read counts towards the latency.
@@ -173,32 +173,32 @@ func (l *Load) prepareEdit(o *job) {
 
 // readViaRotatingRoute sends a read through one of the API's read routes, and converts the response to that of a single
 // GET.
-func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Answer, error) {
+func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Response, error) {
 	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // divide, so that every target sees every route
 	var whole bytes.Buffer
-	answer, err := l.clients[o.target].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
-	status, single := route.Answer(answer.Status, whole.Bytes(), o.op.Class, o.op.Key)
-	if answer.Status = status; body != nil {
+	response, err := l.clients[o.target].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
+	status, single := route.ConvertResponse(response.Status, whole.Bytes(), o.op.Class, o.op.Key)
+	if response.Status = status; body != nil {
 		body.Write(single)
 	}
-	return answer, err
+	return response, err
 }
 
 // sendOnce sends the request of an operation once.
-func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Answer, error) {
+func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Response, error) {
 	if o.op.Lines == nil {
 		return l.clients[o.target].Do(o.op.Request, body)
 	}
 	var lines bytes.Buffer
-	answer, err := l.clients[o.target].Do(o.op.Request, &lines)
-	if answer.Repeated && answer.Status == http.StatusConflict { // the router's first attempt may have claimed the handle, so the outcome is unknown
-		answer.Status = http.StatusGatewayTimeout
+	response, err := l.clients[o.target].Do(o.op.Request, &lines)
+	if response.Repeated && response.Status == http.StatusConflict { // the router's first attempt may have claimed the handle, so the outcome is unknown
+		response.Status = http.StatusGatewayTimeout
 	}
-	status, whole := workload.JointAnswer(o.op.Kind, answer.Status, lines.Bytes())
-	if answer.Status = status; body != nil {
+	status, whole := workload.CombineResponse(o.op.Kind, response.Status, lines.Bytes())
+	if response.Status = status; body != nil {
 		body.Write(whole)
 	}
-	return answer, err
+	return response, err
 }
 
 func names(endpoints []Endpoint) []string {

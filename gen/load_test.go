@@ -109,11 +109,11 @@ func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
 	if total.Count != 1000 || r.requests != 1000 {
 		t.Errorf("sent %d, the server saw %d, want 1000 each", total.Count, r.requests)
 	}
-	if int(total.Unanswered) != r.cut || int(total.Unavailable) != r.refused || total.Refused != 0 {
+	if int(total.UnknownOutcome) != r.cut || int(total.Unavailable) != r.refused || total.Refused != 0 {
 		t.Errorf("got %d with unknown outcome, %d unavailable, %d refused; the server cut %d, responded 503 to %d",
-			total.Unanswered, total.Unavailable, total.Refused, r.cut, r.refused)
+			total.UnknownOutcome, total.Unavailable, total.Refused, r.cut, r.refused)
 	}
-	if got := int(result.Tally.Unanswered); got != r.cut {
+	if got := int(result.Tally.UnknownOutcome); got != r.cut {
 		t.Errorf("the tally has %d with unknown outcome, want %d", got, r.cut)
 	}
 	for key, value := range r.applied {
@@ -136,8 +136,8 @@ func TestLoad_RepeatsWhatIsUnknown(t *testing.T) {
 	cfg := counters(t, 500, time.Second, r.URL)
 	cfg.RetryFor = time.Minute
 	result := newLoad(t, cfg).Run(t.Context())
-	if r.cut == 0 || result.Tally.Unanswered != 0 {
-		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.Tally.Unanswered)
+	if r.cut == 0 || result.Tally.UnknownOutcome != 0 {
+		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.Tally.UnknownOutcome)
 	}
 	for key, value := range r.applied {
 		if low, high := result.Tally.Counters[key].Interval(); low != value || high != value {
@@ -205,7 +205,7 @@ func TestResult_FileHoldsTheTally(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := read.Tally
-	if got.Sum() != result.Tally.Sum() || len(got.Counters) != len(result.Tally.Counters) || got.Unanswered != result.Tally.Unanswered {
+	if got.Sum() != result.Tally.Sum() || len(got.Counters) != len(result.Tally.Counters) || got.UnknownOutcome != result.Tally.UnknownOutcome {
 		t.Errorf("read %+v of %d counters, wrote %+v of %d", got.Sum(), len(got.Counters), result.Tally.Sum(), len(result.Tally.Counters))
 	}
 }

@@ -17,7 +17,7 @@ const retryDelay = 200 * time.Millisecond
 // sendWithRetries sends the request of o. With Config.RetryFor, a write with an unknown outcome is retried under its
 // Idempotency-Key until the outcome is known. Writes to handles are not retried: a new owner would not know the key,
 // and would report the handle as already claimed or already released.
-func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Answer, error) {
+func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Response, error) {
 	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readViaRotatingRoute(o, body)
 	}
@@ -25,9 +25,9 @@ func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Answer, error)
 		return l.sendOnce(&o, body)
 	}
 	o.op.Request.IdempotencyKey = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
-	answer, err := l.sendOnce(&o, body)
-	if measure.OutcomeOf(o.op.Kind, answer.Status, err) != measure.Unanswered {
-		return answer, err
+	response, err := l.sendOnce(&o, body)
+	if measure.OutcomeOf(o.op.Kind, response.Status, err) != measure.Unknown {
+		return response, err
 	}
 	for end := time.Now().Add(l.cfg.RetryFor); time.Now().Before(end); {
 		time.Sleep(retryDelay)
@@ -43,5 +43,5 @@ func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Answer, error)
 			return again, nil
 		}
 	}
-	return answer, err
+	return response, err
 }

@@ -29,7 +29,7 @@ func (r *Result) Print(out io.Writer) {
 	r.Lag.Print(out)
 	fmt.Fprintf(out, "generator: %.1f µs of CPU per operation\n", r.CPUPerOperation().Seconds()*1e6)
 	t := r.Tally
-	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.Acknowledged, t.Unanswered)
+	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.Acknowledged, t.UnknownOutcome)
 }
 
 // CPUPerOperation returns the generator's mean CPU time per operation.

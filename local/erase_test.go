@@ -73,10 +73,10 @@ func erasesWithTrust(t *testing.T, root string) {
 		t.Errorf("no warning in %s", out)
 	}
 	var found []client.Erasure
-	answer := says(t, root, "erase", "--id", id, "--json")
-	answer = answer[strings.Index(answer, "\n[")+1:] // the notes on standard error come first
-	if err := json.Unmarshal([]byte(answer), &found); err != nil || len(found) != 1 || found[0].ID != id || found[0].Stage == "" {
-		t.Errorf("got %s, %v", answer, err)
+	response := says(t, root, "erase", "--id", id, "--json")
+	response = response[strings.Index(response, "\n[")+1:] // the notes on standard error come first
+	if err := json.Unmarshal([]byte(response), &found); err != nil || len(found) != 1 || found[0].ID != id || found[0].Stage == "" {
+		t.Errorf("got %s, %v", response, err)
 	}
 	refused(t, t.Context(), t.Output(), root, `no region that responds knows the erasure "none"`, "erase", "--id", "none", "--wait")
 	t.Setenv("PANGEA_TOKEN", strings.TrimSpace(read(t, root, ".pangea", "tokens", "writer")))

@@ -43,14 +43,14 @@ func becomesSecure(t *testing.T, root, router string) {
 			t.Errorf("the file of %s has %d lines, or its token was printed", role, len(token)-1)
 		}
 	}
-	if _, answer := counterOf(t, router); !strings.Contains(answer, "unauthorized") {
-		t.Errorf("a plain request gets %s", answer)
+	if _, response := counterOf(t, router); !strings.Contains(response, "unauthorized") {
+		t.Errorf("a plain request gets %s", response)
 	}
 	example := welcome[strings.Index(welcome, "  curl --cacert"):]
 	example, _, _ = strings.Cut(example, "\n")
 	if _, err := exec.LookPath("curl"); err == nil {
-		if answer, err := exec.CommandContext(t.Context(), "sh", "-c", example+" -sS --noproxy '*'").CombinedOutput(); !bytes.Contains(answer, []byte(`"value":2`)) {
-			t.Errorf("%s: %s, %v", example, answer, err)
+		if response, err := exec.CommandContext(t.Context(), "sh", "-c", example+" -sS --noproxy '*'").CombinedOutput(); !bytes.Contains(response, []byte(`"value":2`)) {
+			t.Errorf("%s: %s, %v", example, response, err)
 		}
 	}
 	for _, command := range []string{"status", "world show", "drain eu", "drain -undo eu", "verify"} {

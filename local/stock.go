@@ -72,7 +72,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	case before.Frozen == 0:
 		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
-	answer, err := shop.send(ctx, releaser, request.ReleaseStock(key, n))
+	response, err := shop.send(ctx, releaser, request.ReleaseStock(key, n))
 	if err != nil {
 		return stockWriteError(err, "released")
 	}
@@ -81,7 +81,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		Released int64  `json:"released"`
 		Dropped  int64  `json:"dropped"`
 		Left     int64  `json:"left"`
-	}{key, n, max(0, before.Frozen-n), answer.Left}
+	}{key, n, max(0, before.Frozen-n), response.Left}
 	return program.PrintResult(c, done, func(w io.Writer) {
 		fmt.Fprintf(w, "%q: %d released, %d dropped, %d on sale\n", key, n, done.Dropped, done.Left)
 	})
@@ -105,8 +105,8 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 // stockWriteError wraps err with a message that says whether the write certainly failed or may have taken effect.
 func stockWriteError(err error, what string) error {
-	p, answered := errors.AsType[*request.Problem](err)
-	refused := answered && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
+	p, responded := errors.AsType[*request.Problem](err)
+	refused := responded && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
 	if dial, ok := errors.AsType[*net.OpError](err); refused || ok && dial.Op == "dial" {
 		return fmt.Errorf("nothing was %s: %w", what, err)
 	}

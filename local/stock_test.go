@@ -78,8 +78,8 @@ func releasesWithTrust(t *testing.T, root string) {
 	t.Setenv("PANGEA_TOKEN", "")
 	soon(t, func() error { return has("3 released, 2 dropped, 8 on sale", "release", "shop/lamp", "3") })
 	var found []struct{ Left, Frozen int }
-	answer := says(t, root, "stock", "shop/lamp", "--json")
-	if err := json.Unmarshal([]byte(answer), &found); err != nil || len(found) != 1 || found[0].Left != 8 || found[0].Frozen != 0 {
-		t.Errorf("got %s, %v", answer, err)
+	response := says(t, root, "stock", "shop/lamp", "--json")
+	if err := json.Unmarshal([]byte(response), &found); err != nil || len(found) != 1 || found[0].Left != 8 || found[0].Frozen != 0 {
+		t.Errorf("got %s, %v", response, err)
 	}
 }

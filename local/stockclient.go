@@ -57,25 +57,25 @@ func (s *stockClient) regionsForKey(key string) []string {
 }
 
 // send tries r on each region in turn, until one succeeds or returns a client error.
-func (s *stockClient) send(ctx context.Context, regions []string, r request.Request) (answer request.Answer, err error) {
+func (s *stockClient) send(ctx context.Context, regions []string, r request.Request) (response request.Response, err error) {
 	for i, name := range regions {
 		last := i == len(regions)-1
 		if s.failedRegions[name] && !last {
 			continue
 		}
 		patient, cancel := context.WithTimeout(ctx, stockTimeout)
-		answer, err = request.Do(patient, s.client, s.topo.URLs()[name], r)
+		response, err = request.Do(patient, s.client, s.topo.URLs()[name], r)
 		if cancel(); err == nil {
 			break
 		}
-		p, answered := errors.AsType[*request.Problem](err)
-		if err = fmt.Errorf("%s: %w", name, err); last || ctx.Err() != nil || answered && p.Status < 500 {
+		p, responded := errors.AsType[*request.Problem](err)
+		if err = fmt.Errorf("%s: %w", name, err); last || ctx.Err() != nil || responded && p.Status < 500 {
 			break
 		}
 		s.failedRegions[name] = true
 		fmt.Fprintf(s.warnings, "%v; asking the next region\n", err)
 	}
-	return answer, err
+	return response, err
 }
 
 func (s *stockClient) read(ctx context.Context, regions []string, key string) (stockRow, error) {

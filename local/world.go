@@ -68,7 +68,7 @@ const worldStatusTimeout = 5 * time.Second
 func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ctx, cancel := context.WithTimeout(ctx, worldStatusTimeout)
 	defer cancel()
-	var answers []region.WorldStatus
+	var responses []region.WorldStatus
 	var troubles []error
 	for _, r := range s.Topology().Regions {
 		var w region.WorldStatus
@@ -79,18 +79,18 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		case !w.Decides:
 			troubles = append(troubles, fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason))
 		}
-		answers = append(answers, w)
+		responses = append(responses, w)
 	}
-	err := program.PrintResult(c, answers, func(out io.Writer) { printWorld(out, answers) })
+	err := program.PrintResult(c, responses, func(out io.Writer) { printWorld(out, responses) })
 	return errors.Join(append(troubles, err)...)
 }
 
 // printWorld prints the response with the highest version, because a partitioned region may report a stale assignment.
-func printWorld(out io.Writer, answers []region.WorldStatus) {
-	if len(answers) == 0 {
+func printWorld(out io.Writer, responses []region.WorldStatus) {
+	if len(responses) == 0 {
 		return
 	}
-	w := slices.MaxFunc(answers, func(a, b region.WorldStatus) int { return int(a.Version) - int(b.Version) })
+	w := slices.MaxFunc(responses, func(a, b region.WorldStatus) int { return int(a.Version) - int(b.Version) })
 	if w.Agreed {
 		fmt.Fprintf(out, "version %d, agreed on by %s\n", w.Version, strings.Join(w.Members, ", "))
 	} else {

@@ -40,8 +40,8 @@ func TestWorld_MembersComeAndGo(t *testing.T) {
 			t.Fatalf("%v: %v", words, err)
 		}
 		for i := range 8 { // each region owns some of them
-			if status, answer := claim(t, fmt.Sprintf("%s/handle/%s-%d", us, strings.Join(words, "-"), i)); status >= 300 {
-				t.Errorf("%v has returned, and a claim gets %d: %s", words, status, answer)
+			if status, response := claim(t, fmt.Sprintf("%s/handle/%s-%d", us, strings.Join(words, "-"), i)); status >= 300 {
+				t.Errorf("%v has returned, and a claim gets %d: %s", words, status, response)
 			}
 		}
 	}
@@ -127,7 +127,7 @@ func shows(t *testing.T, root, router, region string, value int, world string) {
 }
 
 // counterOf asks a router for the counter, and returns which region responded.
-func counterOf(t *testing.T, router string) (by, answer string) {
+func counterOf(t *testing.T, router string) (by, bodyText string) {
 	t.Helper()
 	response, err := http.Get(router + "/counter/a")
 	if err != nil {
@@ -164,9 +164,9 @@ func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 	begun := time.Now()
 	for i := range 8 { // one of them is most likely of eu
 		handle := fmt.Sprintf("http://127.0.0.1:9581/handle/h%d", i)
-		for status, answer := claim(t, handle); status >= 300; status, answer = claim(t, handle) {
+		for status, response := claim(t, handle); status >= 300; status, response = claim(t, handle) {
 			if time.Since(begun) > 20*time.Second {
-				t.Fatalf("%s: %d %s", handle, status, answer)
+				t.Fatalf("%s: %d %s", handle, status, response)
 			}
 			time.Sleep(50 * time.Millisecond)
 		}
@@ -176,7 +176,7 @@ func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 }
 
 // claim asks for a handle once.
-func claim(t *testing.T, handle string) (status int, answer string) {
+func claim(t *testing.T, handle string) (status int, bodyText string) {
 	t.Helper()
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, handle, strings.NewReader(`{"claimant":"user:1"}`))
 	response, err := http.DefaultClient.Do(request)

@@ -10,7 +10,7 @@ import (
 )
 
 // X-Ack: peer and all respond once one, or every, peer has the write in its database.
-func TestAck_AnswersOnceStored(t *testing.T) {
+func TestAck_RespondsOnceStored(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	w.SetRTT(t, "us", "ap", 400*time.Millisecond)

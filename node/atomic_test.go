@@ -26,7 +26,7 @@ func TestAtomic_AllLinesOrNone(t *testing.T) {
 }
 
 // wantRefusal checks the status, the name and the line of a problem; line 0 is none.
-func wantRefusal(t *testing.T, a regiontest.Answer, status int, name string, line int) {
+func wantRefusal(t *testing.T, a regiontest.Response, status int, name string, line int) {
 	t.Helper()
 	if want := strings.TrimPrefix(fmt.Sprint(line), "0"); a.Status != status || a.Field("type") != "/problems/"+name || a.Field("line") != want {
 		t.Errorf("got %d %.300s, want %d %s of line %d", a.Status, a.Body, status, name, line)

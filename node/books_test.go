@@ -31,7 +31,7 @@ const (
 	unknown                // it may stand
 )
 
-func outcomeOf(a regiontest.Answer, err error) outcome {
+func outcomeOf(a regiontest.Response, err error) outcome {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return refused

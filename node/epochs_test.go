@@ -25,7 +25,7 @@ func TestEpochs_ShortVectorsNameNoVersionOfAText(t *testing.T) {
 	}
 	w.Start(t, "us")
 	short := w.OK(t, "us", "POST", "/batch", `{"op":"text.splice","key":"a","insert":" world"}`).Field("version_vector")
-	replace := func(seen string) regiontest.Answer {
+	replace := func(seen string) regiontest.Response {
 		return w.Do(t, "us", "POST", "/text/a/splice", fmt.Sprintf(`{"at":0,"delete":1,"insert":"H","seen":%q}`, seen))
 	}
 	refused := replace(short)

@@ -26,7 +26,7 @@ func TestFresh_RestartedRegionServesNothingStale(t *testing.T) {
 		}
 		want := w.OK(t, "ap", "POST", "/counter/a/incr", "", "X-Min-Version-Vector", w.Status(t, "us").Vector, "Prefer", "wait=10").Field("value")
 		w.Launch(t, "eu")
-		var first regiontest.Answer
+		var first regiontest.Response
 		regiontest.Eventually(t, regiontest.Patience, func() (problem string) {
 			if first = w.Do(t, "eu", "GET", "/counter/a", ""); first.Status != 200 {
 				return first.Body

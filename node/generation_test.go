@@ -65,7 +65,7 @@ func TestExpiry_AnAbsentRecordHasNone(t *testing.T) {
 	for _, suffix := range []string{"", "-again"} {
 		for i, r := range recordsOf(t, w, "us", "deleted"+suffix) {
 			r.write(1, "X-Expires", far)
-			responses := []regiontest.Answer{r.delete()}
+			responses := []regiontest.Response{r.delete()}
 			absent = append(absent, r)
 			if request, ok := empty[r.name]; ok {
 				r = recordsOf(t, w, "us", "emptied"+suffix)[i]

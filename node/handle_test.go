@@ -60,7 +60,7 @@ func randomQuestion(chance *rand.Rand, client int, since time.Duration) question
 
 // question is one about a handle.
 type question struct {
-	linear.Question
+	linear.Request
 	name string
 }
 
@@ -85,19 +85,19 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 	case linear.Release:
 		r = request.Release(spelled, q.Claimant)
 	}
-	op := porcupine.Operation{ClientId: client, Input: q.Question, Call: int64(time.Since(h.begin))}
+	op := porcupine.Operation{ClientId: client, Input: q.Request, Call: int64(time.Since(h.begin))}
 	a, err := h.world.Try(t, name, r.Method, r.Path, string(r.Body), "Prefer", "wait=1")
 	op.Return = int64(time.Since(h.begin))
-	op.Output = linear.Answer{Status: a.Status, Holder: a.Field("claimant")}
+	op.Output = linear.Response{Status: a.Status, Holder: a.Field("claimant")}
 	if err != nil || a.Status == 504 {
-		op.Output, op.Return = linear.Answer{}, linear.NeverReturns
+		op.Output, op.Return = linear.Response{}, linear.NeverReturns
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case a.Status == 503, q.Kind == linear.Read && op.Output == linear.Answer{}:
+	case a.Status == 503, q.Kind == linear.Read && op.Output == linear.Response{}:
 		return // nothing was asked, or nothing was returned
-	case op.Output == linear.Answer{}:
+	case op.Output == linear.Response{}:
 		h.lost++
 	}
 	h.all++

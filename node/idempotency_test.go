@@ -28,7 +28,7 @@ func TestIdempotency_CoversTheHeadersOfARecord(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	for path, body := range map[string]string{"/counter/a/incr": "", "/batch": line, atomicBatch: line} {
 		for i, first := range headers {
-			send := func(header []string) regiontest.Answer {
+			send := func(header []string) regiontest.Response {
 				return w.Do(t, "us", "POST", path, body, append([]string{"Idempotency-Key", fmt.Sprint(path, i)}, header...)...)
 			}
 			wantRepeat := func(header []string, replay bool) {

@@ -138,7 +138,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	handle := "/handle/" + handleOf(w, "us", 1)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return w.Status(t, "us").Handles.Reason })
 	release := w.Lock(t, "us", "outbox")
-	first := make(chan regiontest.Answer)
+	first := make(chan regiontest.Response)
 	go func() {
 		a, _ := w.Try(t, "us", "PUT", handle, `{"claimant":"user:1"}`)
 		first <- a

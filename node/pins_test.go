@@ -101,7 +101,7 @@ func TestPins_ARestoredHomeBooksWhatIsLost(t *testing.T) {
 		return ""
 	}
 	regiontest.Eventually(t, regiontest.Patience, func() string { return add("1") })
-	edit := func(body string) regiontest.Answer { return w.Do(t, "eu", "POST", "/text/gdpr:a/splice", body) }
+	edit := func(body string) regiontest.Response { return w.Do(t, "eu", "POST", "/text/gdpr:a/splice", body) }
 	edit(splice("keep this. not that."))
 	w.Stop(t, "eu")
 	w.Dump(t, "eu")
@@ -117,7 +117,7 @@ func TestPins_ARestoredHomeBooksWhatIsLost(t *testing.T) {
 	w.Restore(t, "eu")
 	w.Start(t, "eu")
 	w.WaitConverged(t)
-	replace := func(read regiontest.Answer) regiontest.Answer {
+	replace := func(read regiontest.Response) regiontest.Response {
 		return edit(fmt.Sprintf(`{"at":0,"delete":4,"seen":%q}`, read.Field("version_vector")))
 	}
 	now := replace(screen)

@@ -62,17 +62,17 @@ func (r record) deletionLine(more string) string {
 	return fmt.Sprintf(`{"key":%q,"op":"%s.delete"%s}`+"\n", r.key, r.name, more)
 }
 
-func (r record) try(n int, header ...string) regiontest.Answer {
+func (r record) try(n int, header ...string) regiontest.Response {
 	r.t.Helper()
 	return r.w.Do(r.t, r.region, r.method, r.path()+r.action, fmt.Sprintf(r.body, n), header...)
 }
 
-func (r record) write(n int, header ...string) regiontest.Answer {
+func (r record) write(n int, header ...string) regiontest.Response {
 	r.t.Helper()
 	return r.w.OK(r.t, r.region, r.method, r.path()+r.action, fmt.Sprintf(r.body, n), header...)
 }
 
-func (r record) delete(header ...string) regiontest.Answer {
+func (r record) delete(header ...string) regiontest.Response {
 	r.t.Helper()
 	return r.w.OK(r.t, r.region, "DELETE", r.path(), "", header...)
 }
@@ -141,7 +141,7 @@ func (r record) lines(path, body string, header ...string) (all []item) {
 }
 
 // wantProblem checks the status and the name of a problem.
-func (r record) wantProblem(a regiontest.Answer, status int, name string) {
+func (r record) wantProblem(a regiontest.Response, status int, name string) {
 	r.t.Helper()
 	if a.Status != status || a.Field("type") != "/problems/"+name {
 		r.t.Errorf("%s: got %d %s, want %d %s", r, a.Status, a.Body, status, name)

@@ -168,7 +168,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 
 // The database of us is replaced by an older copy while us runs. No response shows less than its version
 // vector says: neither an older value, nor that there is none.
-func TestRestore_NoAnswerIsOlderThanItsVector(t *testing.T) {
+func TestRestore_NoResponseIsOlderThanItsVector(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
 	w.Stop(t, "us")

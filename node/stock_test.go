@@ -44,7 +44,7 @@ func openShop(t *testing.T, w *regiontest.World, share int) {
 	}
 }
 
-func wantProblem(t *testing.T, a regiontest.Answer, status int, problem, member, value string) {
+func wantProblem(t *testing.T, a regiontest.Response, status int, problem, member, value string) {
 	t.Helper()
 	if a.Status != status || a.Field("type") != "/problems/"+problem || a.Field(member) != value {
 		t.Errorf("got %d %s, want %s with %s %s", a.Status, a.Body, problem, member, value)
@@ -64,7 +64,7 @@ func TestStock_IsSoldOnce(t *testing.T) {
 			path, body = atomicBatch, `{"op":"counter.incr","key":"orders"}`+"\n"+`{"op":"stock.take","key":"lamp"}`
 		}
 		buyers.Go(func() {
-			for a := (regiontest.Answer{}); a.Status != 409 && sold.Load() <= 60; {
+			for a := (regiontest.Response{}); a.Status != 409 && sold.Load() <= 60; {
 				if a = w.Do(t, name, "POST", path, body, "Prefer", "wait=20"); a.Status == 200 {
 					sold.Add(1)
 				}

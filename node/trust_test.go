@@ -98,25 +98,25 @@ func (v visitor) ask(t *testing.T, address, request, body string) (int, string) 
 		return 0, err.Error()
 	}
 	defer resp.Body.Close()
-	answer, _ := io.ReadAll(resp.Body)
+	response, _ := io.ReadAll(resp.Body)
 	if resp.StatusCode == 401 && len(resp.Header.Values("WWW-Authenticate")) != 2 {
 		t.Errorf("%s: no challenge for browsers: %v", request, resp.Header)
 	}
-	return resp.StatusCode, string(answer)
+	return resp.StatusCode, string(response)
 }
 
 func (v visitor) want(t *testing.T, status int, address, request, body string) {
 	t.Helper()
-	if got, answer := v.ask(t, address, request, body); got != status {
-		t.Errorf("%s at %s: got %d %.200s, want %d", request, address, got, answer, status)
+	if got, response := v.ask(t, address, request, body); got != status {
+		t.Errorf("%s at %s: got %d %.200s, want %d", request, address, got, response, status)
 	}
 }
 
 func (v visitor) await(t *testing.T, status int, address, request string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if got, answer := v.ask(t, address, request, ""); got != status {
-			return fmt.Sprint(request, ": ", got, answer)
+		if got, response := v.ask(t, address, request, ""); got != status {
+			return fmt.Sprint(request, ": ", got, response)
 		}
 		return ""
 	})

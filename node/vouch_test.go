@@ -114,7 +114,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 // us writes an entry that comes to eu, which cannot store it for now, and to nobody else. Then the
 // machine of us is put back to a copy of before. Nobody stores more of the log of us than the copy has,
 // but eu will: us must not give the name to another entry (I14), nor take what eu stores for that.
-func TestRestore_APeerThatIsStillStoringAnswersLater(t *testing.T) {
+func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
 	w.OK(t, "us", "POST", "/counter/a/incr", "")

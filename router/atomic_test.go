@@ -16,7 +16,7 @@ const (
 
 func hangUp(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
-func answersProblem(status int, name string) http.HandlerFunc {
+func respondsWithProblem(status int, name string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { sendProblem(w, status, name, "") }
 }
 
@@ -90,15 +90,15 @@ func TestAtomic_ARepeatDecidesOrIs504(t *testing.T) {
 		"reserved": 503, "unavailable": 503, "not-caught-up": 503, "rights-away": 503,
 		"gone": 412, "absent": 404, "outdated": 409, "erased": 409, "sold-out": 409, "pinned": 421, "impossible": 422,
 	} {
-		s.play(answersProblem(status, name), "eu", "ap")
+		s.play(respondsWithProblem(status, name), "eu", "ap")
 		s.problem(s.do("POST", atomicPath, claimLine), 504, "unknown-outcome")
 	}
-	s.play(answersProblem(409, "taken"), "eu")
+	s.play(respondsWithProblem(409, "taken"), "eu")
 	got := s.do("POST", atomicPath, claimLine)
 	if s.problem(got, 409, "taken"); got.header.Get("X-Repeated") != "true" {
 		t.Error("no X-Repeated")
 	}
-	s.play(answersProblem(503, "busy"), "us")
+	s.play(respondsWithProblem(503, "busy"), "us")
 	got = s.do("POST", atomicPath, claimLine)
 	if s.problem(got, 409, "taken"); got.header.Get("X-Repeated") != "" {
 		t.Error("X-Repeated after an attempt that had no effect")
@@ -120,7 +120,7 @@ func TestAtomic_IsRepeatedWhenItsRegionFallsSilent(t *testing.T) {
 
 func TestAtomic_AReservedHandleIsNotAskedForElsewhere(t *testing.T) {
 	s := newStage(t, rarelyChecked)
-	s.play(answersProblem(503, "reserved"), "us")
+	s.play(respondsWithProblem(503, "reserved"), "us")
 	for _, w := range []write{{"POST", atomicPath, claimLine, nil}, {"GET", "/handle/a", "", nil}, {"PUT", "/handle/a", `{"claimant":"a"}`, nil}} {
 		s.problem(s.send(w), 503, "reserved")
 	}

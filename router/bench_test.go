@@ -18,7 +18,7 @@ import (
 // BenchmarkProxy is one request through the router, without the client's side.
 // BenchmarkRegion is its round trip alone: the difference is the price of the rest.
 func BenchmarkProxy(b *testing.B) {
-	region := answering(b)
+	region := cheapRegion(b)
 	top := &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: region}}}
 	r, err := New(Config{Region: "us"}, top, prometheus.NewRegistry())
 	if err != nil {
@@ -33,14 +33,14 @@ func BenchmarkProxy(b *testing.B) {
 	b.RunParallel(func(pb *testing.PB) {
 		req := incoming()
 		for pb.Next() {
-			r.Answer(req)
+			r.Handle(req)
 			req.Response.Reset()
 		}
 	})
 }
 
 func BenchmarkRegion(b *testing.B) {
-	region := answering(b)
+	region := cheapRegion(b)
 	u := newUpstream(region, 0)
 	defer u.closeIdle(0)
 	defer reportCPU(b)()
@@ -77,8 +77,8 @@ func cpuTime(b *testing.B) time.Duration {
 }
 
 // cheapRegion is a region that costs little: it responds to whatever it reads.
-func answering(b *testing.B) (addr string) {
-	const answer = "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nX-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\n" +
+func cheapRegion(b *testing.B) (addr string) {
+	const reply = "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nX-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\n" +
 		"Content-Type: application/json\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 73\r\n\r\n" +
 		`{"key":"a","value":1,"version_vector":"ap=1234567,eu=2345678,us=3456789"}`
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -99,7 +99,7 @@ func answering(b *testing.B) (addr string) {
 					if _, err := conn.Read(request); err != nil {
 						return
 					}
-					_, _ = io.WriteString(conn, answer)
+					_, _ = io.WriteString(conn, reply)
 				}
 			}()
 		}

@@ -113,11 +113,11 @@ func classifyFailure(err error) (checkResult, string) {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return checkRefused, "refuses connections"
 	case errors.As(err, &timeout) && timeout.Timeout():
-		return unanswered, "does not respond in time"
+		return checkNoResponse, "does not respond in time"
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
-		return unanswered, "closes connections without a response"
+		return checkNoResponse, "closes connections without a response"
 	}
-	return unanswered, err.Error()
+	return checkNoResponse, err.Error()
 }
 
 // errorDetail returns the detail of a problem response, or the first line of any other body.

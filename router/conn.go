@@ -15,7 +15,7 @@ import (
 )
 
 // maxResponseHeaderBytes limits a region's status line and headers, which may include a long version vector.
-const maxAnswerHead = 16 << 10
+const maxResponseHeaderBytes = 16 << 10
 
 // conn is one connection to a region, used by one request at a time.
 type conn struct {
@@ -33,7 +33,7 @@ type conn struct {
 
 func newConn(dialed net.Conn) *conn {
 	c := &conn{Conn: dialed, socket: trust.UnderlyingConn(dialed).(*socket.Conn)}
-	c.reader = bufio.NewReaderSize(c, maxAnswerHead)
+	c.reader = bufio.NewReaderSize(c, maxResponseHeaderBytes)
 	return c
 }
 

@@ -20,12 +20,12 @@ func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	arrived, finish := make(chan struct{}, 9), make(chan struct{})
 	release := sync.OnceFunc(func() { close(finish) })
 	defer release()
-	answer := s.region["us"].handler
+	originalHandler := s.region["us"].handler
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, r *http.Request) {
 			arrived <- struct{}{}
 			<-finish
-			answer(w, r)
+			originalHandler(w, r)
 		}
 	})
 	late := make(chan reply, 1)
@@ -50,7 +50,7 @@ func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	s.servedBy(<-late, "us")
 	s.until("nothing is under way", func() bool { return s.regionStatus("us").InFlight == 0 })
 
-	s.region["us"].set(func(a *actor) { a.handler = answer })
+	s.region["us"].set(func(a *actor) { a.handler = originalHandler })
 	if got := s.do("DELETE", "/router/drain/us", ""); got.status != 200 {
 		t.Fatalf("end of the drain: %d %s", got.status, got.body)
 	}

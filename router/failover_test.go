@@ -101,11 +101,11 @@ func TestFailover_NoRegionReady(t *testing.T) {
 }
 
 func TestRepeat_ByOutcome(t *testing.T) {
-	answer := func(status int, name string) http.HandlerFunc {
+	reply := func(status int, name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { sendProblem(w, status, name, "us says so.") }
 	}
 	hangUp := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
-	halfAnswer := func(w http.ResponseWriter, _ *http.Request) {
+	halfResponse := func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Length", "10")
 		_, _ = w.Write([]byte("half"))
 		_ = http.NewResponseController(w).Flush()
@@ -117,10 +117,10 @@ func TestRepeat_ByOutcome(t *testing.T) {
 		writeStatus int    // 200 is served by eu
 		writeName   string
 	}{
-		"503":           {answer(503, "unavailable"), "eu", 200, ""},
-		"504":           {answer(504, "not-acknowledged"), "eu", 504, "not-acknowledged"},
+		"503":           {reply(503, "unavailable"), "eu", 200, ""},
+		"504":           {reply(504, "not-acknowledged"), "eu", 504, "not-acknowledged"},
 		"hang up":       {hangUp, "eu", 504, "unknown-outcome"},
-		"half response": {halfAnswer, "eu", 504, "unknown-outcome"},
+		"half response": {halfResponse, "eu", 504, "unknown-outcome"},
 		"503 on the way": {func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, "upstream connect error or disconnect/reset before headers", http.StatusServiceUnavailable)
 		}, "eu", 504, "unknown-outcome"},
@@ -183,9 +183,9 @@ func TestRepeat_RefusedIsNotBelievedAfterTheWriteWasSent(t *testing.T) {
 		if err != nil {
 			return
 		}
-		go answerThen(check, func() {})
+		go respondThen(check, func() {})
 		if write, err := ln.Accept(); err == nil {
-			answerThen(write, func() { ln.Close() })
+			respondThen(write, func() { ln.Close() })
 		}
 	}()
 	us := slices.IndexFunc(s.top.Regions, func(r topology.Region) bool { return r.Name == "us" })
@@ -229,7 +229,7 @@ func TestRepeat_ARegionThatClosesEachConnectionIsLeft(t *testing.T) {
 }
 
 // respondThen serves one request on conn, and ends it when there is another.
-func answerThen(conn net.Conn, end func()) {
+func respondThen(conn net.Conn, end func()) {
 	defer conn.Close()
 	defer end()
 	buf := make([]byte, 4096)

@@ -69,13 +69,13 @@ func (f *flight) serveTicket() {
 // ends, it resumes from the last event id in the next region, unnoticed by the client (I19).
 type feedBody struct {
 	*flight
-	source      *answer
+	source      *response
 	recheckedAt time.Time
 }
 
 // startFeed streams the feed that has begun in a to the client. For the request metrics the request ends now, because
 // the feed may last for hours.
-func (f *flight) startFeed(a *answer) {
+func (f *flight) startFeed(a *response) {
 	f.refs.Add(1)
 	f.table.flights.Add(1) // an open feed keeps health checks at their full rate
 	f.metrics.watchers.Inc()
@@ -165,7 +165,7 @@ func (p *feedBody) resume() bool {
 		p.tried, p.errorResponses, p.startedAt, p.deadline = nil, 0, time.Now(), until
 		if next := p.fly(); next != nil {
 			p.source.release()
-			if p.source = next; next.outcome == answered {
+			if p.source = next; next.outcome == outcomeFinal {
 				return next.isFeed() && !next.tellsPinned()
 			}
 		}
@@ -174,11 +174,11 @@ func (p *feedBody) resume() bool {
 }
 
 // isFeed reports whether the response is the start of an event stream.
-func (a *answer) isFeed() bool {
+func (a *response) isFeed() bool {
 	return a.resp.StatusCode() == http.StatusOK && string(a.resp.Header.ContentType()) == "text/event-stream"
 }
 
-func (a *answer) tellsPinned() bool {
+func (a *response) tellsPinned() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 

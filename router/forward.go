@@ -14,7 +14,7 @@ import (
 
 // forwardResponse sends the region's response a to the client. A body that is not fully buffered, or that has trailers,
 // is streamed after the handler has returned, and a and f remain in use until then.
-func (f *flight) forwardResponse(a *answer) {
+func (f *flight) forwardResponse(a *response) {
 	out := &f.req.Response
 	hop := hopByHop(a.resp.Header.PeekAll("Connection"))
 	for name, value := range a.resp.Header.All() {
@@ -31,7 +31,7 @@ func (f *flight) forwardResponse(a *answer) {
 	whole := a.conn == nil && len(a.resp.Header.PeekTrailerKeys()) == 0
 	if whole || !f.req.Request.Header.IsHTTP11() { // HTTP/1.0 has neither chunks nor trailers
 		n, err := a.copyTo(out.BodyWriter())
-		if err = cmp.Or(err, httpserver.HoldAnswer(f.req, int(n))); err != nil {
+		if err = cmp.Or(err, httpserver.ReserveResponse(f.req, int(n))); err != nil {
 			out.ResetBody()
 			refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 		}
@@ -44,7 +44,7 @@ func (f *flight) forwardResponse(a *answer) {
 }
 
 // copyTo copies the body to w as it arrives.
-func (a *answer) copyTo(w io.Writer) (written int64, err error) {
+func (a *response) copyTo(w io.Writer) (written int64, err error) {
 	for err == nil {
 		n, failed := w.Write(a.buffered)
 		if written += int64(n); failed != nil {
@@ -63,7 +63,7 @@ func (a *answer) copyTo(w io.Writer) (written int64, err error) {
 // streamedBody is a response body that is forwarded while it is still arriving from the region.
 type streamedBody struct {
 	*flight
-	*answer
+	*response
 }
 
 // WriteTo implements io.WriterTo. An error makes the server close the connection, which is the only way to show the
@@ -73,7 +73,7 @@ func (p *streamedBody) WriteTo(w io.Writer) (int64, error) {
 	if err != nil {
 		return n, err
 	}
-	p.recordResponseVector(p.answer) // a batch reports its final version vector in a trailer
+	p.recordResponseVector(p.response) // a batch reports its final version vector in a trailer
 	out := &p.req.Response.Header
 	for name, value := range trailers(&p.resp.Header) {
 		if err := out.AddTrailerBytes(name); err != nil {

@@ -6,9 +6,9 @@ import "time"
 type checkResult int
 
 const (
-	checkPassed  checkResult = iota
-	unanswered               // a timeout or a broken connection, possibly caused by the network alone
-	checkRefused             // the region responded with an error, or its host refused the connection
+	checkPassed     checkResult = iota
+	checkNoResponse             // a timeout or a broken connection, possibly caused by the network alone
+	checkRefused                // the region responded with an error, or its host refused the connection
 )
 
 // health is the state of a region that results from its health checks.

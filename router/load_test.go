@@ -38,7 +38,7 @@ func (l *replica) write(o crdt.Origin) crdt.Vector {
 	return l.applied.Clone()
 }
 
-func (l *replica) answers(o crdt.Origin, written func(crdt.Vector)) http.HandlerFunc {
+func (l *replica) handler(o crdt.Origin, written func(crdt.Vector)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		demanded, err := crdt.ParseVector(r.Header.Get(minVersionVectorHeader))
 		v, changed := l.now()
@@ -64,8 +64,8 @@ func TestMove_UnderLoadNobodySeesStaleState(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.HoldDown = 50 * time.Millisecond })
 	usLog := &replica{applied: crdt.Vector{}, changed: make(chan struct{})}
 	euLog := &replica{applied: crdt.Vector{}, changed: make(chan struct{})}
-	s.region["us"].set(func(a *actor) { a.handler = usLog.answers(us, euLog.join) }) // so a failover loses nothing
-	s.region["eu"].set(func(a *actor) { a.handler = euLog.answers(eu, func(crdt.Vector) {}) })
+	s.region["us"].set(func(a *actor) { a.handler = usLog.handler(us, euLog.join) }) // so a failover loses nothing
+	s.region["eu"].set(func(a *actor) { a.handler = euLog.handler(eu, func(crdt.Vector) {}) })
 
 	stop := make(chan struct{})
 	var clients sync.WaitGroup

@@ -91,7 +91,7 @@ func (m *metrics) registerPerRegion(factory promauto.Factory, regions []*region)
 	requests := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_requests_total", Help: "Responses, by serving region and status class.",
 	}, []string{"target", "status"})
-	answeredBy := func(name string) (row [statusClasses]prometheus.Counter) {
+	countersFor := func(name string) (row [statusClasses]prometheus.Counter) {
 		for class, status := range []string{"gone", "1xx", "2xx", "3xx", "4xx", "5xx"} {
 			row[class] = requests.WithLabelValues(name, status)
 		}
@@ -99,9 +99,9 @@ func (m *metrics) registerPerRegion(factory promauto.Factory, regions []*region)
 	}
 	for _, r := range regions {
 		m.checkDuration = append(m.checkDuration, checks.WithLabelValues(r.name))
-		m.requests = append(m.requests, answeredBy(r.name))
+		m.requests = append(m.requests, countersFor(r.name))
 	}
-	m.requests = append(m.requests, answeredBy("none"))
+	m.requests = append(m.requests, countersFor("none"))
 }
 
 // registerGauges registers the gauges of each region. The durations of the last outage are gauges too, because a

@@ -127,7 +127,7 @@ func TestMove_FailoverDemandsNothing(t *testing.T) {
 
 // A response of the old region that is under way during the move shows its client
 // more than the new region has covered by then.
-func TestMove_AnswerUnderWayRaisesTheDemand(t *testing.T) {
+func TestMove_ResponseUnderWayRaisesTheDemand(t *testing.T) {
 	s := newStage(t)
 	usLog := keepLog(s, "us", "eu=9")
 	keepLog(s, "eu", "eu=9")
@@ -160,7 +160,7 @@ func TestMove_OneRepeatElsewhereIsFreshButNoMove(t *testing.T) {
 	usLog := keepLog(s, "us", "us=5")
 	euLog := keepLog(s, "eu", "eu=7,us=5")
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
-	answer := s.region["us"].handler
+	reply := s.region["us"].handler
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) { sendProblem(w, 503, "unavailable", "Full.") }
 	})
@@ -171,7 +171,7 @@ func TestMove_OneRepeatElsewhereIsFreshButNoMove(t *testing.T) {
 	euLog.apply(t, "us=4")
 	got := s.do("POST", "/counter/a/incr", "")
 	s.problem(got, 503, "unavailable") // not that eu is behind, which the client never asked about
-	s.region["us"].set(func(a *actor) { a.handler = answer })
+	s.region["us"].set(func(a *actor) { a.handler = reply })
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	if got := usLog.lastDemand(); got != "" {
 		t.Errorf("all clients were made to wait for %q by one repeat", got)
@@ -179,7 +179,7 @@ func TestMove_OneRepeatElsewhereIsFreshButNoMove(t *testing.T) {
 }
 
 // A handle's response shows its owner's state, whoever passes it on.
-func TestMove_AHandlesAnswerDoesNotCoverTheRegion(t *testing.T) {
+func TestMove_AHandlesResponseDoesNotCoverTheRegion(t *testing.T) {
 	s := newStage(t)
 	usLog := keepLog(s, "us", "eu=9")
 	keepLog(s, "eu", "eu=9")

@@ -38,7 +38,7 @@ func (s *stage) shares(region string, status int) {
 	})
 }
 
-func TestOrigins_PagesReadEveryAnswerOnce(t *testing.T) {
+func TestOrigins_PagesReadEveryResponseOnce(t *testing.T) {
 	s := shared(t, func(c *Config) { c.Console = page(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(403) }) })
 	s.shares("us", 200)
 	for do, status := range map[[2]string]int{

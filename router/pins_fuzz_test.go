@@ -50,9 +50,9 @@ func FuzzPinned(f *testing.F) {
 		}
 		req.Request.Header.Set("Prefer", "wait=0")
 		req.Request.SetBodyStream(bytes.NewReader(fl.body), len(fl.body))
-		answerAsUS(world, &req)
-		if answer := req.Response.Body(); bytes.Contains(answer, []byte(`"type":"/problems/pinned"`)) {
-			t.Errorf("the request has left its home: %s", answer)
+		respondAsUS(world, &req)
+		if reply := req.Response.Body(); bytes.Contains(reply, []byte(`"type":"/problems/pinned"`)) {
+			t.Errorf("the request has left its home: %s", reply)
 		}
 	})
 }
@@ -68,13 +68,13 @@ func mayLeave(f *flight) bool {
 	return strings.HasPrefix(f.path, "/") && f.keep() && f.keepWhole() && len(f.tried) == 0 && !f.bodyHasPinnedKey() && !f.listsPinned("us")
 }
 
-func answerAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
+func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
 	m, present := fakeregion.New("us"), func() *topology.Topology { return world }
 	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Parts{Writer: m, Reader: m, Positions: m})
 	api.New(api.Config{Region: "us", Topology: present}, api.Backends{
 		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w data.WorldStatus) { return w },
 		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
-	}).Answer(req)
+	}).ServeRequest(req)
 }
 
 func gzipOf(body []byte) []byte {

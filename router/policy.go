@@ -78,12 +78,12 @@ const (
 	noRights                             // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
 	outcomeGatewayTimeout                // 504: the request may have taken effect
 	outcomeBroken                        // a lost connection or a timeout: the request may have taken effect
-	answered
+	outcomeFinal
 )
 
 var outcomeNames = [...]string{
 	outcomeNotSent: "refused", outcomeNotReady: "not_ready", outcomeOlderBuild: "older_build", outcomeNotCaughtUp: "not_caught_up", outcomeUnavailable: "unavailable",
-	noRights: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", answered: "answered",
+	noRights: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", outcomeFinal: "answered",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }

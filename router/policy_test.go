@@ -56,7 +56,7 @@ func TestMayRepeat(t *testing.T) {
 		{noRights, once, once},
 		{outcomeGatewayTimeout, once, never},
 		{outcomeBroken, always, never},
-		{answered, never, never},
+		{outcomeFinal, never, never},
 	} {
 		for safe, want := range map[bool]string{true: c.reads, false: c.other} {
 			got := never
@@ -94,7 +94,7 @@ func TestHealth(t *testing.T) {
 	} {
 		var h health
 		for i, c := range checks {
-			v := map[rune]checkResult{'g': checkPassed, 'G': checkPassed, 'u': unanswered, 'U': unanswered, 'd': checkRefused}[c]
+			v := map[rune]checkResult{'g': checkPassed, 'G': checkPassed, 'u': checkNoResponse, 'U': checkNoResponse, 'd': checkRefused}[c]
 			h = h.afterCheck(v, "why", time.Unix(int64(i+1), 0))
 			if want := c < 'a'; h.ready != want {
 				t.Errorf("%s: ready %v after %s", name, h.ready, checks[:i+1])

@@ -96,15 +96,15 @@ func (f *flight) land() {
 	if took > impatience && !f.streaming && httpserver.ClientGone(f.req) {
 		status = 0
 	}
-	f.traceAnswer(status)
+	f.traceResponse(status)
 	f.metrics.observeResponse(f.servedBy, status, took)
 	f.table.flights.Add(-1)
 }
 
 // tryRegions tries one region after another until an attempt may not be retried. It returns the best response, or nil
 // if no region could be tried.
-func (f *flight) fly() *answer {
-	var best *answer
+func (f *flight) fly() *response {
+	var best *response
 	for {
 		t, ok := f.table.pick(f.preferredRegion, f.tried)
 		if !ok {
@@ -157,11 +157,11 @@ func (f *flight) hasOnlyRegionHeader() bool {
 
 // selectResponse returns the better of best and a, and releases the other. Once a write may have committed, only a
 // conclusive response replaces that unknown outcome.
-func (f *flight) selectResponse(best, a *answer) *answer {
+func (f *flight) selectResponse(best, a *response) *response {
 	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
 		return betterResponse(best, a)
 	}
-	if a.outcome != answered || !a.decides() {
+	if a.outcome != outcomeFinal || !a.decides() {
 		a.release()
 		return best
 	}
@@ -170,7 +170,7 @@ func (f *flight) selectResponse(best, a *answer) *answer {
 }
 
 // betterResponse returns the response with the higher outcome, or best on a tie, and releases the other.
-func betterResponse(best, a *answer) *answer {
+func betterResponse(best, a *response) *response {
 	if best == nil {
 		return a
 	}
@@ -182,10 +182,10 @@ func betterResponse(best, a *answer) *answer {
 }
 
 // attempt sends the request to one region, and updates the region's health from the result.
-func (f *flight) attempt(t destination) *answer {
+func (f *flight) attempt(t destination) *response {
 	f.traceAttempt(t.name)
 	begun := time.Now()
-	a := f.answers.Get().(*answer)
+	a := f.responsePool.Get().(*response)
 	a.destination, a.upstream = t, t.upstream
 	if f.wantsFeed {
 		a.upstream = t.feedUpstream
@@ -203,9 +203,9 @@ func (f *flight) attempt(t destination) *answer {
 	return a
 }
 
-func (r *Router) updateHealth(a *answer, err error, begun time.Time) {
+func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 	switch a.outcome {
-	case answered, noRights:
+	case outcomeFinal, noRights:
 		r.table.recordServed(a.index)
 	case outcomeNotSent:
 		if errors.Is(err, errOverloaded) { // the router's own limit says nothing about the region's health

@@ -179,7 +179,7 @@ func TestProxy_SlowBodyNeverReachesARegion(t *testing.T) {
 }
 
 // The deadline of a body must not outlive it.
-func TestProxy_AnswerMayTakeLongerThanABody(t *testing.T) {
+func TestProxy_ResponseMayTakeLongerThanABody(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.BodyTimeout = 300 * time.Millisecond })
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, r *http.Request) {
@@ -208,7 +208,7 @@ func TestProxy_TimeoutIsTheClientsWaitAndTheConfigs(t *testing.T) {
 	s.servedBy(s.do("POST", "/counter/a/incr", "", "Prefer", "respond-async, wait=5"), "us")
 }
 
-func TestProxy_LargeAnswers(t *testing.T) {
+func TestProxy_LargeResponses(t *testing.T) {
 	s := newStage(t)
 	large := bytes.Repeat([]byte("line\n"), 100_000)
 	whole := true

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestReady_IsAnsweredWhileClientsAreTurnedAway(t *testing.T) {
+func TestReady_RespondsWhileClientsAreTurnedAway(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.Timeout = 100 * time.Millisecond })
 	for _, r := range s.router.table.regions {
 		for range cap(r.upstream.slots) {

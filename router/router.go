@@ -24,16 +24,16 @@ import (
 
 // Router forwards the requests of the clients in one location to the regions of one topology.
 type Router struct {
-	cfg      Config
-	table    *regionTable
-	checkers []*healthChecker // one health checker per region, in the order of table.regions
-	metrics  *metrics
-	pages    map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
-	origins  httpserver.Origins
-	routes   map[string]string // the route patterns of regions, by pathShape
-	tracer   *trace.Tracer
-	console  fasthttp.RequestHandler
-	answers  sync.Pool // holds *response values
+	cfg          Config
+	table        *regionTable
+	checkers     []*healthChecker // one health checker per region, in the order of table.regions
+	metrics      *metrics
+	pages        map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
+	origins      httpserver.Origins
+	routes       map[string]string // the route patterns of regions, by pathShape
+	tracer       *trace.Tracer
+	console      fasthttp.RequestHandler
+	responsePool sync.Pool // holds *response values
 
 	// Serve sets the following fields.
 	loopbackOnly bool            // the router listens on a loopback address
@@ -60,7 +60,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	r.table.registerGauges(promauto.With(labelled))
 	r.routes, r.tracer = routesByShape(), trace.New(cfg.Log.With("router", cfg.Region))
 	r.pages, r.console = r.ownPages(reg), r.adaptHandler(cfg.Console)
-	r.answers.New = func() any { return &answer{buffer: make([]byte, 32<<10), pool: &r.answers} }
+	r.responsePool.New = func() any { return &response{buffer: make([]byte, 32<<10), pool: &r.responsePool} }
 	for i := range r.table.regions {
 		r.checkers = append(r.checkers, newHealthChecker(r.table, i))
 	}
@@ -68,7 +68,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 }
 
 // Handle serves the router's own routes and proxies all others.
-func (r *Router) Answer(req *fasthttp.RequestCtx) {
+func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
 	defer r.origins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
 	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))

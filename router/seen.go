@@ -25,7 +25,7 @@ func (s seenVectors) requiredFor(region string) crdt.Vector {
 }
 
 // record notes that region responded with v, and drops the vectors of other regions that are now covered.
-func (s seenVectors) answer(region string, v crdt.Vector) {
+func (s seenVectors) record(region string, v crdt.Vector) {
 	if s[region] == nil {
 		s[region] = v.Clone()
 	} else {

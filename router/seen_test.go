@@ -10,21 +10,21 @@ import (
 
 var us, eu, ap = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 1}, crdt.Origin{Region: "ap", Epoch: 1}
 
-func TestSeen_LateAnswerOpensTheDemandAgain(t *testing.T) {
+func TestSeen_LateResponseOpensTheDemandAgain(t *testing.T) {
 	s := seenVectors{}
-	s.answer("eu", crdt.Vector{eu: 5}) // clients are at eu
+	s.record("eu", crdt.Vector{eu: 5}) // clients are at eu
 	if got := s.requiredFor("us").String(); got != "eu=5" {
 		t.Fatalf("moving to us demands %q, want eu=5", got)
 	}
-	s.answer("us", crdt.Vector{eu: 5, us: 1})
+	s.record("us", crdt.Vector{eu: 5, us: 1})
 	if got := s.requiredFor("us"); got != nil {
 		t.Fatalf("covered, and still demands %v", got)
 	}
-	s.answer("eu", crdt.Vector{eu: 7}) // was under way during the move
+	s.record("eu", crdt.Vector{eu: 7}) // was under way during the move
 	if got := s.requiredFor("us").String(); got != "eu=7" {
 		t.Fatalf("after a late response of eu: demands %q, want eu=7", got)
 	}
-	s.answer("us", crdt.Vector{us: 2})
+	s.record("us", crdt.Vector{us: 2})
 	if got := s.requiredFor("ap").String(); got != "eu=7,us=2" {
 		t.Fatalf("a third region must cover %q, want eu=7,us=2", got)
 	}
@@ -94,7 +94,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 				if f.showing == nil {
 					return
 				}
-				s.answer(origins[f.region].Region, f.showing)
+				s.record(origins[f.region].Region, f.showing)
 				if !f.showing.Covers(f.floor) {
 					t.Fatalf("region %d showed %v to a client that knew %v", f.region, f.showing, f.floor)
 				}

@@ -76,13 +76,13 @@ func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	}
 }
 
-func (s *server) answer(req *fasthttp.RequestCtx) {
+func (s *server) handle(req *fasthttp.RequestCtx) {
 	s.mu.RLock()
 	r := s.current
 	r.refs.Add(1)
 	s.mu.RUnlock()
 	defer r.unref()
-	r.Answer(req)
+	r.Handle(req)
 }
 
 func (s *server) accept(c net.Conn) net.Conn {
@@ -127,7 +127,7 @@ func (r *Router) runCheckers(ctx context.Context) {
 // serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
 	server := httpserver.Server{
-		Answer: s.answer, Accept: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
+		Handler: s.handle, Accept: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
 		Refuse: func(req *fasthttp.RequestCtx, err error) {
 			req.Response.Header.Set("X-Routed-By", cfg.Region)
 			refuse(req, refusalForReadError(err))

@@ -27,7 +27,7 @@ func (m *sharedState) recordVector(region string, vector []byte) {
 	}
 	text := string(vector)
 	if v, err := crdt.ParseVector(text); err == nil {
-		m.seen.answer(region, v)
+		m.seen.record(region, v)
 		m.lastRecorded = servedVector{region, text}
 	}
 }

@@ -42,7 +42,7 @@ func TestStock_ATakeFollowsTheRightsOnce(t *testing.T) {
 	s.asked(1, 1, 0)
 
 	s.play(rightsAre("ap", 0), "us")
-	for _, second := range []http.HandlerFunc{rightsAre("eu", 0), answersProblem(503, "unavailable")} {
+	for _, second := range []http.HandlerFunc{rightsAre("eu", 0), respondsWithProblem(503, "unavailable")} {
 		s.play(second, "ap")
 		got := s.do("POST", takePath, "")
 		if s.problem(got, 503, "rights-away"); got.header.Get("X-Served-By") != "us" {
@@ -87,7 +87,7 @@ func TestStock_PinnedKeysAndReleasesStay(t *testing.T) {
 	s.play(rightsAre("ap", 0), "us")
 	s.problem(s.do("POST", "/stock/own:a/take", ""), 503, "rights-away")
 	s.problem(s.do("POST", atomicPath, `{"op":"stock.take","key":"lamp"}`+"\n"+`{"op":"stock.take","key":"own:a"}`), 503, "rights-away")
-	s.play(answersProblem(503, "unavailable"), "us")
+	s.play(respondsWithProblem(503, "unavailable"), "us")
 	s.problem(s.do("POST", "/release/lamp", `{"by":1}`), 503, "unavailable")
 	s.problem(s.do("GET", "/stock?prefix=own:", ""), 503, "unavailable")
 	s.asked(4, 0, 0)

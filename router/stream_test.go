@@ -12,7 +12,7 @@ import (
 )
 
 // A long response is passed on as it comes, with the trailer that the region did not announce.
-func TestStream_LongAnswers(t *testing.T) {
+func TestStream_LongResponses(t *testing.T) {
 	s := newStage(t)
 	seen := make(chan struct{})
 	first := strings.Repeat("line\n", 20_000)

@@ -124,7 +124,7 @@ func (w *regionTable) canCheckRarely(i int) bool {
 
 // recordSeen records the version vector of a response from the current region. It must be called before the response is
 // sent, so that the client's next request takes the vector into account.
-func (w *regionTable) answered(t destination, vector []byte) {
+func (w *regionTable) recordSeen(t destination, vector []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if t.isCurrent && t.ready {
@@ -182,7 +182,7 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.reason)
 	w.forget(r.name)
 	r.feedUpstream.markUnreachable(true)
-	if v == unanswered {
+	if v == checkNoResponse {
 		r.upstream.markUnreachable(false)
 	}
 }

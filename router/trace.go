@@ -17,7 +17,7 @@ func (f *flight) traceAttempt(region string) {
 }
 
 // traceResponse logs the response status of a traced request. The status is 0 if the client has disconnected.
-func (f *flight) traceAnswer(status int) {
+func (f *flight) traceResponse(status int) {
 	if !f.trace.Logged() {
 		return
 	}
@@ -25,7 +25,7 @@ func (f *flight) traceAnswer(status int) {
 	if f.servedBy >= 0 {
 		by = slog.String("by", f.table.regions[f.servedBy].name)
 	}
-	f.trace.Answered(status, by)
+	f.trace.LogResponse(status, by)
 }
 
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.

@@ -62,12 +62,12 @@ func (s *stage) gather(n int) {
 func TestUpstream_AllClientsAtOnce(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckSlack = 20*time.Millisecond, 100*time.Millisecond })
 	const clients = 1000
-	answers := make(chan reply, clients)
+	replies := make(chan reply, clients)
 	for range clients {
-		go func() { answers <- s.do("POST", "/counter/a/incr", "{}") }()
+		go func() { replies <- s.do("POST", "/counter/a/incr", "{}") }()
 	}
 	for range clients {
-		if got := <-answers; got.status != 200 {
+		if got := <-replies; got.status != 200 {
 			t.Fatalf("got %+v", got)
 		}
 	}
@@ -90,7 +90,7 @@ func TestUpstream_WriteNeverMeetsAConnectionThatHasEnded(t *testing.T) {
 	}
 }
 
-func TestUpstream_OneConnectionCarriesEveryKindOfAnswer(t *testing.T) {
+func TestUpstream_OneConnectionCarriesEveryKindOfResponse(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	large := strings.Repeat("line\n", 100_000)
 	lengthy := func(text string) http.HandlerFunc { // a HEAD without a length ends the connection: regions report it
@@ -99,7 +99,7 @@ func TestUpstream_OneConnectionCarriesEveryKindOfAnswer(t *testing.T) {
 			fmt.Fprint(w, text)
 		}
 	}
-	answers := map[string]http.HandlerFunc{
+	replies := map[string]http.HandlerFunc{
 		"empty":    lengthy(""),
 		"fixed":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "text") },
 		"none":     func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) },
@@ -121,11 +121,11 @@ func TestUpstream_OneConnectionCarriesEveryKindOfAnswer(t *testing.T) {
 		"large": {status: 200, body: large}, "chunks": {status: 200, body: "text"}, "announced": {status: 200, body: "text"},
 	}
 	used := sync.Map{}
-	for kind, answer := range answers {
+	for kind, reply := range replies {
 		s.region["us"].set(func(a *actor) {
 			a.handler = func(w http.ResponseWriter, r *http.Request) {
 				used.Store(r.RemoteAddr, true)
-				answer(w, r)
+				reply(w, r)
 			}
 		})
 		for _, method := range []string{"GET", "HEAD", "POST", "DELETE"} {
@@ -153,13 +153,13 @@ func TestUpstream_OneConnectionCarriesEveryKindOfAnswer(t *testing.T) {
 
 func TestUpstream_KeepsOnlyCleanConnections(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
-	for name, answer := range map[string]string{
+	for name, reply := range map[string]string{
 		"closing":      "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok",
 		"old":          "HTTP/1.0 200 OK\r\nX-Served-By: us\r\nContent-Length: 2\r\n\r\nok",
 		"endless":      "HTTP/1.1 200 OK\r\nX-Served-By: us\r\n\r\nok",
 		"bytes beyond": "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nContent-Length: 2\r\n\r\nokHTTP/1.1 500 No\r\n\r\n",
 	} {
-		conn := s.sends("us", answer)
+		conn := s.sends("us", reply)
 		go func() { (<-conn).Close() }()
 		if got := s.do("POST", "/counter/a/incr", ""); got.status != 200 || got.body != "ok" {
 			t.Errorf("%s: %+v", name, got)
@@ -184,12 +184,12 @@ func TestUpstream_WriteNeverMeetsBytesNobodyAskedFor(t *testing.T) {
 }
 
 // sends makes a region respond with these bytes. It leaves the connection open.
-func (s *stage) sends(region, answer string) <-chan net.Conn {
+func (s *stage) sends(region, reply string) <-chan net.Conn {
 	conns := make(chan net.Conn, 2)
 	s.region[region].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) {
 			if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
-				_, _ = io.WriteString(conn, answer)
+				_, _ = io.WriteString(conn, reply)
 				conns <- conn
 			}
 		}
@@ -197,7 +197,7 @@ func (s *stage) sends(region, answer string) <-chan net.Conn {
 	return conns
 }
 
-func TestUpstream_AnswerCountsThoughTheBodyWasNotRead(t *testing.T) {
+func TestUpstream_ResponseCountsThoughTheBodyWasNotRead(t *testing.T) {
 	u := newUpstream(refusing(t), time.Second)
 	defer u.closeIdle(0)
 	head := "POST /batch HTTP/1.1\r\nHost: h\r\nContent-Length: 67108864\r\n\r\n"
@@ -302,7 +302,7 @@ func TestUpstream_ShedsBytes(t *testing.T) {
 		req.Request.Header.SetMethod("PUT")
 		req.Request.SetRequestURI("/profile/a")
 		req.Request.SetBodyStream(bytes.NewReader(make([]byte, c.size)), c.size)
-		s.router.Answer(&req)
+		s.router.Handle(&req)
 		if got := &req.Response; got.StatusCode() != c.status || c.status == 503 && parseProblem(got.Body()).Name() != "busy" {
 			t.Errorf("a body of %d bytes gets %s", c.size, got)
 		}

@@ -34,7 +34,7 @@ func (w wire) send(text string) {
 }
 
 // readResponse reads one response, to a request of that method.
-func (w wire) answer(method string) (*http.Response, string) {
+func (w wire) readResponse(method string) (*http.Response, string) {
 	w.Helper()
 	resp, err := http.ReadResponse(w.in, &http.Request{Method: method})
 	if err != nil {
@@ -76,7 +76,7 @@ func TestWire_OneConnectionCarriesEveryKindOfRequest(t *testing.T) {
 		{"GET", "/a HTTP/1.1\r\nConnection: close\r\n" + end, "GET /a", 200},
 	} {
 		w.send(c.method + " " + c.rest)
-		if resp, body := w.answer(c.method); resp.StatusCode != c.status || c.want != "" && body != c.want {
+		if resp, body := w.readResponse(c.method); resp.StatusCode != c.status || c.want != "" && body != c.want {
 			t.Errorf("%s %q: got %d %q, want %d %q", c.method, c.rest, resp.StatusCode, body, c.status, c.want)
 		}
 	}
@@ -95,7 +95,7 @@ func TestWire_Pipelined(t *testing.T) {
 	}
 	w.send(all.String())
 	for i := range 50 {
-		if _, body := w.answer("POST"); body != fmt.Sprintf("POST /%d", i) {
+		if _, body := w.readResponse("POST"); body != fmt.Sprintf("POST /%d", i) {
 			t.Fatalf("response %d is %q", i, body)
 		}
 	}
@@ -114,7 +114,7 @@ func TestWire_ABodyThatBreaksOffReachesNoRegion(t *testing.T) {
 		if err := w.Conn.(*net.TCPConn).CloseWrite(); err != nil {
 			t.Fatal(err)
 		}
-		if resp, text := w.answer("POST"); resp.StatusCode != 400 {
+		if resp, text := w.readResponse("POST"); resp.StatusCode != 400 {
 			t.Errorf("%s: got %d %s, want 400", name, resp.StatusCode, text)
 		}
 	}
@@ -128,7 +128,7 @@ func TestWire_RefusedWhileSending(t *testing.T) {
 	s := newStage(t)
 	w := s.wire()
 	w.send("POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n" + end + strings.Repeat(" ", 1<<20))
-	resp, body := w.answer("POST")
+	resp, body := w.readResponse("POST")
 	if name := parseProblem([]byte(body)).Name(); resp.StatusCode != 413 || name != "too-large" {
 		t.Errorf("got %d %s", resp.StatusCode, body)
 	}
@@ -144,7 +144,7 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 	} {
 		w := s.wire()
 		w.send(text)
-		resp, body := w.answer("GET")
+		resp, body := w.readResponse("GET")
 		if resp.StatusCode != want || parseProblem([]byte(body)).Name() == "" || resp.Header.Get("Content-Type") != "application/problem+json" || resp.Header.Get("X-Routed-By") != "us" {
 			t.Errorf("%.40q: got %d %s, want a problem with %d", text, resp.StatusCode, body, want)
 		}
@@ -152,7 +152,7 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 }
 
 // A response of unknown length comes in chunks, which HTTP/1.0 does not have.
-func TestWire_OldClientsGetLongAnswersWhole(t *testing.T) {
+func TestWire_OldClientsGetLongResponsesWhole(t *testing.T) {
 	s := newStage(t)
 	for _, size := range []int{10, 100_000} {
 		s.region["us"].set(func(a *actor) {
@@ -164,7 +164,7 @@ func TestWire_OldClientsGetLongAnswersWhole(t *testing.T) {
 		})
 		w := s.wire()
 		w.send("POST /batch HTTP/1.0\r\n\r\n")
-		if resp, body := w.answer("POST"); len(body) != size || resp.ContentLength != int64(size) {
+		if resp, body := w.readResponse("POST"); len(body) != size || resp.ContentLength != int64(size) {
 			t.Errorf("got %d bytes of %d, want %d", len(body), resp.ContentLength, size)
 		}
 	}

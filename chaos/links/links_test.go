@@ -179,7 +179,7 @@ func TestNetwork_CutChangesMode(t *testing.T) {
 
 // A limit one way concerns what the one sends, whoever dialed, and open connections too.
 func TestNetwork_LimitSlowsWhatOneSends(t *testing.T) {
-	const rate, answers = 4, 500 // KB/s; of 8 bytes each: a second's worth
+	const rate, responses = 4, 500 // KB/s; of 8 bytes each: a second's worth
 	n, topo := serve(t)
 	conn, err := dial(t, topo, "eu", "us", topology.NATS)
 	if err != nil {
@@ -193,8 +193,8 @@ func TestNetwork_LimitSlowsWhatOneSends(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if took, least := flood(t, conn, answers), 900*time.Millisecond; took < least {
-		t.Errorf("%d bytes at %d KB/s took %v, want at least %v", 8*answers, rate, took, least)
+	if took, least := flood(t, conn, responses), 900*time.Millisecond; took < least {
+		t.Errorf("%d bytes at %d KB/s took %v, want at least %v", 8*responses, rate, took, least)
 	}
 	for name, want := range map[string][2]int64{"eu_us_nats": {0, rate}, "eu_us_http": {0, rate}, "us_eu_nats": {rate, 0}, "us_ap_nats": {0, 0}} {
 		if s := find(t, n, name); s.UpstreamLimit != want[0] || s.DownstreamLimit != want[1] {

@@ -20,7 +20,7 @@ type Reply struct {
 	Region  string          `json:"region"`
 	Status  int             `json:"status"`
 	Seconds float64         `json:"seconds"`           // the duration of the request
-	Answer  json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
+	Body    json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
 	Expires string          `json:"expires,omitempty"` // the header X-Expires
 }
 
@@ -57,7 +57,7 @@ func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.
 
 func errorReply(region string, status int, format string, args ...any) Reply {
 	detail, _ := json.Marshal(map[string]string{"detail": fmt.Sprintf(format, args...)}) // strings always encode
-	return Reply{Region: region, Status: status, Answer: detail}
+	return Reply{Region: region, Status: status, Body: detail}
 }
 
 // forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
@@ -95,8 +95,8 @@ func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-func writeJSON(w http.ResponseWriter, answer any) {
+func writeJSON(w http.ResponseWriter, response any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
+	_ = json.NewEncoder(w).Encode(response) // fails only if the client has disconnected
 }

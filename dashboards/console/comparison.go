@@ -133,11 +133,11 @@ func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket 
 // digestsAndWrites fetches a digest from all regions concurrently, and finds the keys of class that were written after
 // their common version vector.
 func (c comparison) digestsAndWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
-	answers := forEachRegion(c.sources, func(s *regionPoller) *region.Digest { return s.digest(ctx, query) })
-	if slices.Contains(answers, nil) {
+	results := forEachRegion(c.sources, func(s *regionPoller) *region.Digest { return s.digest(ctx, query) })
+	if slices.Contains(results, nil) {
 		return nil, nil, false
 	}
-	for _, d := range answers {
+	for _, d := range results {
 		digests = append(digests, *d)
 	}
 	written, err := recentlyWrittenKeys(ctx, c.sources, digests, class)

@@ -82,7 +82,7 @@ type comparisonResult struct {
 const digestTimeout = time.Minute
 
 // poll returns the latest result. If the next comparison is due, poll starts it for the sources that are responding.
-func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Convergence {
+func (c *comparer) poll(ctx context.Context, responding []bool, late bool) Convergence {
 	select {
 	case last := <-c.done:
 		c.latest, c.done = last.convergence, nil
@@ -93,15 +93,15 @@ func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Conver
 		c.done = make(chan comparisonResult, 1)
 		c.round++
 		run := comparison{round: c.round, previousDifferences: c.latest.Differences}
-		c.running.Go(func() { c.done <- c.compare(ctx, run, answering, late) })
+		c.running.Go(func() { c.done <- c.compare(ctx, run, responding, late) })
 	}
 	return c.latest
 }
 
 // compare fetches the digests of all classes, and examines the classes that differ.
-func (c *comparer) compare(ctx context.Context, run comparison, answering []bool, late bool) comparisonResult {
+func (c *comparer) compare(ctx context.Context, run comparison, responding []bool, late bool) comparisonResult {
 	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
-	digests, took := c.fetchDigests(ctx, answering)
+	digests, took := c.fetchDigests(ctx, responding)
 	for i, d := range digests {
 		if d != nil {
 			a.Digests, run.sources = append(a.Digests, *d), append(run.sources, c.sources[i])
@@ -119,13 +119,13 @@ func (c *comparer) compare(ctx context.Context, run comparison, answering []bool
 
 // fetchDigests fetches the digest of each responding region, and returns the duration of the slowest successful
 // request. Failed requests are not timed, so that a timeout does not postpone the next comparison.
-func (c *comparer) fetchDigests(ctx context.Context, answering []bool) ([]*region.Digest, time.Duration) {
+func (c *comparer) fetchDigests(ctx context.Context, responding []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	at, digests, took := time.Now(), make([]*region.Digest, len(c.sources)), make([]time.Duration, len(c.sources))
 	var wg sync.WaitGroup
 	for i, s := range c.sources {
-		if answering[i] {
+		if responding[i] {
 			wg.Go(func() {
 				if digests[i] = s.digest(ctx, ""); digests[i] != nil {
 					took[i] = time.Since(at)

@@ -51,18 +51,18 @@ func (g *gatherer) gather(ctx context.Context) *Snapshot {
 	var wires []ProxyLink
 	var wg sync.WaitGroup
 	wg.Go(func() { wires, s.LinksError = g.fetchProxyLinks(asked) })
-	answers := forEachRegion(g.sources, func(from *regionPoller) answer { return from.poll(asked) })
+	results := forEachRegion(g.sources, func(from *regionPoller) pollResult { return from.poll(asked) })
 	wg.Wait()
-	answering := make([]bool, len(answers))
-	for i, a := range answers {
+	responding := make([]bool, len(results))
+	for i, a := range results {
 		s.Regions = append(s.Regions, g.sources[i].summarize(a))
 		s.Routers = append(s.Routers, a.router)
 		s.Conflicts = append(s.Conflicts, a.conflicts...)
-		answering[i] = a.err == nil
+		responding[i] = a.err == nil
 	}
 	s.Conflicts = newestConflicts(s.Conflicts)
-	s.Links = g.buildLinks(s.At, answers, wires)
-	s.Convergence = g.comparer.poll(ctx, answering, slices.ContainsFunc(s.Links, Link.isLagging))
+	s.Links = g.buildLinks(s.At, results, wires)
+	s.Convergence = g.comparer.poll(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
 	s.Events = g.detector.detect(s)
 	s.Links = markDown(s.Links, s.Regions) // after detecting events, so that a dead region is not reported as a cut link
 	return s
@@ -79,7 +79,7 @@ func (g *gatherer) fetchProxyLinks(ctx context.Context) ([]ProxyLink, string) {
 	return wires, ""
 }
 
-func (s *regionPoller) summarize(a answer) Region {
+func (s *regionPoller) summarize(a pollResult) Region {
 	r := Region{Name: s.region.Name, Peers: []Peer{}}
 	if a.err != nil {
 		r.Error = shortReason(a.err)
@@ -99,9 +99,9 @@ func (s *regionPoller) summarize(a answer) Region {
 
 // buildLinks returns the state and lag of every directed link, by comparing the head of each log with what the other
 // regions have applied.
-func (g *gatherer) buildLinks(at time.Time, answers []answer, wires []ProxyLink) []Link {
+func (g *gatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyLink) []Link {
 	ends := crdt.Vector{}
-	for i, a := range answers {
+	for i, a := range results {
 		if a.err == nil {
 			o := crdt.Origin{Region: a.status.Region, Epoch: a.status.Epoch}
 			ends.Join(a.vector)
@@ -116,9 +116,9 @@ func (g *gatherer) buildLinks(at time.Time, answers []answer, wires []ProxyLink)
 			if i != j {
 				l := Link{From: from, To: to, State: "unknown"}
 				l.setNetworkState(wires)
-				l.setBacklog(ends, &g.heads[i], answers[i], answers[j])
-				if answers[j].err == nil {
-					l.setLag(answers[j].status, g.top.Relay)
+				l.setBacklog(ends, &g.heads[i], results[i], results[j])
+				if results[j].err == nil {
+					l.setLag(results[j].status, g.top.Relay)
 					*l.LagSeconds = max(*l.LagSeconds, g.growth[i].estimateAge(l.Entries))
 				}
 				all = append(all, l)
@@ -146,7 +146,7 @@ func (l *Link) setNetworkState(wires []ProxyLink) {
 
 // setBacklog sets the numbers of entries and writes that the receiving region has not applied. If that region did not
 // respond, it uses the region's last report to the sender.
-func (l *Link) setBacklog(ends crdt.Vector, written *headHistory, from, to answer) {
+func (l *Link) setBacklog(ends crdt.Vector, written *headHistory, from, to pollResult) {
 	switch {
 	case to.err == nil:
 		for _, up := range to.status.Links {

@@ -27,7 +27,7 @@ type regionPoller struct {
 }
 
 // pollResult holds the responses of a region and its router to one poll.
-type answer struct {
+type pollResult struct {
 	status     region.Status
 	err        error // why the region gave no status
 	vector     crdt.Vector
@@ -38,8 +38,8 @@ type answer struct {
 
 // poll fetches the region's status, metrics and new conflicts, and the router's status. Metrics and conflicts are
 // omitted if they take too long.
-func (s *regionPoller) poll(ctx context.Context) answer {
-	a := answer{router: Router{Region: s.region.Name}}
+func (s *regionPoller) poll(ctx context.Context) pollResult {
+	a := pollResult{router: Router{Region: s.region.Name}}
 	var statusErr, metricsErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { statusErr = s.get(ctx, s.region.HTTP, "/status", &a.status) })

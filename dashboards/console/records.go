@@ -134,7 +134,7 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 	if !stays {
 		reply = c.callRegion(r.Context(), in, asked.request())
 	}
-	if own := (struct{ Status int }{}); json.Unmarshal(reply.Answer, &own) == nil && own.Status != 0 {
+	if own := (struct{ Status int }{}); json.Unmarshal(reply.Body, &own) == nil && own.Status != 0 {
 		reply.Status = own.Status // report the status of the line, not of the batch
 	}
 	writeJSON(w, reply)

@@ -15,19 +15,19 @@ import (
 )
 
 // got returns the response of a route of the console, which must succeed.
-func got[T any](t *testing.T, c http.Handler, method, path, body string) (answer T) {
+func got[T any](t *testing.T, c http.Handler, method, path, body string) (response T) {
 	t.Helper()
 	w := ask(t, c, method, "http://localhost/console/"+path, body)
-	if err := json.Unmarshal(w.Body.Bytes(), &answer); err != nil || w.Code != http.StatusOK {
+	if err := json.Unmarshal(w.Body.Bytes(), &response); err != nil || w.Code != http.StatusOK {
 		t.Fatalf("%s %s: got %d %s, %v", method, path, w.Code, w.Body, err)
 	}
-	return answer
+	return response
 }
 
 func replied(t *testing.T, r console.Reply, status int, text string) {
 	t.Helper()
-	if r.Status != status || !strings.Contains(string(r.Answer), text) {
-		t.Errorf("%s has replied %d %s, want %d with %s", r.Region, r.Status, r.Answer, status, text)
+	if r.Status != status || !strings.Contains(string(r.Body), text) {
+		t.Errorf("%s has replied %d %s, want %d with %s", r.Region, r.Status, r.Body, status, text)
 	}
 }
 

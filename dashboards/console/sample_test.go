@@ -59,9 +59,9 @@ func TestSide_IsBounded(t *testing.T) {
 	}
 }
 
-// TestComparer_WaitsForTheAnsweringOnly: a region that took a scan's whole time, and did not
+// TestComparer_WaitsOnlyForRespondingRegions: a region that took a scan's whole time, and did not
 // respond, does not make the next comparison late, and a slow one not for ever.
-func TestComparer_WaitsForTheAnsweringOnly(t *testing.T) {
+func TestComparer_WaitsOnlyForRespondingRegions(t *testing.T) {
 	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: 5 * time.Minute} {
 		at := time.Now()
 		c := &comparer{minInterval: 3 * time.Second, maxInterval: 5 * time.Minute, done: make(chan comparisonResult, 1)}

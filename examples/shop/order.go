@@ -122,7 +122,7 @@ func report(_ context.Context, v *visit) (any, error) {
 	if month, err := time.Parse("2006-01", v.form("month")); err != nil || month.Year() < 1970 {
 		return nil, refusal("Give a month such as 2026-12.")
 	}
-	var answer []byte
-	err := v.reports.QueryRowContext(v.r.Context(), monthlySalesQuery, v.form("month")).Scan(&answer)
-	return json.RawMessage(answer), err
+	var response []byte
+	err := v.reports.QueryRowContext(v.r.Context(), monthlySalesQuery, v.form("month")).Scan(&response)
+	return json.RawMessage(response), err
 }

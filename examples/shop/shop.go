@@ -87,22 +87,22 @@ func (v *visit) ownRef(class client.Class, name string) client.Ref {
 func (s *shop) serve(do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx := context.WithoutCancel(r.Context()) // closing the page must not stop an action half-way; each call times out after 10 s
-		var answer any
+		var response any
 		v, err := s.authenticate(ctx, w, r)
 		if err == nil {
-			answer, err = do(ctx, v)
+			response, err = do(ctx, v)
 			v.setCookie("seen", v.Seen())
 		}
 		w.Header().Set("Content-Type", "application/json")
 		if why, ok := errors.AsType[refusal](err); ok {
 			w.WriteHeader(http.StatusConflict)
-			answer = message("%s", why)
+			response = message("%s", why)
 		} else if err != nil {
 			log.Printf("%s in %s: %q", r.Pattern, s.Name, err)
 			w.WriteHeader(http.StatusServiceUnavailable)
-			answer = message("We cannot confirm that right now. Please look again in a moment.")
+			response = message("We cannot confirm that right now. Please look again in a moment.")
 		}
-		_ = json.NewEncoder(w).Encode(answer)
+		_ = json.NewEncoder(w).Encode(response)
 	}
 }
 

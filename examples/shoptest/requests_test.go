@@ -19,16 +19,16 @@ func post(t *testing.T, region int, path, form, cookies string) (set string) {
 		return ""
 	}
 	r.Header = http.Header{"Content-Type": {"application/x-www-form-urlencoded"}, "Cookie": {cookies}}
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Error(err)
 		return ""
 	}
-	defer answer.Body.Close()
-	if body, _ := io.ReadAll(answer.Body); answer.StatusCode != http.StatusOK && !strings.Contains(string(body), "cart is empty") {
-		t.Errorf("POST %s: %s %s", path, answer.Status, body)
+	defer response.Body.Close()
+	if body, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusOK && !strings.Contains(string(body), "cart is empty") {
+		t.Errorf("POST %s: %s %s", path, response.Status, body)
 	}
-	for _, c := range answer.Cookies() {
+	for _, c := range response.Cookies() {
 		set += c.Name + "=" + c.Value + "; "
 	}
 	return set

@@ -18,7 +18,7 @@ type batchGroup struct {
 }
 
 // atomicView holds the records that one region returned from a single point in time.
-type atomicView map[cellID]*answer
+type atomicView map[cellID]*responseBody
 
 func newBatchGroups(batches []*multiOp) (all []*batchGroup) {
 	byKey := map[string]*batchGroup{}
@@ -95,8 +95,8 @@ func (j *checker) checkFinalGroup(c *batchGroup, ends map[string]atomicView) {
 // atomicViews returns the final reads of each region. They form a consistent view because all writers have stopped.
 func (s *State) atomicViews() map[string]atomicView {
 	all := map[string]atomicView{}
-	for i := range s.Answers {
-		a := &s.Answers[i]
+	for i := range s.FinalReads {
+		a := &s.FinalReads[i]
 		if all[a.Region] == nil {
 			all[a.Region] = atomicView{}
 		}

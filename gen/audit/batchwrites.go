@@ -23,7 +23,7 @@ func (s batchWrites) restsOnNames() bool {
 }
 
 // check returns nil if response a reflects the lines of the applied batches and no others.
-func (s batchWrites) check(a *answer) *mismatch {
+func (s batchWrites) check(a *responseBody) *mismatch {
 	switch s.lines[0].Class {
 	case workload.Counter:
 		return s.checkSum(a)
@@ -46,7 +46,7 @@ func (s batchWrites) mismatchf(format string, args ...any) *mismatch {
 	return f
 }
 
-func (s batchWrites) checkSum(a *answer) *mismatch {
+func (s batchWrites) checkSum(a *responseBody) *mismatch {
 	var sum int64
 	for _, o := range s.lines {
 		if s.applied[o.parent] {
@@ -60,7 +60,7 @@ func (s batchWrites) checkSum(a *answer) *mismatch {
 }
 
 // checkMembers checks a set, prefs or a text, to which each batch line adds a unique member.
-func (s batchWrites) checkMembers(a *answer) *mismatch {
+func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 	views, err := rulesOf(s.lines[0].Class).views(a)
 	if err != nil {
 		return &mismatch{text: err.Error()}
@@ -84,7 +84,7 @@ func (s batchWrites) checkMembers(a *answer) *mismatch {
 
 // checkAccount checks that a profile exists exactly if it was created more often than deleted. Handles force creations
 // and deletions to alternate. A put with If-Match is not a creation.
-func (s batchWrites) checkAccount(a *answer) *mismatch {
+func (s batchWrites) checkAccount(a *responseBody) *mismatch {
 	puts, deletions, changes, written := 0, 0, 0, false
 	for _, o := range s.lines {
 		switch {
@@ -112,7 +112,7 @@ func (s batchWrites) checkAccount(a *answer) *mismatch {
 
 // checkHandle checks that the applied batches contain one more claim than releases for the handle's holder, and equally
 // many for every other claimant. Claims outside batches use different claimants.
-func (s batchWrites) checkHandle(a *answer) *mismatch {
+func (s batchWrites) checkHandle(a *responseBody) *mismatch {
 	given := map[string]int{}
 	for _, o := range s.lines {
 		step := 0

@@ -27,10 +27,10 @@ type checker struct {
 
 	bar *progress.Bar
 
-	finalProperties                         []Property // the properties of the final state
-	answers, readYourWrites, monotonicReads Property   // the properties of responses during the run
-	causality, handles, books               Property
-	conditions, batches                     Property
+	finalProperties                       []Property // the properties of the final state
+	reads, readYourWrites, monotonicReads Property   // the properties of responses during the run
+	causality, handles, books             Property
+	conditions, batches                   Property
 }
 
 // Check compares history h with the regions' final state and writes a progress bar to out. Violations are listed in the
@@ -89,7 +89,7 @@ const progressPasses = 3
 func (j *checker) initProperties() {
 	j.finalProperties = finalProperties()
 	for p, words := range map[*Property][3]string{
-		&j.answers:        {"answers", "reads", "a read shows all that its version vector claims"},
+		&j.reads:          {"answers", "reads", "a read shows all that its version vector claims"},
 		&j.readYourWrites: {"own writes", "reads", "clients read what they wrote"},
 		&j.monotonicReads: {"reads go on", "answers", "clients are never shown less than before"},
 		&j.causality:      {"causes", "answers", "no effect is seen before its cause"},
@@ -103,7 +103,7 @@ func (j *checker) initProperties() {
 }
 
 func (j *checker) report() *Report {
-	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.answers, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.books})
+	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.reads, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.books})
 	for _, p := range slices.Concat(j.finalProperties[alwaysReported:], []Property{j.conditions, j.batches}) {
 		if p.Checked > 0 || p.Violated > 0 {
 			all = append(all, p)
@@ -129,8 +129,8 @@ func (j *checker) checkFinalState() {
 	}
 	last := j.finalObservation(j.withoutLost(all))
 	wrong := map[cellID]bool{} // records that were already reported
-	for i := range j.state.Answers {
-		a := &j.state.Answers[i]
+	for i := range j.state.FinalReads {
+		a := &j.state.FinalReads[i]
 		p, at := j.finalProperty(a.Class), cellID{a.Class, a.Key, ""}
 		if p == nil || wrong[at] {
 			continue
@@ -156,9 +156,9 @@ func (j *checker) finalObservation(claim crdt.Vector) observation {
 
 // checkRegionsEqual reports records that differ between regions, unless they may have expired while they were read.
 func (j *checker) checkRegionsEqual(wrong map[cellID]bool, last observation) {
-	first := map[cellID]*Answer{}
-	for i := range j.state.Answers {
-		a := &j.state.Answers[i]
+	first := map[cellID]*FinalRead{}
+	for i := range j.state.FinalReads {
+		a := &j.state.FinalReads[i]
 		at := cellID{a.Class, a.Key, ""}
 		p := j.finalProperty(a.Class)
 		switch {
@@ -179,9 +179,9 @@ func (j *checker) checkReads() {
 		if !o.isRead() || !o.ok() || o.Class == workload.Handle {
 			continue
 		}
-		j.answers.Checked++
+		j.reads.Checked++
 		if f := j.checkRead(o, o.seen); f != nil && !f.premature {
-			j.answers.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.proof, o)...)
+			j.reads.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.proof, o)...)
 		}
 	}
 }

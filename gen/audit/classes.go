@@ -12,11 +12,11 @@ import (
 
 // rules describes how one data class is checked. Handles have no cells; see checkHandles.
 type rules struct {
-	property string                                     // the name of the Property under which errors in the final state are reported
-	split    func(*cells, *operation)                   // adds a write to the cells that it changes
-	views    func(*answer) (map[string]cellView, error) // returns the cells that a response shows, by member
-	check    func(*cell, cellView) *mismatch            // returns nil if some order of the cell's writes explains the view
-	format   func(*answer) string                       // formats a response for a message
+	property string                                           // the name of the Property under which errors in the final state are reported
+	split    func(*cells, *operation)                         // adds a write to the cells that it changes
+	views    func(*responseBody) (map[string]cellView, error) // returns the cells that a response shows, by member
+	check    func(*cell, cellView) *mismatch                  // returns nil if some order of the cell's writes explains the view
+	format   func(*responseBody) string                       // formats a response for a message
 
 	// The remaining fields are optional.
 
@@ -41,7 +41,7 @@ func rulesOf(class workload.Class) rules {
 			mayBeNoOp: removesField, opaqueBody: true, lives: true,
 		}
 	case workload.Handle:
-		return rules{property: "handles", format: (*answer).holder}
+		return rules{property: "handles", format: (*responseBody).holder}
 	case workload.Text:
 		return rules{
 			property: "texts", split: splitEdit, views: memberViews, check: (*cell).checkTag, format: showText,
@@ -77,7 +77,7 @@ type argument struct {
 }
 
 // responseBody is the union of the response bodies of all operations.
-type answer struct {
+type responseBody struct {
 	Value    json.RawMessage
 	Tags     []string
 	Text     string
@@ -86,23 +86,23 @@ type answer struct {
 	Vector   string `json:"version_vector"`
 }
 
-func (a *Answer) same(b *Answer) bool {
+func (a *FinalRead) same(b *FinalRead) bool {
 	return a.Status == b.Status && string(a.body.Value) == string(b.body.Value) && a.body.Text == b.body.Text && slices.Equal(a.body.Tags, b.body.Tags)
 }
 
-func showValue(a *answer) string { return string(a.Value) }
-func showTags(a *answer) string  { return fmt.Sprint(a.Tags) }
-func showText(a *answer) string  { return strconv.Quote(a.Text) }
+func showValue(a *responseBody) string { return string(a.Value) }
+func showTags(a *responseBody) string  { return fmt.Sprint(a.Tags) }
+func showText(a *responseBody) string  { return strconv.Quote(a.Text) }
 
 // plantedFaults returns the faults that CheckPlanted injects.
 func plantedFaults() []plantedFault {
-	always := func(arg string) func(*answer) string { return func(*answer) string { return arg } }
+	always := func(arg string) func(*responseBody) string { return func(*responseBody) string { return arg } }
 	return []plantedFault{
 		{"a lost increment", workload.Counter, workload.Incr, always(`{"by":1}`)},
 		{"a doubled increment", workload.Counter, workload.Decr, always(`{"by":1}`)},
 		{"a lost profile", workload.Profile, workload.Put, always(`"planted"`)},
 		{"a lost tag", workload.Tags, workload.Add, always(`{"tag":"planted"}`)},
-		{"a tag that is back", workload.Tags, workload.Remove, func(shown *answer) string {
+		{"a tag that is back", workload.Tags, workload.Remove, func(shown *responseBody) string {
 			if len(shown.Tags) == 0 {
 				return ""
 			}
@@ -110,7 +110,7 @@ func plantedFaults() []plantedFault {
 		}},
 		{"a lost word", workload.Text, workload.Splice, always(`{"insert":"planted "}`)},
 		{"a lost field", workload.Prefs, workload.Patch, always(`{"planted":1}`)},
-		{"a field that is back", workload.Prefs, workload.Patch, func(shown *answer) string {
+		{"a field that is back", workload.Prefs, workload.Patch, func(shown *responseBody) string {
 			for field := range fields(shown.Value) {
 				return fmt.Sprintf(`{%q:null}`, field)
 			}

@@ -23,7 +23,7 @@ func splitIncrement(all *cells, o *operation) {
 	all.cellFor(o, "").append(&write{operation: o, sets: true, delta: by})
 }
 
-func counterViews(a *answer) (map[string]cellView, error) {
+func counterViews(a *responseBody) (map[string]cellView, error) {
 	var n int64
 	if err := json.Unmarshal(a.Value, &n); err != nil && a.Value != nil { // a counter that is not listed is 0
 		return nil, fmt.Errorf("shows %s, which is no number", a.Value)

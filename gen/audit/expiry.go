@@ -126,7 +126,7 @@ func (m *mortal) mustHaveExpired(setter *operation, s observation, f deletionSce
 }
 
 // checkExpiry checks the expiry that response a shows: an absent record has none, and a recreated record inherits none.
-func (m *mortal) checkExpiry(f deletionScenario, a *answer, s observation) *mismatch {
+func (m *mortal) checkExpiry(f deletionScenario, a *responseBody, s observation) *mismatch {
 	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
 		return nil
 	}

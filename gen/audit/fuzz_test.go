@@ -15,7 +15,7 @@ import (
 func FuzzHistory(f *testing.F) {
 	var states []*State
 	for _, t := range parseTestCases(exampleHistories) {
-		if t.variedLine > 0 || t.answer != t.lines[0].answers[0].answer {
+		if t.variedLine > 0 || t.response != t.lines[0].variants[0].response {
 			continue
 		}
 		sc, err := t.build()

@@ -36,7 +36,7 @@ func (j *checker) checkHandles() {
 		histories[o.Key] = append(histories[o.Key], op)
 		proof[o.Key] = append(proof[o.Key], o)
 	}
-	for _, a := range j.state.Answers {
+	for _, a := range j.state.FinalReads {
 		if a.Class == workload.Handle {
 			histories[a.Key] = append(histories[a.Key], a.linearOperation())
 		}
@@ -57,17 +57,17 @@ func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 	switch {
 	case o.batched() && o.parent.request.Outcome == measure.Refused:
 		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // a batch gets 409 even if its own claimant holds the handle
-			op.Input, op.Output = linear.Question{}, linear.Answer{Status: http.StatusOK, Holder: o.body.holder()}
+			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.body.holder()}
 		}
 		return op, !alone
 	case o.batched() && (alone || o.outcomeUnknown()): // the receipt shows whether the whole batch took effect
-		op.Output, op.Return = linear.Answer{Status: http.StatusOK}, finalReadTime-1
+		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.Claim {
-			op.Output = linear.Answer{Status: http.StatusCreated, Holder: o.arg.Claimant}
+			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.arg.Claimant}
 		}
 		return op, j.appliedBatches[o.parent]
 	case alone:
-		op.Output, op.Return = linear.Answer{}, linear.NeverReturns // treat the outcome as unknown
+		op.Output, op.Return = linear.Response{}, linear.NeverReturns // treat the outcome as unknown
 		return op, !o.isRead() && o.Status != http.StatusConflict
 	}
 	return op, true
@@ -103,23 +103,23 @@ func modelKind(k workload.Kind) linear.Kind {
 
 func (o *operation) linearOperation() porcupine.Operation {
 	op := porcupine.Operation{
-		Input: linear.Question{Kind: modelKind(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Answer{Status: o.Status, Holder: o.body.holder()},
+		Input: linear.Request{Kind: modelKind(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Response{Status: o.Status, Holder: o.body.holder()},
 		Call: o.Start, Return: o.End,
 	}
 	if o.outcomeUnknown() {
-		op.Output, op.Return = linear.Answer{}, linear.NeverReturns
+		op.Output, op.Return = linear.Response{}, linear.NeverReturns
 	}
 	return op
 }
 
-func (a *Answer) linearOperation() porcupine.Operation {
+func (a *FinalRead) linearOperation() porcupine.Operation {
 	return porcupine.Operation{
-		Input: linear.Question{}, Output: linear.Answer{Status: a.Status, Holder: a.body.holder()},
+		Input: linear.Request{}, Output: linear.Response{Status: a.Status, Holder: a.body.holder()},
 		Call: finalReadTime, Return: finalReadTime + 1,
 	}
 }
 
-func (a *answer) holder() string {
+func (a *responseBody) holder() string {
 	if a.Claimant == nil {
 		return ""
 	}

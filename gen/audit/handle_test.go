@@ -17,12 +17,12 @@ import (
 func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
 	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
 	j.initProperties()
-	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: 1, End: 2, Outcome: measure.Unanswered}
+	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: 1, End: 2, Outcome: measure.Unknown}
 	for i := range 40 {
 		j.ops = append(j.ops, &operation{Record: &line, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "nobody", history.Record{Class: workload.Handle, Key: "h", Start: 3, End: 4, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
 	j.checkHandles()
 	report := j.report()
 	if report.Violated() != 0 || report.Undecided() != 1 {
@@ -48,7 +48,7 @@ func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 	claim := func(claimant string, at int64, seq uint64) *operation {
 		return &operation{
 			Record: &history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: at, End: at + 1, Outcome: measure.OK, Status: 201},
-			arg:    argument{Claimant: claimant}, body: answer{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
+			arg:    argument{Claimant: claimant}, body: responseBody{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
 		}
 	}
 	lost := claim("user:1", 1, 8)
@@ -73,11 +73,11 @@ func TestCheck_LinearizesManyClaimsOfUnknownOutcome(t *testing.T) {
 	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
 	j.initProperties()
 	for i := range int64(40) {
-		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: i, End: i + 1, Outcome: measure.Unanswered}
+		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: i, End: i + 1, Outcome: measure.Unknown}
 		j.ops = append(j.ops, &operation{Record: &claim, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", Start: 50, End: 51, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
 	j.checkHandles()
 	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
 		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Undecided())

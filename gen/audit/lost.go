@@ -104,14 +104,14 @@ func discardRolledBack(ops []*operation, state *State) {
 			byLog[o.logHead.origin] = append(byLog[o.logHead.origin], o)
 		}
 	}
-	for log, answers := range byLog {
+	for log, responses := range byLog {
 		lastKept := uint64(math.MaxUint64) // the last entry that no later response shows as rolled back
 		if log.Epoch == state.Epochs[log.Region] {
 			lastKept = state.Vector[log]
 		}
 		shown := shownByOthers(ops, log)
-		later := slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
-		for _, o := range slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
+		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
+		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
 			for ; later[0].Start > o.End; later = later[1:] { // o itself is never later
 				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].Start)))
 			}
@@ -154,7 +154,7 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 		o.MinVector = sent.String()
 	}
 	if o.mayHaveWritten() && cmp.Or(o.Ack, "local") == "local" {
-		o.Outcome = measure.Unanswered
+		o.Outcome = measure.Unknown
 	}
 }
 

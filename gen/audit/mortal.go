@@ -77,7 +77,7 @@ func (m *mortal) add(o *operation) {
 }
 
 // check returns nil if a single deletion scenario explains everything that response a shows of the record.
-func (m *mortal) check(members []*cell, a *answer, s observation) (first *mismatch) {
+func (m *mortal) check(members []*cell, a *responseBody, s observation) (first *mismatch) {
 	for _, f := range m.scenarios(s) {
 		wrong := m.checkScenario(f, members, a, s)
 		if wrong == nil {
@@ -92,7 +92,7 @@ func (m *mortal) check(members []*cell, a *answer, s observation) (first *mismat
 	return first
 }
 
-func (m *mortal) checkScenario(f deletionScenario, members []*cell, a *answer, s observation) *mismatch {
+func (m *mortal) checkScenario(f deletionScenario, members []*cell, a *responseBody, s observation) *mismatch {
 	left, written := make([]*cell, len(members)), false
 	for i, c := range members {
 		left[i] = c.afterDeletions(f)

@@ -42,19 +42,19 @@ func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 	if r.Kind == workload.Read { // an atomic read shows the local copy of a handle, which is not linearizable
 		return slices.DeleteFunc(slices.Clone(t.lines), func(o *operation) bool { return o.Class == workload.Handle }), nil
 	}
-	t.answerNames()
+	t.normalizeHandleLines()
 	return t.lines, nil
 }
 
 // normalizeHandleLines gives the batch's handle lines the responses that single claims and releases would get. In a
 // refused batch, only the line that caused the refusal gets a response.
-func (t *multiOp) answerNames() {
+func (t *multiOp) normalizeHandleLines() {
 	var refusal struct {
 		Line int
-		answer
+		responseBody
 	}
 	if t.request.Status == http.StatusConflict || t.request.Status == http.StatusNotFound {
-		_ = json.Unmarshal(t.request.Answer, &refusal) // a refusal without a line number says nothing about handles
+		_ = json.Unmarshal(t.request.Response, &refusal) // a refusal without a line number says nothing about handles
 	}
 	for i, o := range t.lines {
 		switch {
@@ -64,7 +64,7 @@ func (t *multiOp) answerNames() {
 		case o.ok():
 			o.body.Claimant = nil
 		case o.Outcome == measure.Refused && refusal.Line == i+1:
-			o.Outcome, o.body = measure.OK, refusal.answer
+			o.Outcome, o.body = measure.OK, refusal.responseBody
 		}
 	}
 }

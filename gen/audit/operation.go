@@ -23,7 +23,7 @@ type operation struct {
 	expires      time.Time   // the same expiry as an absolute time; zero if there is none
 	delayed      bool        // whether the write may have arrived after its own expiry; see markDelayed
 	arg          argument
-	body         answer
+	body         responseBody
 	parent       *multiOp // the batch or atomic read that contains the operation, or nil
 }
 
@@ -35,7 +35,7 @@ type entryID struct {
 
 func (o *operation) ok() bool             { return o.Outcome == measure.OK }
 func (o *operation) isRead() bool         { return o.Kind == workload.Read }
-func (o *operation) outcomeUnknown() bool { return o.Outcome == measure.Unanswered }
+func (o *operation) outcomeUnknown() bool { return o.Outcome == measure.Unknown }
 func (o *operation) mayHaveWritten() bool { return !o.isRead() && (o.ok() || o.outcomeUnknown()) }
 
 // parseHistory returns the operations of h in the order in which they were sent.
@@ -67,7 +67,7 @@ func (o *operation) parse() error {
 	if !o.ok() {
 		return nil
 	}
-	if err := json.Unmarshal(o.Answer, &o.body); err != nil {
+	if err := json.Unmarshal(o.Response, &o.body); err != nil {
 		return fmt.Errorf("its response: %w", err)
 	}
 	if o.Class == workload.Handle { // the response carries the owner's vector, not that of the serving region

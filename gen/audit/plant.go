@@ -17,7 +17,7 @@ type plantedFault struct {
 	description string
 	class       workload.Class
 	kind        workload.Kind
-	arg         func(shown *answer) string // returns the write's body, or "" if the write would not change shown
+	arg         func(shown *responseBody) string // returns the write's body, or "" if the write would not change shown
 }
 
 // CheckPlanted tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
@@ -51,13 +51,13 @@ func CheckPlanted(h *history.History, s *State) error {
 // checkDetected plants the fault in the first suitable record, and returns an error if the checker misses it. A record
 // is suitable if it has no violation, no deletion and no write of unknown outcome.
 func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State) error {
-	for i := range s.Answers {
-		shown := &s.Answers[i]
+	for i := range s.FinalReads {
+		shown := &s.FinalReads[i]
 		records := writes[cellID{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.ServedBy) })
-		unanswered := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unanswered })
+		unknown := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unknown })
 		mortal := slices.ContainsFunc(records, deletesOrExpires)
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || mortal || p.arg(&shown.body) == "" || violates(records, s) {
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || mortal || p.arg(&shown.body) == "" || violates(records, s) {
 			continue
 		}
 		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {
@@ -69,7 +69,7 @@ func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State
 }
 
 // asRecord returns the planted write as a history record that follows, and has observed, all other operations.
-func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Vector) history.Record {
+func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt.Vector) history.Record {
 	log := crdt.Origin{Region: other.ServedBy, Epoch: 1}
 	for o := range seen {
 		if o.Region == log.Region {
@@ -78,7 +78,7 @@ func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Ve
 	}
 	seen[log]++
 	other.Kind, other.Arg, other.Status = p.kind, json.RawMessage(p.arg(&shown.body)), http.StatusCreated
-	other.Answer = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
+	other.Response = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
 	other.Start, other.End = finalReadTime-2, finalReadTime-1
 	return other
 }
@@ -86,7 +86,7 @@ func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Ve
 // violates reports whether state s is inconsistent with records, which are the writes to one key.
 func violates(records []history.Record, s *State) bool {
 	of := *s
-	of.Answers = slices.DeleteFunc(slices.Clone(s.Answers), func(a Answer) bool { return a.Class != records[0].Class || a.Key != records[0].Key })
+	of.FinalReads = slices.DeleteFunc(slices.Clone(s.FinalReads), func(a FinalRead) bool { return a.Class != records[0].Class || a.Key != records[0].Key })
 	j, err := newChecker(&history.History{Records: records}, &of)
 	if err != nil {
 		return true

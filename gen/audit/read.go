@@ -76,7 +76,7 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 			return nil, err
 		}
 	}
-	if state.Answers, err = a.readKeys(ctx); err != nil {
+	if state.FinalReads, err = a.readKeys(ctx); err != nil {
 		return nil, err
 	}
 	state.To = time.Now()
@@ -152,12 +152,12 @@ func (a *stateReader) checkRunMarker() error {
 }
 
 // readKeys asks every region for every key of the history.
-func (a *stateReader) readKeys(ctx context.Context) ([]Answer, error) {
+func (a *stateReader) readKeys(ctx context.Context) ([]FinalRead, error) {
 	keys, err := a.keys()
 	if err != nil {
 		return nil, err
 	}
-	answers := make([]Answer, len(keys)*len(a.regions))
+	responses := make([]FinalRead, len(keys)*len(a.regions))
 	bar := progress.Start(a.Progress, "keys read", len(keys))
 	defer bar.End()
 	group, ctx := errgroup.WithContext(ctx)
@@ -168,7 +168,7 @@ func (a *stateReader) readKeys(ctx context.Context) ([]Answer, error) {
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				if answers[i*len(a.regions)+n], err = readKey(r, key); err != nil {
+				if responses[i*len(a.regions)+n], err = readKey(r, key); err != nil {
 					return err
 				}
 			}
@@ -176,7 +176,7 @@ func (a *stateReader) readKeys(ctx context.Context) ([]Answer, error) {
 			return nil
 		})
 	}
-	return answers, group.Wait()
+	return responses, group.Wait()
 }
 
 // keys returns the records that occur in the history, sorted.
@@ -195,18 +195,18 @@ func (a *stateReader) keys() ([]cellID, error) {
 }
 
 // readKey reads one record from r. For a handle it reads the local copy, which equals the owner's after convergence.
-func readKey(r history.Region, at cellID) (Answer, error) {
+func readKey(r history.Region, at cellID) (FinalRead, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
 		read = request.ReadHandleLocally(at.key)
 	}
 	var body bytes.Buffer
-	answer, err := r.Do(read, &body)
+	response, err := r.Do(read, &body)
 	if err != nil {
-		return Answer{}, fmt.Errorf("read from %s: %w", r.Name, err)
+		return FinalRead{}, fmt.Errorf("read from %s: %w", r.Name, err)
 	}
-	if answer.Status != http.StatusOK && answer.Status != http.StatusNotFound {
-		return Answer{}, fmt.Errorf("%s responds with %d to GET %s: look with `pangea status`", r.Name, answer.Status, read.Path)
+	if response.Status != http.StatusOK && response.Status != http.StatusNotFound {
+		return FinalRead{}, fmt.Errorf("%s responds with %d to GET %s: look with `pangea status`", r.Name, response.Status, read.Path)
 	}
-	return NewAnswer(r.Name, at.class, at.key, answer.Status, body.Bytes())
+	return NewFinalRead(r.Name, at.class, at.key, response.Status, body.Bytes())
 }

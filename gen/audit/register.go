@@ -9,7 +9,7 @@ func splitPut(all *cells, o *operation) {
 	all.cellFor(o, "").append(&write{operation: o, sets: true, value: string(o.Arg)})
 }
 
-func profileViews(a *answer) (map[string]cellView, error) {
+func profileViews(a *responseBody) (map[string]cellView, error) {
 	return map[string]cellView{"": {set: len(a.Value) > 0, value: string(a.Value)}}, nil
 }
 
@@ -27,7 +27,7 @@ func removesField(o *operation) bool {
 	return false
 }
 
-func fieldViews(a *answer) (map[string]cellView, error) {
+func fieldViews(a *responseBody) (map[string]cellView, error) {
 	views := map[string]cellView{}
 	for field, value := range fields(a.Value) {
 		views[field] = cellView{set: true, value: string(value)}

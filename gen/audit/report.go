@@ -25,14 +25,14 @@ type Report struct {
 
 // Property is one guarantee, with the counts of its checks and violations.
 type Property struct {
-	Name       string      `json:"name"`
-	Promise    string      `json:"promise"`
-	Unit       string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
-	Checked    int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
-	Unanswered int         `json:"unanswered"` // the number of checked operations of unknown outcome
-	Violated   int         `json:"violated"`
-	First      []Violation `json:"first,omitempty"`     // the first few violations
-	Undecided  []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
+	Name      string      `json:"name"`
+	Promise   string      `json:"promise"`
+	Unit      string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
+	Checked   int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
+	Unknown   int         `json:"unanswered"` // the number of checked operations of unknown outcome
+	Violated  int         `json:"violated"`
+	First     []Violation `json:"first,omitempty"`     // the first few violations
+	Undecided []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
 }
 
 // Violation describes one violation of a property and lists the operations that demonstrate it.
@@ -51,7 +51,7 @@ const (
 func (p *Property) count(o *operation) {
 	p.Checked++
 	if o.outcomeUnknown() {
-		p.Unanswered++
+		p.Unknown++
 	}
 }
 
@@ -105,7 +105,7 @@ func (r *Report) Print(out io.Writer) {
 	t.Style().Format.Header = text.FormatDefault
 	t.AppendHeader(table.Row{"property", "promise", "checked", "no response", "inconclusive", "violated"})
 	for _, p := range r.Properties {
-		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unanswered, len(p.Undecided), p.Violated})
+		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Undecided), p.Violated})
 	}
 	var right []table.ColumnConfig
 	for column := 3; column <= 6; column++ {

@@ -63,7 +63,7 @@ func (f *Finding) check(t testCase, random *rand.Rand) error {
 		random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
 		report, err := Check(&sc.history, &sc.state, nil)
 		if err != nil {
-			return fmt.Errorf("%s -> %s: %w", t.lines[t.variedLine].request, t.answer, err)
+			return fmt.Errorf("%s -> %s: %w", t.lines[t.variedLine].request, t.response, err)
 		}
 		f.add(t.breaks, report)
 	}

@@ -65,7 +65,7 @@ end tags -> ` + shown)[0].build()
 		}
 		delete(sc.state.Ledgers, "ap")
 		sc.state.Regions = []string{"us", "eu"}
-		sc.state.Answers = slices.DeleteFunc(sc.state.Answers, func(a Answer) bool { return a.Region == "ap" })
+		sc.state.FinalReads = slices.DeleteFunc(sc.state.FinalReads, func(a FinalRead) bool { return a.Region == "ap" })
 		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != want {
 			t.Errorf("the others show %s: %v, violations %+v, want some: %t", shown, err, report, want)
 		}
@@ -95,7 +95,7 @@ end handle -> {"claimant":"ann"}`
 	}
 	for _, class := range workload.Classes() {
 		unfit := sc.state
-		unfit.byKey, unfit.Answers = nil, slices.DeleteFunc(slices.Clone(unfit.Answers), func(a Answer) bool { return a.Class == class })
+		unfit.byKey, unfit.FinalReads = nil, slices.DeleteFunc(slices.Clone(unfit.FinalReads), func(a FinalRead) bool { return a.Class == class })
 		if err := CheckPlanted(&sc.history, &unfit); err == nil || !strings.Contains(err.Error(), "no key is fit") {
 			t.Errorf("no region shows a %v: got %v, want that said", class, err)
 		}

@@ -57,7 +57,7 @@ func TestCheck_KeepsEntriesThatPeersHaveShown(t *testing.T) {
 
 // A region that lost its disks may begin a log, and go on with one that it had begun before.
 func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
-	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, ServedBy: "us", Answer: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
+	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, ServedBy: "us", Response: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
 	ops, err := parseHistory(&history.History{Records: records})
 	if want := (entryID{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].logHead != want {
 		t.Errorf("the write is at %v, %v", ops, err)
@@ -100,7 +100,7 @@ func TestCheck_PermitsRolledBackWrites(t *testing.T) {
 		for _, lost := range []bool{true, false} {
 			state := &State{
 				Regions: []string{"us"}, Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return lost },
-				Answers: []Answer{{Region: "us", Class: workload.Counter, Key: "a", body: answer{Value: json.RawMessage("2")}}},
+				FinalReads: []FinalRead{{Region: "us", Class: workload.Counter, Key: "a", body: responseBody{Value: json.RawMessage("2")}}},
 			}
 			j := read(t, strings.Replace(lines, "%s", ack, 1), state)
 			j.checkFinalState()

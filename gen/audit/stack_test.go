@@ -102,7 +102,7 @@ func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	i := slices.IndexFunc(h.Records, func(r history.Record) bool { return r.Kind == workload.Incr && r.Outcome == measure.OK })
 	more := 200 // more than the writes of unknown outcome
 	for _, r := range h.Records {
-		if r.Kind != workload.Read && r.Outcome == measure.Unanswered {
+		if r.Kind != workload.Read && r.Outcome == measure.Unknown {
 			more += max(1, len(r.Lines))
 		}
 	}
@@ -128,9 +128,9 @@ func increment(t *testing.T, s *stack.Stack, key string) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	answer, err := c.Do(client.Request{Method: http.MethodPost, Path: "/counter/" + key + "/incr"}, nil)
-	if err != nil || answer.Status != http.StatusOK {
-		t.Fatalf("increment %s: %d, %v", key, answer.Status, err)
+	response, err := c.Do(client.Request{Method: http.MethodPost, Path: "/counter/" + key + "/incr"}, nil)
+	if err != nil || response.Status != http.StatusOK {
+		t.Fatalf("increment %s: %d, %v", key, response.Status, err)
 	}
 }
 

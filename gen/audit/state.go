@@ -22,11 +22,11 @@ const AnySkew = 24 * time.Hour
 
 // State is the final state of the regions after they have converged.
 type State struct {
-	Regions []string
-	Vector  crdt.Vector // the version vector that all regions have applied
-	Answers []Answer    // one read of each record of the history from each region
-	Ledgers history.Ledgers
-	Epochs  map[string]uint32 // the current epoch of each region
+	Regions    []string
+	Vector     crdt.Vector // the version vector that all regions have applied
+	FinalReads []FinalRead // one read of each record of the history from each region
+	Ledgers    history.Ledgers
+	Epochs     map[string]uint32 // the current epoch of each region
 
 	// Lost reports whether a log may have been truncated by the loss of its region's disks, the only permitted cause of
 	// a lost write. If Lost is nil, this is inferred from the ledgers.
@@ -52,21 +52,21 @@ type State struct {
 	// history.
 	Skew time.Duration
 
-	byKey map[cellID][]*Answer
+	byKey map[cellID][]*FinalRead
 }
 
 // FinalRead is a region's response to a read of one record after the run.
-type Answer struct {
+type FinalRead struct {
 	Region string
 	Class  workload.Class
 	Key    string
 	Status int
-	body   answer
+	body   responseBody
 }
 
 // NewFinalRead parses the response of a region to a read of the given record.
-func NewAnswer(region string, class workload.Class, key string, status int, body []byte) (Answer, error) {
-	a := Answer{Region: region, Class: class, Key: key, Status: status}
+func NewFinalRead(region string, class workload.Class, key string, status int, body []byte) (FinalRead, error) {
+	a := FinalRead{Region: region, Class: class, Key: key, Status: status}
 	if err := json.Unmarshal(body, &a.body); err != nil {
 		return a, fmt.Errorf("response of %s about %v %s: %w: %.200s", region, class, key, err, body)
 	}
@@ -76,9 +76,9 @@ func NewAnswer(region string, class workload.Class, key string, status int, body
 // describeRecord formats the final value of a record in each region.
 func (s *State) describeRecord(class workload.Class, key string) string {
 	if s.byKey == nil {
-		s.byKey = map[cellID][]*Answer{}
-		for i := range s.Answers {
-			a := &s.Answers[i]
+		s.byKey = map[cellID][]*FinalRead{}
+		for i := range s.FinalReads {
+			a := &s.FinalReads[i]
 			at := cellID{a.Class, a.Key, ""}
 			s.byKey[at] = append(s.byKey[at], a)
 		}
@@ -90,7 +90,7 @@ func (s *State) describeRecord(class workload.Class, key string) string {
 	return strings.Join(parts, " ")
 }
 
-func (a *Answer) text() string {
+func (a *FinalRead) text() string {
 	if a.Status == http.StatusNotFound {
 		return "nothing"
 	}

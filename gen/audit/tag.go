@@ -14,7 +14,7 @@ func splitTag(all *cells, o *operation) {
 func removesTag(o *operation) bool { return o.Kind == workload.Remove }
 
 // memberViews returns a view for each tag of a set, or each word of a text, that response a shows.
-func memberViews(a *answer) (map[string]cellView, error) {
+func memberViews(a *responseBody) (map[string]cellView, error) {
 	views := map[string]cellView{}
 	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
 		if views[member].set {

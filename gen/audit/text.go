@@ -54,8 +54,8 @@ func (j *checker) showsVersion(o *operation) bool {
 // wordPositions returns the position of each word in the final texts, counted from 1.
 func (s *State) wordPositions() map[cellID]int {
 	order := map[cellID]int{}
-	for i := range s.Answers {
-		if a := &s.Answers[i]; a.Class == workload.Text {
+	for i := range s.FinalReads {
+		if a := &s.FinalReads[i]; a.Class == workload.Text {
 			for n, word := range workload.Words(a.body.Text) {
 				order[cellID{a.Class, a.Key, word}] = n + 1
 			}

@@ -32,7 +32,7 @@ type mismatch struct {
 }
 
 // check checks response a for the record key.
-func (all *cells) check(key cellID, a *answer, s observation) *mismatch {
+func (all *cells) check(key cellID, a *responseBody, s observation) *mismatch {
 	if m := all.mortals[key]; m != nil {
 		return m.check(all.members[key], a, s)
 	}
@@ -41,7 +41,7 @@ func (all *cells) check(key cellID, a *answer, s observation) *mismatch {
 
 // checkCells checks every cell of a record, including those absent from response a. A mismatch that is marked as
 // premature is returned only if there is no other.
-func checkCells(rules rules, members []*cell, a *answer, s observation) (worst *mismatch) {
+func checkCells(rules rules, members []*cell, a *responseBody, s observation) (worst *mismatch) {
 	views, err := rules.views(a)
 	if err != nil {
 		return &mismatch{text: err.Error()}

@@ -23,15 +23,15 @@ var exampleHistories string // the example histories; the head of the file expla
 
 // exampleLine is one line of an example history: a request and its alternative responses.
 type exampleLine struct {
-	request string
-	answers []variant
+	request  string
+	variants []variant
 }
 
 // variant is one alternative response, which is either correct or has a planted fault.
 type variant struct {
-	answer string
-	fault  string   // a description of the fault; "" for a correct response
-	breaks []string // the names of the properties that must report the fault
+	response string
+	fault    string   // a description of the fault; "" for a correct response
+	breaks   []string // the names of the properties that must report the fault
 }
 
 // testCase is an example history in which one line has a chosen variant and all other lines have their first.
@@ -47,21 +47,21 @@ func parseTestCases(text string) (all []testCase) {
 		var story []exampleLine
 		for text := range strings.Lines(block) {
 			text, note, _ := strings.Cut(strings.TrimSpace(text), " // ")
-			asked, answer, _ := strings.Cut(text, " -> ")
+			asked, response, _ := strings.Cut(text, " -> ")
 			if text == "" || text[0] == '#' {
 				continue
 			}
 			if asked != "or" && asked != "not" {
 				story = append(story, exampleLine{request: asked})
 			}
-			v, last := variant{answer: answer}, &story[len(story)-1]
+			v, last := variant{response: response}, &story[len(story)-1]
 			if breaks, fault, wrong := strings.Cut(note, ": "); wrong {
 				v.fault, v.breaks = fault, strings.Split(breaks, ", ")
 			}
-			last.answers = append(last.answers, v)
+			last.variants = append(last.variants, v)
 		}
 		for i, l := range story {
-			for n, v := range l.answers {
+			for n, v := range l.variants {
 				if n > 0 || i == 0 { // the history with only first variants is added once
 					all = append(all, testCase{story, i, v})
 				}
@@ -82,9 +82,9 @@ func (t testCase) build() (*fixture, error) {
 	sc := &fixture{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
 	sc.state.From, sc.state.To = time.Time{}.Add(exampleEnd), time.Time{}.Add(exampleEnd)
 	for i, l := range t.lines {
-		answer := l.answers[0].answer
+		response := l.variants[0].response
 		if i == t.variedLine {
-			answer = t.answer
+			response = t.response
 		}
 		words := append(strings.SplitN(l.request, " ", 5), "", "", "")
 		do := sc.addOperation
@@ -96,8 +96,8 @@ func (t testCase) build() (*fixture, error) {
 		case "reserved":
 			do = func(_ []string, names string) error { sc.state.Reserved = strings.Fields(names); return nil }
 		}
-		if err := do(words, answer); err != nil {
-			return nil, fmt.Errorf("%s -> %s: %w", l.request, answer, err)
+		if err := do(words, response); err != nil {
+			return nil, fmt.Errorf("%s -> %s: %w", l.request, response, err)
 		}
 	}
 	return sc, nil
@@ -107,10 +107,10 @@ func (t testCase) build() (*fixture, error) {
 const exampleEnd = 1000
 
 // addOperation appends an operation that starts after the previous one has ended.
-func (sc *fixture) addOperation(words []string, answer string) error {
+func (sc *fixture) addOperation(words []string, response string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
-		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unanswered,
+		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unknown,
 	}
 	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), parseKindAndHeaders(&r, words[3])); err != nil {
 		return err
@@ -128,8 +128,8 @@ func (sc *fixture) addOperation(words []string, answer string) error {
 		_ = json.Unmarshal(r.Arg, &edit) // only text edits have this member; a profile need not be an object
 		r.DeletedText = edit.Taken
 	}
-	if answer != "" {
-		if err := sc.tell(&r, answer); err != nil {
+	if response != "" {
+		if err := sc.tell(&r, response); err != nil {
 			return err
 		}
 	}
@@ -185,12 +185,12 @@ func (sc *fixture) tell(r *history.Record, text string) error {
 		return err
 	}
 	sc.state.Vector.Join(seen)
-	r.Answer = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
+	r.Response = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
 	if r.Kind == workload.Read && r.Lines != nil { // every line of an atomic read carries the vector
 		lines := strings.ReplaceAll(" "+body, " {", fmt.Sprintf(`,{"version_vector":%q,`, vector))
-		r.Answer = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
+		r.Response = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
 	}
-	r.Status = statusOf(r.Answer)
+	r.Status = statusOf(r.Response)
 	r.Outcome = measure.OutcomeOf(r.Kind, r.Status, nil)
 	if r.Kind == workload.Read || r.Outcome != measure.OK || seen[crdt.Origin{Region: r.ServedBy, Epoch: 1}] == 0 {
 		return nil
@@ -216,17 +216,17 @@ func (sc *fixture) addFinalReads(words []string, text string) error {
 	if err := class.UnmarshalText([]byte(words[1])); err != nil {
 		return err
 	}
-	answers := json.NewDecoder(strings.NewReader(text))
+	responses := json.NewDecoder(strings.NewReader(text))
 	var body json.RawMessage
 	for _, name := range sc.state.Regions {
-		if err := answers.Decode(&body); err != nil && !errors.Is(err, io.EOF) {
+		if err := responses.Decode(&body); err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
-		a, err := NewAnswer(name, class, "a", statusOf(body), body)
+		a, err := NewFinalRead(name, class, "a", statusOf(body), body)
 		if err != nil {
 			return err
 		}
-		sc.state.Answers = append(sc.state.Answers, a)
+		sc.state.FinalReads = append(sc.state.FinalReads, a)
 	}
 	return nil
 }

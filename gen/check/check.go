@@ -111,9 +111,9 @@ func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, ke
 }
 
 func readCounter(c *client.Client, key string) (int64, error) {
-	answer, err := c.Call(request.Read("counter", key))
+	response, err := c.Call(request.Read("counter", key))
 	if err != nil {
 		return 0, err
 	}
-	return strconv.ParseInt(string(answer.Value), 10, 64)
+	return strconv.ParseInt(string(response.Value), 10, 64)
 }

@@ -79,7 +79,7 @@ func (r *Report) Print(out io.Writer) {
 	sum := r.Tally.Sum()
 	low, high := sum.Interval()
 	fmt.Fprintf(out, "acknowledged: %d counter writes, +%d -%d\n", r.Tally.Acknowledged, sum.Incr, sum.Decr)
-	fmt.Fprintf(out, "unknown:      %d counter writes, +%d -%d\n", r.Tally.Unanswered, sum.UnansweredIncrs, sum.UnansweredDecrs)
+	fmt.Fprintf(out, "unknown:      %d counter writes, +%d -%d\n", r.Tally.UnknownOutcome, sum.UnknownIncrs, sum.UnknownDecrs)
 	fmt.Fprintf(out, "checked:      %d counters in %d regions in %.1f s; their sum must lie in [%d, %d]\n",
 		r.Checked, r.Regions, r.Elapsed.Seconds(), low, high)
 	unreachable, rest := splitUnreachable(r.Wrong)

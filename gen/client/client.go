@@ -24,7 +24,7 @@ var ErrNotSent = errors.New("not sent")
 type Request = request.Request
 
 // Response holds the status and the relevant headers of an HTTP response.
-type Answer struct {
+type Response struct {
 	Status   int
 	ServedBy string // region named in the X-Served-By header
 	Repeated bool   // whether a router retried the request; the earlier attempt may have taken effect
@@ -70,50 +70,50 @@ func NewWithCredentials(base string, timeout time.Duration, tool trust.ToolAcces
 
 // Do sends req and waits for the response. It copies the response body to body, unless that is nil. It takes no
 // context, because a run must learn the outcome of every request in flight when it ends.
-func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
+func (c *Client) Do(req Request, body *bytes.Buffer) (Response, error) {
 	deadline := time.Now().Add(c.timeout)
 	conn, err := c.acquire(deadline)
 	if err != nil {
-		return Answer{}, fmt.Errorf("%w: %w", ErrNotSent, err)
+		return Response{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
-	answer, keep, err := conn.roundTrip(c.host, req, body, deadline)
+	response, keep, err := conn.roundTrip(c.host, req, body, deadline)
 	if err != nil {
 		conn.Close()
 		c.Close()
-		return Answer{}, fmt.Errorf("%s %s: %w", req.Method, req.Path, err)
+		return Response{}, fmt.Errorf("%s %s: %w", req.Method, req.Path, err)
 	}
 	if keep {
 		c.release(conn)
 	} else {
 		conn.Close()
 	}
-	return answer, nil
+	return response, nil
 }
 
 // Call sends r and parses the response. An error response is returned as a *request.Problem.
-func (c *Client) Call(r Request) (request.Answer, error) {
+func (c *Client) Call(r Request) (request.Response, error) {
 	var body bytes.Buffer
-	answer, err := c.Do(r, &body)
+	response, err := c.Do(r, &body)
 	if err != nil {
-		return request.Answer{}, err
+		return request.Response{}, err
 	}
-	return r.ParseBody(answer.Status, body.Bytes())
+	return r.ParseBody(response.Status, body.Bytes())
 }
 
 // Get fetches a JSON document, such as /status, and decodes it into the given value.
 func (c *Client) Get(path string, into any) error {
 	var body bytes.Buffer
 	page := Request{Method: http.MethodGet, Path: path}
-	answer, err := c.Do(page, &body)
+	response, err := c.Do(page, &body)
 	if err != nil && !errors.Is(err, ErrNotSent) { // retry once: a server restart may have closed the idle connection
 		body.Reset()
-		answer, err = c.Do(page, &body)
+		response, err = c.Do(page, &body)
 	}
 	if err != nil {
 		return err
 	}
-	if answer.Status != http.StatusOK {
-		return fmt.Errorf("GET %s returned %d: %.200s", path, answer.Status, bytes.TrimSpace(body.Bytes()))
+	if response.Status != http.StatusOK {
+		return fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, bytes.TrimSpace(body.Bytes()))
 	}
 	if err := json.Unmarshal(body.Bytes(), into); err != nil {
 		return fmt.Errorf("read the response to GET %s: %w", path, err)

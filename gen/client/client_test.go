@@ -61,12 +61,12 @@ func TestClient_SendsWhatWasAskedOnOneConnection(t *testing.T) {
 		{Request{Method: "PUT", Path: "/profile/a", Ack: "peer"}, `PUT /profile/a application/json peer ""`},
 	} {
 		var body bytes.Buffer
-		answer, err := c.Do(test.req, &body)
+		response, err := c.Do(test.req, &body)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := (Answer{Status: 201, ServedBy: "eu"}); answer != want || body.String() != test.want {
-			t.Errorf("got %+v %q, want %+v %q", answer, body.String(), want, test.want)
+		if want := (Response{Status: 201, ServedBy: "eu"}); response != want || body.String() != test.want {
+			t.Errorf("got %+v %q, want %+v %q", response, body.String(), want, test.want)
 		}
 	}
 	if got := connections.Load(); got != 1 {
@@ -74,7 +74,7 @@ func TestClient_SendsWhatWasAskedOnOneConnection(t *testing.T) {
 	}
 }
 
-func TestClient_ReadsChunkedAnswers(t *testing.T) {
+func TestClient_ReadsChunkedResponses(t *testing.T) {
 	long := strings.Repeat("0123456789", 1000)
 	c, connections := start(t, 5*time.Second, func(w http.ResponseWriter, _ *http.Request) {
 		for half := range strings.SplitSeq(long[:5000]+"|"+long[5000:], "|") {
@@ -99,8 +99,8 @@ func TestClient_ReadsLongHeads(t *testing.T) {
 		w.Header().Set("X-Version-Vector", strings.Repeat("us=1.2,", 2000))
 		w.Header().Set("X-Served-By", "us")
 	})
-	if answer, err := c.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || answer.ServedBy != "us" {
-		t.Errorf("got %+v, %v", answer, err)
+	if response, err := c.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || response.ServedBy != "us" {
+		t.Errorf("got %+v, %v", response, err)
 	}
 }
 

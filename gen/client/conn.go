@@ -17,7 +17,7 @@ import (
 )
 
 // maxResponseHeaderBytes limits a response's status line and headers, which may include a long version vector.
-const maxAnswerHead = 16 << 10
+const maxResponseHeaderBytes = 16 << 10
 
 // conn is one connection, used by one request at a time.
 type conn struct {
@@ -25,7 +25,7 @@ type conn struct {
 	token     string // Authorization header; "" without TLS
 	in        *bufio.Reader
 	out       []byte            // the request being written, reused
-	answer    fasthttp.Response // latest response, reused between requests
+	response  fasthttp.Response // latest response, reused between requests
 	servedBy  string            // X-Served-By of the latest response, cached to avoid an allocation
 	idleSince time.Time
 }
@@ -40,29 +40,29 @@ func dial(tool trust.ToolAccess, host string, deadline time.Time) (*conn, error)
 	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext, as to a process that has not migrated to TLS yet
 		tool.Authorization = ""
 	}
-	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxAnswerHead)}, nil
+	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil
 }
 
 // roundTrip sends the request in one write and reads the response. It reports
 // whether the connection can carry another request.
-func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline time.Time) (Answer, bool, error) {
+func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline time.Time) (Response, bool, error) {
 	if err := c.SetDeadline(deadline); err != nil {
-		return Answer{}, false, fmt.Errorf("set deadline: %w", err)
+		return Response{}, false, fmt.Errorf("set deadline: %w", err)
 	}
 	c.out = appendRequest(c.out[:0], host, c.token, req)
 	if _, err := c.Write(c.out); err != nil {
-		return Answer{}, false, fmt.Errorf("write request: %w", err)
+		return Response{}, false, fmt.Errorf("write request: %w", err)
 	}
-	if err := c.answer.Read(c.in); err != nil {
-		return Answer{}, false, fmt.Errorf("read response: %w", err)
+	if err := c.response.Read(c.in); err != nil {
+		return Response{}, false, fmt.Errorf("read response: %w", err)
 	}
 	if body != nil {
-		body.Write(c.answer.Body())
+		body.Write(c.response.Body())
 	}
-	if by := c.answer.Header.Peek("X-Served-By"); string(by) != c.servedBy {
+	if by := c.response.Header.Peek("X-Served-By"); string(by) != c.servedBy {
 		c.servedBy = string(by)
 	}
-	return Answer{Status: c.answer.StatusCode(), ServedBy: c.servedBy, Repeated: c.answer.Header.Peek("X-Repeated") != nil}, !c.answer.ConnectionClose(), nil
+	return Response{Status: c.response.StatusCode(), ServedBy: c.servedBy, Repeated: c.response.Header.Peek("X-Repeated") != nil}, !c.response.ConnectionClose(), nil
 }
 
 func appendRequest(b []byte, host, authorization string, req Request) []byte {

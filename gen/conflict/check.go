@@ -108,14 +108,14 @@ func (c *Runner) checkPair(s SentPair) (Verdict, error) {
 // read sends r to a region and returns the response body, or nil if the key is absent.
 func (c *Runner) read(region int, r request.Request) ([]byte, error) {
 	var body bytes.Buffer
-	answer, err := c.clients[region].Do(r, &body)
+	response, err := c.clients[region].Do(r, &body)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read from %s: %w", c.cfg.Regions[region].Name, err)
-	case answer.Status == http.StatusNotFound:
+	case response.Status == http.StatusNotFound:
 		return nil, nil
-	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s responded %d to GET %s: %s", c.cfg.Regions[region].Name, answer.Status, r.Path, bytes.TrimSpace(body.Bytes()))
+	case response.Status != http.StatusOK:
+		return nil, fmt.Errorf("%s responded %d to GET %s: %s", c.cfg.Regions[region].Name, response.Status, r.Path, bytes.TrimSpace(body.Bytes()))
 	}
 	return body.Bytes(), nil
 }

@@ -54,7 +54,7 @@ type content struct {
 
 // decode finds the smallest subset of p's writes that explains the response body of a read. It fails if no subset does.
 func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
-	var a request.Answer
+	var a request.Response
 	if len(body) > 0 { // an empty body means that the key is absent
 		if err := json.Unmarshal(body, &a); err != nil {
 			return content{}, fmt.Errorf("decode %s: %w", body, err)

@@ -75,9 +75,9 @@ func (c *Runner) write(s *SentPair, side int, seen string) (vector string) {
 	request.MinVector = seen
 	var body bytes.Buffer
 	s.Sent[side] = time.Now()
-	answer, err := c.clients[s.Pair.Sides[side].Region].Do(request, &body)
+	response, err := c.clients[s.Pair.Sides[side].Region].Do(request, &body)
 	s.Done[side] = time.Now()
-	s.Outcome[side] = measure.OutcomeOf(kind, answer.Status, err)
+	s.Outcome[side] = measure.OutcomeOf(kind, response.Status, err)
 	var told struct {
 		Vector string `json:"version_vector"`
 	}

@@ -44,7 +44,7 @@ func call(i uint64, body string) *Call {
 	c := &Call{
 		Sample: measure.Sample{
 			Op:  workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", Amount: 3, Request: request.Add("g7-1", 3)},
-			Due: at(i), Sent: at(i + 1), Done: at(i + 3), Answer: client.Answer{Status: 200, ServedBy: "us"},
+			Due: at(i), Sent: at(i + 1), Done: at(i + 3), Response: client.Response{Status: 200, ServedBy: "us"},
 		},
 		Session: 4, Target: "eu", Body: []byte(body),
 	}
@@ -69,10 +69,10 @@ func record(t *testing.T, dir string, calls ...*Call) {
 func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "run")
 	lost := call(2, "")
-	lost.Answer, lost.Err = client.Answer{}, errors.New(`read "answer": timeout`)
+	lost.Response, lost.Err = client.Response{}, errors.New(`read "answer": timeout`)
 	lost.Op.Request.Expires, lost.Op.Request.IfMatch = "never", true
 	page := call(3, "<html>\nno JSON")
-	page.Answer.Status = 502
+	page.Response.Status = 502
 	release := call(4, "")
 	release.Op = workload.Op{Index: 4, Class: workload.Handle, Kind: workload.Release, Key: "g7-1", Claimant: "user:1", Request: request.Release("g7-1", "user:1")}
 	record(t, dir, call(1, `{"key":"g7-1","value":5,"version_vector":"us=3"}`+"\n"), lost, page, release)
@@ -83,13 +83,13 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	const ms = int64(time.Millisecond)
 	one := Record{
 		Index: 1, Session: 4, Target: "eu", Class: workload.Counter, Key: "g7-1", Kind: workload.Incr, Arg: json.RawMessage(`{"by":3}`), MinVector: "us=2", Ack: "peer",
-		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200, Answer: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
+		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200, Response: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
 	}
 	two, three := one, one
 	two.Index, two.Start, two.End, two.Expires, two.IfMatch = 2, 3*ms, 5*ms, "never", true
-	two.Outcome, two.ServedBy, two.Status, two.Answer, two.Error = measure.Unanswered, "", 0, nil, `read "answer": timeout`
+	two.Outcome, two.ServedBy, two.Status, two.Response, two.Error = measure.Unknown, "", 0, nil, `read "answer": timeout`
 	three.Index, three.Start, three.End = 3, 4*ms, 6*ms
-	three.Outcome, three.Status, three.Answer = measure.Unanswered, 502, json.RawMessage(`"<html>\nno JSON"`)
+	three.Outcome, three.Status, three.Response = measure.Unknown, 502, json.RawMessage(`"<html>\nno JSON"`)
 	four := Record{
 		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, Arg: json.RawMessage(`{"claimant":"user:1"}`),
 		Start: 5 * ms, End: 7 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200,
@@ -241,7 +241,7 @@ func TestWriter_CountsOnlyWhatIsOnTheDisk(t *testing.T) {
 func TestWriter_LatenciesAreAnIntervalLog(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "run")
 	failed := call(9, `{}`)
-	failed.Answer.Status = 503
+	failed.Response.Status = 503
 	reading := call(3, `{}`)
 	reading.Op.Kind = workload.Read
 	record(t, dir, call(1, `{}`), call(2, `{}`), reading, failed)

@@ -46,7 +46,7 @@ func tag(op *workload.Op) string {
 }
 
 func (l *latencies) add(c *Call) {
-	if measure.OutcomeOf(c.Op.Kind, c.Answer.Status, c.Err) != measure.OK {
+	if measure.OutcomeOf(c.Op.Kind, c.Response.Status, c.Err) != measure.OK {
 		return
 	}
 	name := tag(&c.Op)

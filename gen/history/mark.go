@@ -82,7 +82,7 @@ func openBooks(regions []Region, prefix string) error {
 
 // ReadRunMarker returns the run ID that r stores under the key prefix, or "" if there is none.
 func ReadRunMarker(r Region, prefix string) (run string, err error) {
-	answer, err := r.Call(request.Read("profile", markerKey(prefix)))
+	response, err := r.Call(request.Read("profile", markerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}
@@ -90,8 +90,8 @@ func ReadRunMarker(r Region, prefix string) (run string, err error) {
 		return "", fmt.Errorf("read the mark of a run from %s: %w: look with `pangea status`", r.Name, err)
 	}
 	var found runMarker
-	if err := json.Unmarshal(answer.Value, &found); err != nil || found.Run == "" {
-		return "", fmt.Errorf("read the mark of a run: %s shows %s", r.Name, answer.Value)
+	if err := json.Unmarshal(response.Value, &found); err != nil || found.Run == "" {
+		return "", fmt.Errorf("read the mark of a run: %s shows %s", r.Name, response.Value)
 	}
 	return found.Run, nil
 }

@@ -41,7 +41,7 @@ type Record struct {
 	ServedBy string          `json:"by,omitempty"` // region that served the request
 	Status   int             `json:"status,omitempty"`
 	Repeated bool            `json:"repeated,omitempty"` // whether a router had already tried another region
-	Answer   json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
+	Response json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
 	Error    string          `json:"error,omitempty"`    // transport error, if there was no response
 }
 
@@ -69,8 +69,8 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 	b = appendHeaders(b, &c.Op)
 	b = strconv.AppendInt(append(b, `,"start":`...), start, 10)
 	b = strconv.AppendInt(append(b, `,"end":`...), end, 10)
-	b = appendText(append(b, `,"outcome":`...), measure.OutcomeOf(c.Op.Kind, c.Answer.Status, c.Err).String())
-	return append(appendAnswer(b, c), '}', '\n')
+	b = appendText(append(b, `,"outcome":`...), measure.OutcomeOf(c.Op.Kind, c.Response.Status, c.Err).String())
+	return append(appendResponse(b, c), '}', '\n')
 }
 
 func appendHeaders(b []byte, op *workload.Op) []byte {
@@ -89,13 +89,13 @@ func appendHeaders(b []byte, op *workload.Op) []byte {
 	return b
 }
 
-func appendAnswer(b []byte, c *Call) []byte {
+func appendResponse(b []byte, c *Call) []byte {
 	if c.Err != nil {
 		return appendText(append(b, `,"error":`...), c.Err.Error())
 	}
-	b = appendText(append(b, `,"by":`...), c.Answer.ServedBy)
-	b = strconv.AppendInt(append(b, `,"status":`...), int64(c.Answer.Status), 10)
-	if c.Answer.Repeated {
+	b = appendText(append(b, `,"by":`...), c.Response.ServedBy)
+	b = strconv.AppendInt(append(b, `,"status":`...), int64(c.Response.Status), 10)
+	if c.Response.Repeated {
 		b = append(b, `,"repeated":true`...)
 	}
 	body := bytes.TrimSpace(c.Body)

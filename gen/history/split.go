@@ -14,7 +14,7 @@ func (r *Record) Split() ([]Record, error) {
 	if r.Lines == nil {
 		return []Record{*r}, nil
 	}
-	answers, err := r.answers()
+	responses, err := r.lineResponses()
 	if err != nil {
 		return nil, err
 	}
@@ -26,28 +26,28 @@ func (r *Record) Split() ([]Record, error) {
 		if p.Class, p.Kind, p.Arg, err = l.AsSingleOp(); err != nil {
 			return nil, fmt.Errorf("its line %d: %w", i+1, err)
 		}
-		if answers != nil {
-			p.setReadResponse(answers[i])
+		if responses != nil {
+			p.setReadResponse(responses[i])
 		}
 	}
 	return parts, nil
 }
 
 // lineResponses returns the response to each line of a successful multi-record read, and nil for any other operation.
-func (r *Record) answers() ([]json.RawMessage, error) {
+func (r *Record) lineResponses() ([]json.RawMessage, error) {
 	if r.Kind != workload.Read || r.Outcome != measure.OK {
 		return nil, nil
 	}
-	var answer struct{ Lines []json.RawMessage }
-	if json.Unmarshal(r.Answer, &answer) != nil || len(answer.Lines) != len(r.Lines) {
-		return nil, fmt.Errorf("its response does not have %d lines: %.200s", len(r.Lines), r.Answer)
+	var response struct{ Lines []json.RawMessage }
+	if json.Unmarshal(r.Response, &response) != nil || len(response.Lines) != len(r.Lines) {
+		return nil, fmt.Errorf("its response does not have %d lines: %.200s", len(r.Lines), r.Response)
 	}
-	return answer.Lines, nil
+	return response.Lines, nil
 }
 
 // setReadResponse sets the response, status and outcome of r from one line of a multi-record read.
 func (r *Record) setReadResponse(line json.RawMessage) {
 	said := struct{ Status int }{r.Status}
 	_ = json.Unmarshal(line, &said) // the checker reports a malformed line later
-	r.Answer, r.Status, r.Outcome = line, said.Status, measure.OutcomeOf(r.Kind, said.Status, nil)
+	r.Response, r.Status, r.Outcome = line, said.Status, measure.OutcomeOf(r.Kind, said.Status, nil)
 }

@@ -17,14 +17,14 @@ const (
 )
 
 // Request is the input of an operation on a handle.
-type Question struct {
+type Request struct {
 	Kind     Kind
 	Claimant string
 }
 
 // Response is the output of an operation on a handle. Status is 0 if there was no response, or if the response leaves
 // the outcome unknown.
-type Answer struct {
+type Response struct {
 	Status int
 	Holder string // holder of the handle according to the response
 }
@@ -36,13 +36,13 @@ const NeverReturns = math.MaxInt64 / 2
 // Model is the sequential specification of one handle. Its state is the holder, or "" if the handle is free.
 var Model = porcupine.Model{
 	Init:              func() any { return "" },
-	Step:              func(state, in, out any) (bool, any) { return step(state.(string), in.(Question), out.(Answer)) },
+	Step:              func(state, in, out any) (bool, any) { return step(state.(string), in.(Request), out.(Response)) },
 	DescribeOperation: func(in, out any) string { return fmt.Sprintf("%+v -> %+v", in, out) },
 }
 
 // step reports whether a is a valid response to q when holder has the handle, and returns the holder afterwards. A
 // request without a response always takes effect, but may be linearized after all other operations.
-func step(holder string, q Question, a Answer) (bool, string) {
+func step(holder string, q Request, a Response) (bool, string) {
 	after, status := holder, 409
 	switch {
 	case holder == "" && q.Kind == Claim:

@@ -10,7 +10,7 @@ import (
 func TestModel_TellsHistoriesApart(t *testing.T) {
 	t.Parallel()
 	op := func(from, to int64, kind Kind, claimant string, status int, holder string) porcupine.Operation {
-		return porcupine.Operation{Input: Question{kind, claimant}, Output: Answer{status, holder}, Call: from, Return: to}
+		return porcupine.Operation{Input: Request{kind, claimant}, Output: Response{status, holder}, Call: from, Return: to}
 	}
 	for name, c := range map[string]struct {
 		want    bool

@@ -29,13 +29,13 @@ const (
 // A sweep is a beam search for a linearization. It processes a history in time order, and keeps some of the orders that
 // are valid so far.
 type sweep struct {
-	running    [64]*porcupine.Operation // operations that have been called and will return later
-	unanswered map[Question]int         // calls so far of each request that never gets a response
-	orders     orders
+	running [64]*porcupine.Operation // operations that have been called and will return later
+	pending map[Request]int          // calls so far of each request that never gets a response
+	orders  orders
 }
 
 // orders maps each position to the shortest list of pending requests that must take effect to reach it.
-type orders map[position][]Question
+type orders map[position][]Request
 
 // A position is the state at the end of a partial linearization.
 type position struct {
@@ -50,15 +50,15 @@ func (p position) compare(q position) int {
 // findOrder reports whether a sweep finds a linearization of history. False is inconclusive: the search is incomplete,
 // and gives up if more than 64 completed operations overlap.
 func findOrder(history []porcupine.Operation, deadline time.Time) bool {
-	s := sweep{unanswered: map[Question]int{}, orders: orders{{}: nil}}
+	s := sweep{pending: map[Request]int{}, orders: orders{{}: nil}}
 	for _, e := range events(history) {
 		switch free := slices.Index(s.running[:], nil); {
 		case e.op.Return < e.op.Call:
 			return false
 		case e.returns:
 			s.handleReturn(slices.Index(s.running[:], e.op), deadline)
-		case unanswered(e.op):
-			s.unanswered[e.op.Input.(Question)]++
+		case isPending(e.op):
+			s.pending[e.op.Input.(Request)]++
 		case free < 0:
 			return false
 		default:
@@ -68,8 +68,8 @@ func findOrder(history []porcupine.Operation, deadline time.Time) bool {
 	return len(s.orders) > 0
 }
 
-func unanswered(op *porcupine.Operation) bool {
-	return op.Output.(Answer).Status == 0 && op.Return == NeverReturns
+func isPending(op *porcupine.Operation) bool {
+	return op.Output.(Response).Status == 0 && op.Return == NeverReturns
 }
 
 type event struct {
@@ -85,7 +85,7 @@ func events(history []porcupine.Operation) []event {
 	for i := range history {
 		op := &history[i]
 		calls = append(calls, event{op.Call, op, false})
-		if !unanswered(op) {
+		if !isPending(op) {
 			returns = append(returns, event{op.Return, op, true})
 		}
 	}
@@ -109,12 +109,12 @@ func (s *sweep) handleReturn(i int, deadline time.Time) {
 			}
 		}
 	}
-	maps.DeleteFunc(done, func(_ position, used []Question) bool { return len(used) > least+maxExtraPending })
+	maps.DeleteFunc(done, func(_ position, used []Request) bool { return len(used) > least+maxExtraPending })
 	s.orders, s.running[i] = done, nil
 }
 
 // add keeps an order if it is the first or the best at its position, and reports whether it did.
-func (o orders) add(p position, used []Question) bool {
+func (o orders) add(p position, used []Request) bool {
 	if best, known := o[p]; known && len(best) <= len(used) {
 		return false
 	}
@@ -129,7 +129,7 @@ func (s *sweep) placeNoOps(p position) position {
 		if op == nil {
 			continue
 		}
-		if ok, after := step(p.holder, op.Input.(Question), op.Output.(Answer)); ok && after == p.holder {
+		if ok, after := step(p.holder, op.Input.(Request), op.Output.(Response)); ok && after == p.holder {
 			p.placed |= 1 << i
 		}
 	}
@@ -138,11 +138,11 @@ func (s *sweep) placeNoOps(p position) position {
 
 // place appends the running operation i to an order, after any pending requests that are needed to explain its
 // response.
-func (s *sweep) place(i int, p position, used []Question) (position, []Question, bool) {
+func (s *sweep) place(i int, p position, used []Request) (position, []Request, bool) {
 	if s.running[i] == nil || p.placed&(1<<i) != 0 {
 		return p, nil, false
 	}
-	q, a := s.running[i].Input.(Question), s.running[i].Output.(Answer)
+	q, a := s.running[i].Input.(Request), s.running[i].Output.(Response)
 	for _, before := range []string{"", a.Holder, q.Claimant} { // at most one previous holder explains a response, and it is one of these
 		if ok, after := step(before, q, a); ok {
 			used, ok = s.handOver(p.holder, before, used)
@@ -154,12 +154,12 @@ func (s *sweep) place(i int, p position, used []Question) (position, []Question,
 
 // handOver appends to used the pending release and claim that move the handle between two holders. It returns false if
 // a required request is not available.
-func (s *sweep) handOver(from, to string, used []Question) ([]Question, bool) {
-	for _, q := range []Question{{Release, from}, {Claim, to}} {
+func (s *sweep) handOver(from, to string, used []Request) ([]Request, bool) {
+	for _, q := range []Request{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {
 			continue
 		}
-		left := s.unanswered[q]
+		left := s.pending[q]
 		for _, u := range used {
 			if u == q {
 				left--

@@ -14,14 +14,14 @@ import (
 func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 	holder := ""
 	for at := range int64(n) {
-		q := Question{Kind(chance.IntN(3)), string(rune('a' + chance.IntN(3)))}
+		q := Request{Kind(chance.IntN(3)), string(rune('a' + chance.IntN(3)))}
 		if q.Kind == Read {
 			q.Claimant = ""
 		}
-		_, after := step(holder, q, Answer{})
-		op := porcupine.Operation{Input: q, Output: Answer{}, Call: at - chance.Int64N(8), Return: NeverReturns}
+		_, after := step(holder, q, Response{})
+		op := porcupine.Operation{Input: q, Output: Response{}, Call: at - chance.Int64N(8), Return: NeverReturns}
 		if chance.IntN(lost) > 0 {
-			op.Output, op.Return = answerOf(holder, q, after), at+chance.Int64N(8)
+			op.Output, op.Return = responseOf(holder, q, after), at+chance.Int64N(8)
 		} else if chance.IntN(4) > 0 {
 			after = holder
 		}
@@ -30,23 +30,23 @@ func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 	return history
 }
 
-func answerOf(holder string, q Question, after string) Answer {
+func responseOf(holder string, q Request, after string) Response {
 	for _, status := range []int{200, 201, 404} {
-		if ok, _ := step(holder, q, Answer{status, after}); ok {
-			return Answer{status, after}
+		if ok, _ := step(holder, q, Response{status, after}); ok {
+			return Response{status, after}
 		}
 	}
-	return Answer{409, after}
+	return Response{409, after}
 }
 
 // Porcupine places the first claim first, and tries each subset of the other 39 before it backtracks.
-func TestCheck_DecidesAHistoryWithManyUnansweredQuestions(t *testing.T) {
+func TestCheck_HandlesManyPendingRequests(t *testing.T) {
 	t.Parallel()
 	var history []porcupine.Operation
 	for i := range int64(40) {
-		history = append(history, porcupine.Operation{Input: Question{Claim, fmt.Sprint("user:", i)}, Output: Answer{}, Call: i, Return: NeverReturns})
+		history = append(history, porcupine.Operation{Input: Request{Claim, fmt.Sprint("user:", i)}, Output: Response{}, Call: i, Return: NeverReturns})
 	}
-	history = append(history, porcupine.Operation{Input: Question{}, Output: Answer{200, "user:7"}, Call: 50, Return: 51})
+	history = append(history, porcupine.Operation{Input: Request{}, Output: Response{200, "user:7"}, Call: 50, Return: 51})
 	if got := porcupine.CheckOperationsTimeout(Model, history, 500*time.Millisecond); got != porcupine.Unknown {
 		t.Fatalf("porcupine alone says %s, so this history does not need the sweep", got)
 	}
@@ -64,17 +64,17 @@ func TestFindOrder_FollowsALongHistory(t *testing.T) {
 
 // alter gives an operation a response or a time that may be wrong.
 func alter(chance *rand.Rand, op *porcupine.Operation) {
-	q, other := op.Input.(Question), []string{"", "a", "b"}[chance.IntN(3)]
-	_, after := step(other, q, Answer{})
+	q, other := op.Input.(Request), []string{"", "a", "b"}[chance.IntN(3)]
+	_, after := step(other, q, Response{})
 	switch chance.IntN(8) {
 	case 0: // as a batch whose effect is known only at the end
-		op.Output, op.Return = answerOf(other, q, after), NeverReturns/2
+		op.Output, op.Return = responseOf(other, q, after), NeverReturns/2
 	case 1:
-		op.Output = Answer{409, q.Claimant}
+		op.Output = Response{409, q.Claimant}
 	case 2:
 		op.Return = op.Call - 1
 	default:
-		op.Output = answerOf(other, q, after)
+		op.Output = responseOf(other, q, after)
 	}
 }
 
@@ -104,7 +104,7 @@ func TestFindOrder_AgreesWithPorcupine(t *testing.T) {
 
 func TestFindOrder_GivesUp(t *testing.T) {
 	t.Parallel()
-	read := porcupine.Operation{Input: Question{}, Output: Answer{Status: 404}, Return: 1}
+	read := porcupine.Operation{Input: Request{}, Output: Response{Status: 404}, Return: 1}
 	if findOrder([]porcupine.Operation{read}, time.Now()) {
 		t.Error("it found an order after its deadline")
 	}

@@ -30,10 +30,10 @@ func TestOutcomeOf(t *testing.T) {
 		{workload.Incr, 422, nil, Refused},
 		{workload.Incr, 503, nil, Unavailable},
 		{workload.Incr, 0, fmt.Errorf("dial: %w", client.ErrNotSent), Unavailable},
-		{workload.Incr, 504, nil, Unanswered},
-		{workload.Incr, 500, nil, Unanswered},
-		{workload.Incr, 502, nil, Unanswered},
-		{workload.Incr, 0, io.ErrUnexpectedEOF, Unanswered},
+		{workload.Incr, 504, nil, Unknown},
+		{workload.Incr, 500, nil, Unknown},
+		{workload.Incr, 502, nil, Unknown},
+		{workload.Incr, 0, io.ErrUnexpectedEOF, Unknown},
 	} {
 		if got := OutcomeOf(test.kind, test.status, test.err); got != test.want {
 			t.Errorf("kind %d, status %d, error %v: got %d, want %d", test.kind, test.status, test.err, got, test.want)
@@ -57,7 +57,7 @@ func (r run) sample(op workload.Op, place int, due, latency time.Duration, statu
 	s := Sample{Op: op, Target: place, Due: r.start.Add(due), Err: err}
 	s.Sent, s.Done = s.Due.Add(time.Millisecond), s.Due.Add(latency)
 	if err == nil {
-		s.Answer = client.Answer{Status: status, ServedBy: "ap"}
+		s.Response = client.Response{Status: status, ServedBy: "ap"}
 	}
 	r.Record(s)
 }
@@ -80,7 +80,7 @@ func TestOutcome_TextReadsBack(t *testing.T) {
 	}
 }
 
-func TestRecorder_PercentilesAreOfGoodAnswers(t *testing.T) {
+func TestRecorder_PercentilesCoverOnlySuccesses(t *testing.T) {
 	r := newRun()
 	for i := 1; i <= 1000; i++ {
 		r.sample(incr, 0, 0, time.Duration(i)*time.Millisecond, 200, nil)
@@ -101,7 +101,7 @@ func TestRecorder_PercentilesAreOfGoodAnswers(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", test.name, test.got, test.want)
 		}
 	}
-	if row.Count != 1001 || row.OK != 1000 || row.Unanswered != 1 || row.PerSecond != 100 {
+	if row.Count != 1001 || row.OK != 1000 || row.UnknownOutcome != 1 || row.PerSecond != 100 {
 		t.Errorf("got %+v, want 1001 operations, 1000 ok at 100/s, 1 with unknown outcome", row)
 	}
 }
@@ -113,7 +113,7 @@ func TestRecorder_RowsPerClassAndDirection(t *testing.T) {
 	r.sample(workload.Op{Class: workload.Tags, Kind: workload.Add}, 0, 0, time.Millisecond, 503, nil)
 	var got []string
 	for _, row := range r.Report(1, r.start, time.Second).Rows {
-		got = append(got, fmt.Sprintf("%s %d/%d/%d/%d", row.Name, row.OK, row.Refused, row.Unavailable, row.Unanswered))
+		got = append(got, fmt.Sprintf("%s %d/%d/%d/%d", row.Name, row.OK, row.Refused, row.Unavailable, row.UnknownOutcome))
 	}
 	if want := "counter 0/1/0/0, tags 0/0/1/0, tags read 1/0/0/0"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
@@ -153,7 +153,7 @@ func TestRecorder_TalliesCountersByOutcome(t *testing.T) {
 	r.sample(decr, 0, 0, 0, 0, io.EOF)
 	r.sample(incr, 0, 0, 0, 0, client.ErrNotSent)
 	r.sample(workload.Op{Class: workload.Counter, Kind: workload.Read, Key: "a"}, 0, 0, 0, 200, nil)
-	want := Counter{Incr: 2, Decr: 1, UnansweredIncrs: 2, UnansweredDecrs: 1}
+	want := Counter{Incr: 2, Decr: 1, UnknownIncrs: 2, UnknownDecrs: 1}
 	if got := r.Tally().Counters["a"]; got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

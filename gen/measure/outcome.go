@@ -18,7 +18,7 @@ const (
 	OK          Outcome = iota // the request succeeded
 	Refused                    // 4xx: the request had no effect, and never will
 	Unavailable                // 503 or no connection: the request had no effect
-	Unanswered                 // other 5xx, broken connection or timeout: the request may have taken effect
+	Unknown                    // other 5xx, broken connection or timeout: the request may have taken effect
 	numOutcomes
 )
 
@@ -46,7 +46,7 @@ func OutcomeOf(kind workload.Kind, status int, err error) Outcome {
 	case errors.Is(err, client.ErrNotSent):
 		return Unavailable
 	case err != nil:
-		return Unanswered
+		return Unknown
 	case status >= 200 && status < 300,
 		status == http.StatusNotFound && (kind == workload.Read || kind == workload.Release),
 		status == http.StatusConflict && (kind == workload.Claim || kind == workload.Release):
@@ -56,5 +56,5 @@ func OutcomeOf(kind workload.Kind, status int, err error) Outcome {
 	case status == http.StatusServiceUnavailable:
 		return Unavailable
 	}
-	return Unanswered
+	return Unknown
 }

@@ -18,7 +18,7 @@ type Sample struct {
 	Op              workload.Op
 	Target          int // index of the endpoint that received the request
 	Due, Sent, Done time.Time
-	Answer          client.Answer
+	Response        client.Response
 	Err             error
 }
 
@@ -64,7 +64,7 @@ func NewRecorder(start time.Time, places []string) *Recorder {
 
 // Record adds one sample.
 func (r *Recorder) Record(s Sample) {
-	outcome := OutcomeOf(s.Op.Kind, s.Answer.Status, s.Err)
+	outcome := OutcomeOf(s.Op.Kind, s.Response.Status, s.Err)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	observe(r.lateness, s.Sent.Sub(s.Due))
@@ -72,7 +72,7 @@ func (r *Recorder) Record(s Sample) {
 	r.all.add(outcome, latency)
 	r.readOrWriteRow(s.Op).add(outcome, latency)
 	r.row(s.Op).add(outcome, latency)
-	r.targets[s.Target].add(outcome, s.Answer.ServedBy, s.Done)
+	r.targets[s.Target].add(outcome, s.Response.ServedBy, s.Done)
 	r.updateTally(s.Op, outcome)
 }
 
@@ -108,7 +108,7 @@ func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
 	switch outcome {
 	case OK:
 		r.tally.AddAcknowledged(op.Key, by)
-	case Unanswered:
+	case Unknown:
 		r.tally.AddUnknown(op.Key, by)
 	}
 }

@@ -22,18 +22,18 @@ type Report struct {
 
 // Row is one line of the latency table.
 type Row struct {
-	Name        string        `json:"name"`
-	Count       uint64        `json:"count"`
-	PerSecond   float64       `json:"per_second"` // successful operations per second
-	OK          uint64        `json:"ok"`
-	Refused     uint64        `json:"refused"`
-	Unavailable uint64        `json:"unavailable"`
-	Unanswered  uint64        `json:"unanswered"`
-	P50         time.Duration `json:"p50_ns"`
-	P95         time.Duration `json:"p95_ns"`
-	P99         time.Duration `json:"p99_ns"`
-	P999        time.Duration `json:"p99_9_ns"`
-	Max         time.Duration `json:"max_ns"`
+	Name           string        `json:"name"`
+	Count          uint64        `json:"count"`
+	PerSecond      float64       `json:"per_second"` // successful operations per second
+	OK             uint64        `json:"ok"`
+	Refused        uint64        `json:"refused"`
+	Unavailable    uint64        `json:"unavailable"`
+	UnknownOutcome uint64        `json:"unanswered"`
+	P50            time.Duration `json:"p50_ns"`
+	P95            time.Duration `json:"p95_ns"`
+	P99            time.Duration `json:"p99_ns"`
+	P999           time.Duration `json:"p99_9_ns"`
+	Max            time.Duration `json:"max_ns"`
 }
 
 // TargetStats says which regions served the requests to one target, and the longest time without a successful response.
@@ -114,18 +114,18 @@ func (k rowKey) name() string {
 
 func (w *row) report(name string, elapsed time.Duration) Row {
 	return Row{
-		Name:        name,
-		Count:       w.total(),
-		PerSecond:   float64(w.count[OK]) / max(elapsed, time.Nanosecond).Seconds(),
-		OK:          w.count[OK],
-		Refused:     w.count[Refused],
-		Unavailable: w.count[Unavailable],
-		Unanswered:  w.count[Unanswered],
-		P50:         quantile(w.latency, 50),
-		P95:         quantile(w.latency, 95),
-		P99:         quantile(w.latency, 99),
-		P999:        quantile(w.latency, 99.9),
-		Max:         largest(w.latency),
+		Name:           name,
+		Count:          w.total(),
+		PerSecond:      float64(w.count[OK]) / max(elapsed, time.Nanosecond).Seconds(),
+		OK:             w.count[OK],
+		Refused:        w.count[Refused],
+		Unavailable:    w.count[Unavailable],
+		UnknownOutcome: w.count[Unknown],
+		P50:            quantile(w.latency, 50),
+		P95:            quantile(w.latency, 95),
+		P99:            quantile(w.latency, 99),
+		P999:           quantile(w.latency, 99.9),
+		Max:            largest(w.latency),
 	}
 }
 

@@ -58,7 +58,7 @@ func (r *Report) latencyTable() string {
 }
 
 func (r Row) cells() table.Row {
-	cells := table.Row{r.Name, r.Count, fmt.Sprintf("%.1f", r.PerSecond), r.OK, r.Refused, r.Unavailable, r.Unanswered}
+	cells := table.Row{r.Name, r.Count, fmt.Sprintf("%.1f", r.PerSecond), r.OK, r.Refused, r.Unavailable, r.UnknownOutcome}
 	for _, latency := range []time.Duration{r.P50, r.P95, r.P99, r.P999, r.Max} {
 		if r.OK == 0 {
 			cells = append(cells, "-")

@@ -2,32 +2,32 @@ package measure
 
 // Counter sums the writes to one counter.
 type Counter struct {
-	Incr            int64 `json:"incr,omitempty"`            // sum of acknowledged increments
-	Decr            int64 `json:"decr,omitempty"`            // sum of acknowledged decrements
-	UnansweredIncrs int64 `json:"unanswered_incr,omitempty"` // sum of increments with an unknown outcome
-	UnansweredDecrs int64 `json:"unanswered_decr,omitempty"` // sum of decrements with an unknown outcome
+	Incr         int64 `json:"incr,omitempty"`            // sum of acknowledged increments
+	Decr         int64 `json:"decr,omitempty"`            // sum of acknowledged decrements
+	UnknownIncrs int64 `json:"unanswered_incr,omitempty"` // sum of increments with an unknown outcome
+	UnknownDecrs int64 `json:"unanswered_decr,omitempty"` // sum of decrements with an unknown outcome
 }
 
 // Interval returns the range in which the counter's value must lie. Every acknowledged write counts, and any subset of
 // the writes with an unknown outcome may count.
 func (c Counter) Interval() (low, high int64) {
 	acknowledged := c.Incr - c.Decr
-	return acknowledged - c.UnansweredDecrs, acknowledged + c.UnansweredIncrs
+	return acknowledged - c.UnknownDecrs, acknowledged + c.UnknownIncrs
 }
 
 func (c Counter) plus(d Counter) Counter {
 	c.Incr += d.Incr
 	c.Decr += d.Decr
-	c.UnansweredIncrs += d.UnansweredIncrs
-	c.UnansweredDecrs += d.UnansweredDecrs
+	c.UnknownIncrs += d.UnknownIncrs
+	c.UnknownDecrs += d.UnknownDecrs
 	return c
 }
 
 // Tally sums the counter writes of one or more runs. The zero value is not usable; call NewTally.
 type Tally struct {
-	Acknowledged uint64             `json:"acknowledged"` // number of acknowledged counter writes
-	Unanswered   uint64             `json:"unanswered"`
-	Counters     map[string]Counter `json:"counters"`
+	Acknowledged   uint64             `json:"acknowledged"` // number of acknowledged counter writes
+	UnknownOutcome uint64             `json:"unanswered"`
+	Counters       map[string]Counter `json:"counters"`
 }
 
 // NewTally returns an empty tally.
@@ -41,14 +41,14 @@ func (t *Tally) AddAcknowledged(key string, by int64) {
 
 // AddUnknown counts a write whose outcome is unknown. by is negative for a decrement.
 func (t *Tally) AddUnknown(key string, by int64) {
-	t.Unanswered++
-	t.add(key, Counter{UnansweredIncrs: max(by, 0), UnansweredDecrs: max(-by, 0)})
+	t.UnknownOutcome++
+	t.add(key, Counter{UnknownIncrs: max(by, 0), UnknownDecrs: max(-by, 0)})
 }
 
 // Merge adds the sums of another run, whose keys may be the same.
 func (t *Tally) Merge(other *Tally) {
 	t.Acknowledged += other.Acknowledged
-	t.Unanswered += other.Unanswered
+	t.UnknownOutcome += other.UnknownOutcome
 	for key, c := range other.Counters {
 		t.add(key, c)
 	}

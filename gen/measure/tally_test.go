@@ -11,8 +11,8 @@ func TestTally_Interval(t *testing.T) {
 	if low, high := tally.Counters["a"].Interval(); low != 5 || high != 11 {
 		t.Errorf("got [%d, %d], want [5, 11]", low, high)
 	}
-	if tally.Acknowledged != 2 || tally.Unanswered != 2 {
-		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", tally.Acknowledged, tally.Unanswered)
+	if tally.Acknowledged != 2 || tally.UnknownOutcome != 2 {
+		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", tally.Acknowledged, tally.UnknownOutcome)
 	}
 }
 
@@ -23,13 +23,13 @@ func TestTally_MergeAddsUp(t *testing.T) {
 	two.AddAcknowledged("a", 4)
 	two.AddUnknown("a", -8)
 	one.Merge(two)
-	if got, want := one.Counters["a"], (Counter{Incr: 5, UnansweredDecrs: 8}); got != want {
+	if got, want := one.Counters["a"], (Counter{Incr: 5, UnknownDecrs: 8}); got != want {
 		t.Errorf("a: got %+v, want %+v", got, want)
 	}
-	if got, want := one.Sum(), (Counter{Incr: 5, UnansweredIncrs: 2, UnansweredDecrs: 8}); got != want {
+	if got, want := one.Sum(), (Counter{Incr: 5, UnknownIncrs: 2, UnknownDecrs: 8}); got != want {
 		t.Errorf("sum: got %+v, want %+v", got, want)
 	}
-	if one.Acknowledged != 2 || one.Unanswered != 2 {
-		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", one.Acknowledged, one.Unanswered)
+	if one.Acknowledged != 2 || one.UnknownOutcome != 2 {
+		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", one.Acknowledged, one.UnknownOutcome)
 	}
 }

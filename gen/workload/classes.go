@@ -56,7 +56,7 @@ type rules struct {
 	class region.Class
 	draw  func(*Workload, *Op)                             // completes an operation as a random write
 	mark  func(key string, m Mark) (Kind, request.Request) // see Class.Write
-	holds func(a request.Answer, marks []Mark) bool        // see Class.MatchesWrites
+	holds func(a request.Response, marks []Mark) bool      // see Class.MatchesWrites
 }
 
 func (c Class) rules() rules {
@@ -104,7 +104,7 @@ func markCounter(key string, m Mark) (Kind, request.Request) {
 	return Incr, request.Add(key, m.Increment)
 }
 
-func counterHolds(a request.Answer, marks []Mark) bool {
+func counterHolds(a request.Response, marks []Mark) bool {
 	var sum int64
 	for _, m := range marks {
 		sum += m.Increment
@@ -121,7 +121,7 @@ func markProfile(key string, m Mark) (Kind, request.Request) {
 	return Put, request.PutProfile(key, strconv.AppendQuote(nil, m.Token))
 }
 
-func profileHolds(a request.Answer, marks []Mark) bool {
+func profileHolds(a request.Response, marks []Mark) bool {
 	if len(marks) == 0 {
 		return a.Value == nil
 	}
@@ -140,7 +140,7 @@ func (w *Workload) drawTags(op *Op) {
 
 func markTags(key string, m Mark) (Kind, request.Request) { return Add, request.AddTag(key, m.Token) }
 
-func tagsHold(a request.Answer, marks []Mark) bool {
+func tagsHold(a request.Response, marks []Mark) bool {
 	want := tokens(marks)
 	slices.Sort(want)
 	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
@@ -160,7 +160,7 @@ func markPrefs(key string, m Mark) (Kind, request.Request) {
 	return Patch, request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, m.Field, m.Token))
 }
 
-func prefsHold(a request.Answer, marks []Mark) bool {
+func prefsHold(a request.Response, marks []Mark) bool {
 	got, want := map[string]string{}, map[string]string{}
 	for _, m := range marks {
 		want[m.Field] = m.Token
@@ -173,7 +173,7 @@ func markText(key string, m Mark) (Kind, request.Request) {
 	return Splice, request.Splice(key, request.Edit{Insert: m.Token})
 }
 
-func textHolds(a request.Answer, marks []Mark) bool {
+func textHolds(a request.Response, marks []Mark) bool {
 	want := tokens(marks)
 	slices.Reverse(want)
 	return a.Text == strings.Join(want, "")

@@ -64,7 +64,7 @@ func multiLineOp(kind Kind, c BatchGroup, lines []Line) Op {
 
 // CombineResponse converts the response to a multi-line operation into one JSON object. For a batch it returns the last
 // line, whose vector covers all lines. For a read it returns an object with the array "lines".
-func JointAnswer(kind Kind, status int, body []byte) (int, []byte) {
+func CombineResponse(kind Kind, status int, body []byte) (int, []byte) {
 	switch {
 	case kind == Read && status == http.StatusNotFound: // an older build lacks the route
 		return http.StatusServiceUnavailable, body
@@ -75,7 +75,7 @@ func JointAnswer(kind Kind, status int, body []byte) (int, []byte) {
 	if kind == Batch {
 		return status, lines[len(lines)-1]
 	}
-	var first request.Answer
+	var first request.Response
 	_ = json.Unmarshal(lines[0], &first) // the checker reports a malformed line later
 	return status, fmt.Appendf(nil, `{"lines":[%s],"version_vector":%q}`, bytes.Join(lines, []byte{','}), first.Vector)
 }

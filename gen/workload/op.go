@@ -46,7 +46,9 @@ func (c Class) Write(key string, m Mark) (Kind, request.Request) { return c.rule
 
 // MatchesWrites reports whether the response a shows exactly the result of writing marks, in order, to a new key. A
 // zero response stands for an absent key.
-func (c Class) MatchesWrites(a request.Answer, marks ...Mark) bool { return c.rules().holds(a, marks) }
+func (c Class) MatchesWrites(a request.Response, marks ...Mark) bool {
+	return c.rules().holds(a, marks)
+}
 
 func tokens(marks []Mark) (all []string) {
 	for _, m := range marks {

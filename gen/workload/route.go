@@ -50,7 +50,7 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 
 // ConvertResponse converts a response on route r into the response of a single GET. A record that is missing from a
 // list gets status 404.
-func (r Route) Answer(status int, body []byte, class Class, key string) (int, []byte) {
+func (r Route) ConvertResponse(status int, body []byte, class Class, key string) (int, []byte) {
 	switch {
 	case r != ViaGet && status == http.StatusNotFound: // an older build lacks the route
 		return http.StatusServiceUnavailable, body

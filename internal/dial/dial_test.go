@@ -136,13 +136,13 @@ func nameServer(t *testing.T, addresses ...[4]byte) *names {
 			if err != nil {
 				return
 			}
-			time.AfterFunc(time.Duration(s.late.Load()), func() { _, _ = conn.WriteTo(s.answer(question[:n]), from) })
+			time.AfterFunc(time.Duration(s.late.Load()), func() { _, _ = conn.WriteTo(s.respond(question[:n]), from) })
 		}
 	}()
 	return s
 }
 
-func (s *names) answer(question []byte) []byte {
+func (s *names) respond(question []byte) []byte {
 	var m dnsmessage.Message
 	if err := m.Unpack(question); err != nil || len(m.Questions) != 1 {
 		return nil
@@ -156,8 +156,8 @@ func (s *names) answer(question []byte) []byte {
 			m.Answers = append(m.Answers, dnsmessage.Resource{Header: head, Body: &dnsmessage.AResource{A: address}})
 		}
 	}
-	answer, _ := m.Pack()
-	return answer
+	response, _ := m.Pack()
+	return response
 }
 
 // resolver asks nobody else.

@@ -67,11 +67,11 @@ func (c *conn) onStateChange(state fasthttp.ConnState) {
 }
 
 // handle passes req to Server.Handler, or to Server.Refuse if its connection exceeds the limit.
-func (s *Server) answer(req *fasthttp.RequestCtx) {
+func (s *Server) handle(req *fasthttp.RequestCtx) {
 	if c := req.Conn().(*conn); c.overLimit {
 		s.Refuse(req, ErrTooManyConns)
 		req.SetConnectionClose()
 		return
 	}
-	s.Answer(req)
+	s.Handler(req)
 }

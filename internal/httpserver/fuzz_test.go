@@ -41,7 +41,7 @@ func FuzzConnection(f *testing.F) {
 	f.Add(append(fasthttp.AppendUint([]byte("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: "), len(packed)), "\r\n\r\n"+string(packed)...))
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		s := &Server{
-			Answer:         func(req *fasthttp.RequestCtx) { readHead(t, req); readWhole(t, req, limit) },
+			Handler:        func(req *fasthttp.RequestCtx) { readHead(t, req); readWhole(t, req, limit) },
 			Refuse:         func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
 			MaxHeaderBytes: 1 << 10, BodyTimeout: time.Minute, WriteTimeout: time.Minute, MemoryBudget: limit, Log: slog.New(slog.DiscardHandler),
 		}
@@ -52,11 +52,11 @@ func FuzzConnection(f *testing.F) {
 		if held := all.largeBytes.Load() + all.smallBytes.Load(); held != 0 || len(all.open) > 0 {
 			t.Errorf("%d bytes and %d connections are left", held, len(all.open))
 		}
-		for answers := bufio.NewReader(bytes.NewReader(client.out.Bytes())); ; {
-			if _, err := answers.Peek(1); err != nil {
+		for responses := bufio.NewReader(bytes.NewReader(client.out.Bytes())); ; {
+			if _, err := responses.Peek(1); err != nil {
 				return
 			}
-			if _, err := http.ReadResponse(answers, nil); err != nil {
+			if _, err := http.ReadResponse(responses, nil); err != nil {
 				t.Fatalf("%v in %q", err, client.out.Bytes())
 			}
 		}

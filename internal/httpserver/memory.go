@@ -56,7 +56,7 @@ func (c *conn) grow(b []byte, n int) ([]byte, error) {
 
 // ReserveResponse charges a response of n bytes to the memory budget until the client has read it. It returns
 // ErrNoMemory if the budget is exhausted.
-func HoldAnswer(req *fasthttp.RequestCtx, n int) error {
+func ReserveResponse(req *fasthttp.RequestCtx, n int) error {
 	if c, ok := req.Conn().(*conn); ok && n > smallBodyLimit {
 		return c.reserve(int64(n))
 	}

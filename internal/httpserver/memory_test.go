@@ -28,12 +28,12 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 	}
 	const limit = 10 * time.Second
 	s := httpserver.Server{
-		Answer: func(req *fasthttp.RequestCtx) {
+		Handler: func(req *fasthttp.RequestCtx) {
 			_, err := httpserver.ReadBody(req, nil, 8<<20)
 			if req.Request.Header.ContentLength() == 0 {
-				answer := make([]byte, 3<<20)
-				if err = httpserver.HoldAnswer(req, len(answer)); err == nil {
-					req.Response.SetBodyRaw(answer)
+				response := make([]byte, 3<<20)
+				if err = httpserver.ReserveResponse(req, len(response)); err == nil {
+					req.Response.SetBodyRaw(response)
 				}
 			}
 			if errors.Is(err, httpserver.ErrNoMemory) {
@@ -60,7 +60,7 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 }
 
 // A response that a slow client does not take holds room too, until others need it.
-func TestHoldAnswer_SlowReadersAreCutOff(t *testing.T) {
+func TestReserveResponse_SlowReadersAreCutOff(t *testing.T) {
 	const large = 3 << 20
 	address := serve(t, 4<<20, 300*time.Millisecond, func() {})
 	slow := send(t, address, 0, 0)
@@ -126,14 +126,14 @@ func (s sender) wants(status int) {
 // Large bodies have a limit together, small ones always find room, and a finished request gives its room back.
 func TestReadBody_RoomIsShared(t *testing.T) {
 	const large, little = 3 << 20, 60 << 10
-	reads, answer := make(chan struct{}), make(chan struct{})
-	address := serve(t, 4<<20, 10*time.Second, func() { reads <- struct{}{}; <-answer })
+	reads, response := make(chan struct{}), make(chan struct{})
+	address := serve(t, 4<<20, 10*time.Second, func() { reads <- struct{}{}; <-response })
 	first := send(t, address, large, large)
 	<-reads
 	send(t, address, large, large).wants(503)
 	second := send(t, address, little, little)
 	<-reads
-	close(answer)
+	close(response)
 	first.wants(200)
 	second.wants(200)
 	go func() {
@@ -151,8 +151,8 @@ func TestReadBody_RoomIsShared(t *testing.T) {
 // Small bodies have a quarter of the room. One too many is refused on a connection that remains open, and a tiny one is not.
 func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	const little = 60 << 10
-	reads, answer := make(chan struct{}, 10), make(chan struct{})
-	address := serve(t, 4*(little+100), 10*time.Second, func() { reads <- struct{}{}; <-answer })
+	reads, response := make(chan struct{}, 10), make(chan struct{})
+	address := serve(t, 4*(little+100), 10*time.Second, func() { reads <- struct{}{}; <-response })
 	first := send(t, address, little, little)
 	<-reads
 	second := send(t, address, little, little)
@@ -161,7 +161,7 @@ func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	second.wants(503)
 	tiny := send(t, address, httpserver.TinyBodyLimit, httpserver.TinyBodyLimit)
 	<-reads
-	close(answer)
+	close(response)
 	tiny.wants(200)
 	first.wants(200)
 	first.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s", little, strings.Repeat("a", little)))

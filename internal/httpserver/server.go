@@ -38,7 +38,7 @@ const workerIdleTimeout = 5 * time.Second
 // Server is an HTTP server with a timeout for every phase of a request. All fields except Accept, MaxConns and
 // MaxStreams are required.
 type Server struct {
-	Answer func(*fasthttp.RequestCtx)
+	Handler func(*fasthttp.RequestCtx)
 	// Refuse writes the error response for a request that cannot be parsed or that exceeds the connection limit.
 	Refuse func(*fasthttp.RequestCtx, error)
 	// Accept wraps each accepted connection, for example with TLS.
@@ -80,7 +80,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
 
 func (s *Server) newFastHTTPServer() *fasthttp.Server {
 	return &fasthttp.Server{
-		Handler:        s.answer,
+		Handler:        s.handle,
 		ErrorHandler:   s.refuse,
 		HeaderReceived: s.requestConfig,
 		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).onStateChange(state) },

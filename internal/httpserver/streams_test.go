@@ -28,7 +28,7 @@ func TestLast_TakesNoPlaceOfOthersAndDelaysNoStop(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := httpserver.Server{
-		Answer: func(req *fasthttp.RequestCtx) {
+		Handler: func(req *fasthttp.RequestCtx) {
 			switch {
 			case string(req.Path()) != "/endless":
 			case httpserver.BeginStream(req, 1):

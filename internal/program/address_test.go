@@ -100,8 +100,8 @@ func serveNames(t *testing.T, find func(name string) ([4]byte, bool)) {
 			} else if q.Type == dnsmessage.TypeA {
 				m.Answers = []dnsmessage.Resource{{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}, Body: &dnsmessage.AResource{A: a}}}
 			}
-			answer, _ := m.Pack()
-			_, _ = server.WriteTo(answer, from)
+			response, _ := m.Pack()
+			_, _ = server.WriteTo(response, from)
 		}
 	}()
 }

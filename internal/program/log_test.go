@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 
 // service logs each line that it gets, and then acknowledges it. The end of the lines is an error.
 func service() *cli.Command {
-	answer := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.Reloads) error {
+	response := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.Reloads) error {
 		for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 			log.Info(in.Text())
 			fmt.Println(in.Text())
@@ -41,7 +41,7 @@ func service() *cli.Command {
 	return &cli.Command{
 		Name:   "service",
 		Flags:  []cli.Flag{&cli.StringFlag{Name: "log-level", Value: "info"}},
-		Action: func(ctx context.Context, c *cli.Command) error { return program.Serve(ctx, c, answer) },
+		Action: func(ctx context.Context, c *cli.Command) error { return program.Serve(ctx, c, response) },
 	}
 }
 
@@ -111,10 +111,10 @@ func TestServe_OutlastsTheReaderOfItsLog(t *testing.T) {
 				t.Fatal(err)
 			}
 			stderr.Close()
-			line, answers := strings.Repeat("x", size), bufio.NewReader(out)
+			line, responses := strings.Repeat("x", size), bufio.NewReader(out)
 			ask := func() {
 				fmt.Fprintln(in, line)
-				if _, err := answers.ReadString('\n'); err != nil {
+				if _, err := responses.ReadString('\n'); err != nil {
 					t.Fatalf("it has ended: %v, %v", err, s.Wait())
 				}
 			}

@@ -10,7 +10,7 @@ import (
 )
 
 // Response is the parsed response to a successful request. The data class determines which fields are set.
-type Answer struct {
+type Response struct {
 	Value    json.RawMessage `json:"value"` // the value of a profile, a counter or prefs
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
@@ -35,7 +35,7 @@ type Answer struct {
 }
 
 // Content returns the record's value in human-readable form.
-func (a Answer) Content() string {
+func (a Response) Content() string {
 	if a.Tags != nil {
 		return fmt.Sprint(a.Tags)
 	}

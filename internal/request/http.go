@@ -14,7 +14,7 @@ import (
 )
 
 // maxResponseBytes exceeds the size of the largest possible response, which is a set of tags.
-const maxAnswer = 64 << 20
+const maxResponseBytes = 64 << 20
 
 // Send sends r once to the region or router at base, and returns the response and its whole body.
 func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http.Response, []byte, error) {
@@ -23,7 +23,7 @@ func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http
 		return nil, nil, err
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	return resp, body, err
 }
 
@@ -59,10 +59,10 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 }
 
 // Do sends r once and parses the response. An error response is returned as a *Problem.
-func Do(ctx context.Context, via *http.Client, base string, r Request) (Answer, error) {
+func Do(ctx context.Context, via *http.Client, base string, r Request) (Response, error) {
 	resp, body, err := r.Send(ctx, via, base)
 	if err != nil {
-		return Answer{}, withoutScheme(err)
+		return Response{}, withoutScheme(err)
 	}
 	return r.ParseResponse(resp, body)
 }

@@ -148,15 +148,15 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 // of a successful operation. It considers only the operations that match selects.
 func (a *Outage) longestGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
 	begun, end := int64(a.LoadStart.Sub(h.Started)), int64(a.LoadEnd.Sub(h.Started))
-	answers := []int64{begun, end}
+	responses := []int64{begun, end}
 	for i := range h.Records {
 		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.End && r.End < end && match(r) {
-			answers, waited = append(answers, r.End), max(waited, time.Duration(r.End-r.Start))
+			responses, waited = append(responses, r.End), max(waited, time.Duration(r.End-r.Start))
 		}
 	}
-	slices.Sort(answers)
-	for i := range answers[1:] {
-		silent = max(silent, time.Duration(answers[i+1]-answers[i]))
+	slices.Sort(responses)
+	for i := range responses[1:] {
+		silent = max(silent, time.Duration(responses[i+1]-responses[i]))
 	}
 	return silent, waited
 }

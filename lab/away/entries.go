@@ -100,14 +100,14 @@ func (s survivorState) corrupted() survivorState {
 func readEntry(w *experiment.World, from string, log crdt.Origin, seq uint64) ([]byte, error) {
 	var body bytes.Buffer
 	page := client.Request{Method: http.MethodGet, Path: fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, seq)}
-	answer, err := w.Regions[from].Do(page, &body)
+	response, err := w.Regions[from].Do(page, &body)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("ask %s: %w", from, err)
-	case answer.Status == http.StatusGone, answer.Status == http.StatusOK && body.Len() == 0:
+	case response.Status == http.StatusGone, response.Status == http.StatusOK && body.Len() == 0:
 		return nil, nil
-	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s responded %d to GET %s: %s", from, answer.Status, page.Path, bytes.TrimSpace(body.Bytes()))
+	case response.Status != http.StatusOK:
+		return nil, fmt.Errorf("%s responded %d to GET %s: %s", from, response.Status, page.Path, bytes.TrimSpace(body.Bytes()))
 	}
 	payload, err := region.ReadFrame(bufio.NewReader(&body))
 	if err != nil {

@@ -189,8 +189,8 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 	for _, f := range findings {
 		guard := report.OnOff(f.Readiness)
 		back.Add(guard, f.Backlog, seconds(f.Reads.TimeToFirstRead.Seconds(), f.RecoveryTime.Seconds(), f.CatchUpTime.Seconds()), fmt.Sprintf("%.0f", float64(f.Backlog)/max(f.CatchUpTime.Seconds(), 1e-9)))
-		for i, a := range []Answers{f.Reads.DuringCatchUp, f.Reads.AfterCatchUp} {
-			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.ServedElsewhere, a.Unanswered)
+		for i, a := range []ReadCounts{f.Reads.DuringCatchUp, f.Reads.AfterCatchUp} {
+			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.ServedElsewhere, a.NoResponse)
 		}
 		row := []any{guard}
 		for _, class := range workload.DefaultClasses() {
@@ -217,7 +217,7 @@ func (f *FailbackResult) claim(of report.ClaimGroup) {
 	of.Headline().ClaimTiming(f.Backlog > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Backlog, f.CatchUpTime.Seconds())
 	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
 	left := f.Told.SumProperties("counters", "tags", "registers")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
+	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	of.Claim(f.Told.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
 	of.ClaimConverged(f.Told.Difference)
 }

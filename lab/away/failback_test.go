@@ -22,7 +22,7 @@ func returns() []*FailbackResult {
 		return &FailbackResult{
 			Readiness: guard, EntriesBeforeKill: 30, Changes: measure.Row{Count: 100, OK: 100}, Told: flawless(),
 			Backlog: 900, CatchUpTime: 2 * time.Second, Missing: []trend.Point{{At: 1, Value: 900}, {At: 2}},
-			Reads: Reads{TimeToFirstRead: time.Second, DuringCatchUp: Answers{Served: 8, Refused: 10, Unanswered: 5}, AfterCatchUp: Answers{Served: 50}},
+			Reads: Reads{TimeToFirstRead: time.Second, DuringCatchUp: ReadCounts{Served: 8, Refused: 10, NoResponse: 5}, AfterCatchUp: ReadCounts{Served: 50}},
 		}
 	}
 	on, off := whole(true), whole(false)
@@ -69,7 +69,7 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 		end := int64(60+at) * int64(time.Second)
 		h.Records = append(h.Records, history.Record{
 			Start: end - 1, End: end, Target: place, ServedBy: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
-			Arg: []byte(`{"by":1}`), Answer: fmt.Appendf(nil, `{"value":%d,"version_vector":%q}`, value, vector),
+			Arg: []byte(`{"by":1}`), Response: fmt.Appendf(nil, `{"value":%d,"version_vector":%q}`, value, vector),
 		})
 	}
 	add(-9, "us", "us", workload.Incr, measure.OK, 1, "us=1")
@@ -83,8 +83,8 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 	got, err := f.countReads(h)
 	want := Reads{
 		TimeToFirstRead: 2 * time.Second,
-		DuringCatchUp:   Answers{Served: 2, Stale: 1, Refused: 1, ServedElsewhere: 1, Unanswered: 1},
-		AfterCatchUp:    Answers{Served: 1},
+		DuringCatchUp:   ReadCounts{Served: 2, Stale: 1, Refused: 1, ServedElsewhere: 1, NoResponse: 1},
+		AfterCatchUp:    ReadCounts{Served: 1},
 		Stale:           map[workload.Class]int{workload.Counter: 1},
 	}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -94,7 +94,7 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 
 // That no read is stale says nothing of a region that was not asked while it lacked some.
 func TestReads_ProveNothingOfARegionThatIsWhole(t *testing.T) {
-	whole := Reads{DuringCatchUp: Answers{ServedElsewhere: 9, Unanswered: 9}, AfterCatchUp: Answers{Served: 50}}
+	whole := Reads{DuringCatchUp: ReadCounts{ServedElsewhere: 9, NoResponse: 9}, AfterCatchUp: ReadCounts{Served: 50}}
 	if whole.asExpected(true) || whole.asExpected(false) {
 		t.Errorf("%s: that proves something", whole)
 	}

@@ -158,7 +158,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.Gap.Seconds() })
 		returns := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.RecoveryTime.Seconds() })
 		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Min, gaps.Median, gaps.Max), seconds(returns.Min, returns.Median, returns.Max))
-		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unanswered])
+		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unknown])
 		curve := report.Curve{Name: f.Policy, ShowPoints: true}
 		for i, k := range f.Rounds {
 			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.Gap.Seconds()})
@@ -176,8 +176,8 @@ func (f *FailoverResult) claim(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
 	c := f.Told.SumProperties("counters")
-	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unanswered, "no acknowledged increment is lost, and none counts twice",
-		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unanswered)
+	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
+		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
 	f.Told.ClaimTold(of)
 	of.Claim(f.Told.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.SelfTestFailure, "so is a planted write of every class"))
 	of.ClaimConverged(f.Told.Difference)

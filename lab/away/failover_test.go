@@ -34,7 +34,7 @@ func TestFailover_Claims(t *testing.T) {
 		{told, func(f *FailoverResult) { f.Told.Properties[1].Violated = 1 }},
 		{told, func(f *FailoverResult) { f.Told.Properties[1].Checked = 0 }},
 		{told, func(f *FailoverResult) { f.Told.Properties[1].Undecided = []string{"one"} }},
-		{counts, func(f *FailoverResult) { f.Told.Properties[0].Unanswered = 100 }},
+		{counts, func(f *FailoverResult) { f.Told.Properties[0].Unknown = 100 }},
 		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Told.SelfTestFailure = "a lost increment" }},
 		{"all regions converge", func(f *FailoverResult) { f.Told.Difference = "they differ" }},
 	} {

@@ -141,8 +141,8 @@ func (f *OwnershipResult) claim(of report.ClaimGroup) {
 		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	told := f.Told.SumProperties("handles")
-	of.Claim(told.Checked > told.Unanswered && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
-		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unanswered)
+	of.Claim(told.Checked > told.Unknown && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
+		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unknown)
 	of.ClaimConverged(f.Told.Difference)
 }
 

@@ -16,18 +16,18 @@ import (
 // the other regions had applied before the restart. Later writes need not be visible yet.
 type Reads struct {
 	TimeToFirstRead time.Duration          `json:"first_ns"` // time from the restart until the region first served a read
-	DuringCatchUp   Answers                `json:"before"`   // reads while the region was still applying its backlog
-	AfterCatchUp    Answers                `json:"after"`
+	DuringCatchUp   ReadCounts             `json:"before"`   // reads while the region was still applying its backlog
+	AfterCatchUp    ReadCounts             `json:"after"`
 	Stale           map[workload.Class]int `json:"stale"`
 }
 
 // ReadCounts counts reads by outcome.
-type Answers struct {
+type ReadCounts struct {
 	Served          int `json:"served"`             // reads served by the recovering region
 	Stale           int `json:"stale"`              // served reads that were stale
 	Refused         int `json:"refused"`            // reads that the recovering region refused because it was not ready
 	ServedElsewhere int `json:"answered_elsewhere"` // reads that the router sent to another region
-	Unanswered      int `json:"unanswered"`         // reads to which no region responded
+	NoResponse      int `json:"unanswered"`         // reads to which no region responded
 }
 
 // Names of the two endpoints from which the victim is read: its own address and its nearest router.
@@ -49,7 +49,7 @@ func readLoad(w *experiment.World) gen.Config {
 func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 	r := Reads{Stale: map[workload.Class]int{}}
 	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.HealedAt.Sub(h.Started) }
-	at := func(x *history.Record) *Answers {
+	at := func(x *history.Record) *ReadCounts {
 		if since(x) > f.CatchUpTime {
 			return &r.AfterCatchUp
 		}
@@ -71,7 +71,7 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 		case good:
 			at(x).ServedElsewhere++
 		default:
-			at(x).Unanswered++
+			at(x).NoResponse++
 		}
 	}
 	stale, err := audit.Stale(h, f.target, func(x *history.Record) bool { return reader(x) && x.ServedBy == victim })

@@ -159,7 +159,7 @@ func (f *LossResult) claim(of report.ClaimGroup) {
 		}
 	}
 	left := f.Told.SumProperties("counters", "tags", "registers", "handles")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
+	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	f.claimEntries(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)

@@ -100,7 +100,7 @@ func flawless() *finding {
 	f := &finding{From: "us", To: "eu", Load: load.Load{Rate: 3000, Duration: 100 * time.Second}}
 	for _, took := range []float64{10, 9, 11} {
 		f.Rounds = append(f.Rounds, &round{
-			Load:   load.Answers{Elapsed: 100 * time.Second, Writes: 300_000},
+			Load:   load.ResponseStats{Elapsed: 100 * time.Second, Writes: 300_000},
 			Events: 300_000, Missing: []trend.Point{{At: 0, Value: 300_000}, {At: took, Value: 0}},
 		})
 	}

@@ -23,10 +23,10 @@ const (
 
 // round holds the measurements of one partition and the catch-up that follows.
 type round struct {
-	Load    load.Answers  `json:"load"`
-	Entries uint64        `json:"backlog_entries"`
-	Events  uint64        `json:"backlog_events"`
-	Missing []trend.Point `json:"missing"` // remaining events by seconds since healing, from the full backlog down to 0
+	Load    load.ResponseStats `json:"load"`
+	Entries uint64             `json:"backlog_entries"`
+	Events  uint64             `json:"backlog_events"`
+	Missing []trend.Point      `json:"missing"` // remaining events by seconds since healing, from the full backlog down to 0
 }
 
 // catchUpSeconds returns the time from healing until the backlog was empty.

@@ -18,11 +18,11 @@ import (
 
 // logUsage records the size of a world's logs during and after a steady load.
 type logUsage struct {
-	Age       time.Duration `json:"log_age_ns"`
-	Answers   load.Answers  `json:"answers"`
-	Samples   []sample      `json:"samples"`
-	AfterLoad sample        `json:"loaded"` // sample taken once all regions had applied the load
-	Idle      *idleResult   `json:"quiet"`  // nil if log_age is too long to wait for
+	Age       time.Duration      `json:"log_age_ns"`
+	Responses load.ResponseStats `json:"answers"`
+	Samples   []sample           `json:"samples"`
+	AfterLoad sample             `json:"loaded"` // sample taken once all regions had applied the load
+	Idle      *idleResult        `json:"quiet"`  // nil if log_age is too long to wait for
 }
 
 // sample is the size of the logs at one time. Each value is the maximum over all regions.
@@ -64,7 +64,7 @@ func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*l
 }
 
 func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load.Load, begun time.Time) (err error) {
-	if f.Answers, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
+	if f.Responses, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
 		return err
 	}
 	if _, err := w.AwaitReplication(ctx); err != nil {

@@ -15,7 +15,7 @@ func recordLogs(r *report.Record, steady load.Load, long, short *logUsage) {
 		steady.DescribeRate(), steady.Duration, long.Age, short.Age)
 	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
-	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Idle.Writes
+	r.Writes += long.Responses.Writes + short.Responses.Writes + short.Idle.Writes
 	short.Idle.claim(r.Group(""))
 	oldest := short.peak().Oldest
 	r.ClaimTiming(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
@@ -48,7 +48,7 @@ func sizesTable(long, short *logUsage) report.Table {
 		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
 	}
 	add := func(f *logUsage, when string, s sample) {
-		table.Add(f.Age, fmt.Sprintf("%.0f", f.Answers.Rate()), when, s.Entries, megabytes(float64(s.TableBytes)), megabytes(float64(s.StreamBytes)))
+		table.Add(f.Age, fmt.Sprintf("%.0f", f.Responses.Rate()), when, s.Entries, megabytes(float64(s.TableBytes)), megabytes(float64(s.StreamBytes)))
 	}
 	add(long, "after the load", long.AfterLoad)
 	add(short, "at most", short.peak())
@@ -60,7 +60,7 @@ func sizesTable(long, short *logUsage) report.Table {
 // calculatedTable extrapolates log sizes at the given rate from the bytes per write in long, where no entry was
 // deleted.
 func calculatedTable(rate float64, long, short *logUsage) report.Table {
-	writes := float64(max(long.Answers.Writes, 1))
+	writes := float64(max(long.Responses.Writes, 1))
 	tables, stream := float64(long.AfterLoad.TableBytes)/writes, float64(long.AfterLoad.StreamBytes)/writes
 	table := report.Table{
 		Caption: fmt.Sprintf("Calculated for %.0f writes/s, without deleted entries. With a log_age of %v a region took %.0f bytes of tables and %.0f of its stream for each write of the world. "+

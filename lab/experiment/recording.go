@@ -140,7 +140,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
 			if p.Name == name {
-				sum.Checked, sum.Unanswered = sum.Checked+p.Checked, sum.Unanswered+p.Unanswered
+				sum.Checked, sum.Unknown = sum.Checked+p.Checked, sum.Unknown+p.Unknown
 				sum.Violated += p.Violated + len(p.Undecided)
 			}
 		}
@@ -177,6 +177,6 @@ func ToldTable(column string) report.Table {
 // AddTo adds a row for each property to t, which must come from PropertiesTable.
 func (j *CheckResult) AddTo(t *report.Table, of any) {
 	for _, p := range j.Properties {
-		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unanswered, len(p.Undecided), p.Violated)
+		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Undecided), p.Violated)
 	}
 }

@@ -154,8 +154,8 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 		add(&late, l.Name, visibilityLag(l.Name, p99))
 		add(&rising, l.Name, linkMetric(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
 	}
-	answers := chart("Latency in the client's region: p99", "ms", true)
-	add(&answers, "write", (*load.Trial).WriteP99)
-	add(&answers, "read", (*load.Trial).ReadP99)
-	return []report.Chart{middle, late, rising, answers}
+	latency := chart("Latency in the client's region: p99", "ms", true)
+	add(&latency, "write", (*load.Trial).WriteP99)
+	add(&latency, "read", (*load.Trial).ReadP99)
+	return []report.Chart{middle, late, rising, latency}
 }

@@ -159,8 +159,8 @@ func (m *measurement) measureKind(ctx context.Context, kind WriteKind, writes in
 		step()
 		name := m.nextKey(kind)
 		sent := time.Now()
-		answer, err := m.Regions[kind.Region].Do(write(kind, name), nil)
-		if err != nil || answer.Status/100 != 2 {
+		response, err := m.Regions[kind.Region].Do(write(kind, name), nil)
+		if err != nil || response.Status/100 != 2 {
 			cost.Failed++
 		} else if i < 0 {
 			continue

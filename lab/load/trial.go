@@ -26,7 +26,7 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	watching.Go(func() error { return m.Run(beside) })
 	watching.Go(func() error { return t.probe(beside, w.Topology, m) })
 	end := progress.StartTimed(w.Out(), l.DescribeRate(), l.Duration)
-	answers, err := l.Send(ctx, w.Topology.Regions...)
+	responses, err := l.Send(ctx, w.Topology.Regions...)
 	t.Elapsed = time.Since(t.started)
 	end()
 	stop()
@@ -37,7 +37,7 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		t.DrainTime, err = -1, nil
 	}
-	t.addResults(answers, m)
+	t.addResults(responses, m)
 	return t, err
 }
 
@@ -78,11 +78,11 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 }
 
 // addResults completes t from wrk's statistics and the meter's samples, after the load has ended.
-func (t *Trial) addResults(answers Answers, m *meter.Meter) {
-	t.AchievedRate = answers.Rate()
-	t.Writes += answers.Writes
-	t.Failed += answers.Failed()
-	t.Errors = answers.Errors
+func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
+	t.AchievedRate = responses.Rate()
+	t.Writes += responses.Writes
+	t.Failed += responses.Failed()
+	t.Errors = responses.Errors
 	end := t.started.Add(t.Elapsed)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
 	for i, l := range all.Links { // warm.Links has the same order

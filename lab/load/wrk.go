@@ -33,27 +33,27 @@ func Install(ctx context.Context, say func(string)) error {
 }
 
 // Send runs one wrk process for each given region concurrently, and returns their combined statistics.
-func (l Load) Send(ctx context.Context, to ...topology.Region) (Answers, error) {
+func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, error) {
 	file, err := writeScript()
 	if err != nil {
-		return Answers{}, err
+		return ResponseStats{}, err
 	}
 	defer os.Remove(file)
-	answers := make([]Answers, len(to))
+	responses := make([]ResponseStats, len(to))
 	sending, one := errgroup.WithContext(ctx)
 	for i, region := range to {
 		sending.Go(func() error {
 			var err error
-			if answers[i], err = l.wrk(one, l.arguments(i, to, file)); err != nil {
+			if responses[i], err = l.wrk(one, l.arguments(i, to, file)); err != nil {
 				return fmt.Errorf("wrk on %s: %w", region.Name, err)
 			}
 			return nil
 		})
 	}
 	if err := sending.Wait(); err != nil {
-		return Answers{}, errors.Join(ctx.Err(), err)
+		return ResponseStats{}, errors.Join(ctx.Err(), err)
 	}
-	return Total(answers), nil
+	return Total(responses), nil
 }
 
 func writeScript() (string, error) {
@@ -81,7 +81,7 @@ func (l Load) arguments(i int, to []topology.Region, script string) []string {
 	}
 }
 
-func (l Load) wrk(ctx context.Context, arguments []string) (Answers, error) {
+func (l Load) wrk(ctx context.Context, arguments []string) (ResponseStats, error) {
 	cmd := exec.CommandContext(ctx, "wrk", arguments...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C reaches it through ctx only
 	cmd.WaitDelay = 5 * time.Second
@@ -89,16 +89,16 @@ func (l Load) wrk(ctx context.Context, arguments []string) (Answers, error) {
 	cmd.Stderr = &complaint
 	printed, err := cmd.Output()
 	if err != nil {
-		return Answers{}, fmt.Errorf("%w: %s", err, lastLine(complaint.String()+string(printed)))
+		return ResponseStats{}, fmt.Errorf("%w: %s", err, lastLine(complaint.String()+string(printed)))
 	}
 	if complaint.Len() > 0 { // a mistake in the script does not change the exit status
-		return Answers{}, errors.New(lastLine(complaint.String()))
+		return ResponseStats{}, errors.New(lastLine(complaint.String()))
 	}
-	answers, err := parseOutput(printed)
-	if err == nil && answers.Elapsed < l.Duration*9/10 {
-		err = fmt.Errorf("ended after %v of %v", answers.Elapsed, l.Duration)
+	responses, err := parseOutput(printed)
+	if err == nil && responses.Elapsed < l.Duration*9/10 {
+		err = fmt.Errorf("ended after %v of %v", responses.Elapsed, l.Duration)
 	}
-	return answers, err
+	return responses, err
 }
 
 func lastLine(text string) string {

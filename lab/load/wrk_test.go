@@ -26,16 +26,16 @@ import (
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
 // send sends one write at a time, unless the load says how many.
-func send(t *testing.T, l load.Load, addresses ...string) load.Answers {
+func send(t *testing.T, l load.Load, addresses ...string) load.ResponseStats {
 	t.Helper()
 	if err := load.Install(t.Context(), func(note string) { t.Log(note) }); err != nil {
 		t.Fatal(err)
 	}
-	answers, err := complete(l).Send(t.Context(), at(addresses...)...)
+	responses, err := complete(l).Send(t.Context(), at(addresses...)...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return answers
+	return responses
 }
 
 func complete(l load.Load) load.Load {

@@ -35,7 +35,7 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 		}
 		one.Told.AddTo(&told, name)
 		writes := one.Told.SumProperties("counters", "tags", "registers")
-		r.Writes += uint64(writes.Checked - writes.Unanswered)
+		r.Writes += uint64(writes.Checked - writes.Unknown)
 		one.claim(r.Group("round " + name + ": "))
 	}
 	claimSpeed(r.Group(""), rounds)
@@ -57,7 +57,7 @@ func (r *Round) claim(of report.ClaimGroup) {
 	}
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
 	handles := r.Told.SumProperties("handles")
-	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unanswered, "no handle has two claimants",
+	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }
 

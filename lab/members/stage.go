@@ -73,14 +73,14 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	last := r.Stages[len(r.Stages)-1]
 	for i := range h.Records {
 		o := &h.Records[i]
-		sent, answered := h.Started.Add(time.Duration(o.Start)), h.Started.Add(time.Duration(o.End))
+		sent, completed := h.Started.Add(time.Duration(o.Start)), h.Started.Add(time.Duration(o.End))
 		switch near := slices.Contains(stay, o.Target); {
 		case o.Kind == workload.Read:
 			continue
 		case near && o.Class != workload.Handle:
 			r.stageAt(sent).add(o, sent)
 		case near && o.Outcome == measure.OK:
-			claims = append(claims, answered)
+			claims = append(claims, completed)
 		}
 		if o.Outcome == measure.OK && o.ServedBy == r.LostRegion {
 			r.LostRegionAcks++
@@ -111,12 +111,12 @@ func (s *Stage) add(o *history.Record, sent time.Time) {
 }
 
 // findClaimGaps sets each stage's LongestClaimGap from the times of the responses to handle claims.
-func (r *Round) findClaimGaps(answers []time.Time) {
+func (r *Round) findClaimGaps(responses []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
-	answers = append(answers, end)
-	slices.SortFunc(answers, time.Time.Compare)
+	responses = append(responses, end)
+	slices.SortFunc(responses, time.Time.Compare)
 	last := r.Stages[0].Begin
-	for _, now := range answers {
+	for _, now := range responses {
 		for _, s := range r.Stages {
 			if last.Before(s.End) && now.After(s.Begin) {
 				s.LongestClaimGap = max(s.LongestClaimGap, now.Sub(last))

@@ -85,9 +85,9 @@ func write(t *testing.T, s *stack.Stack, n int) {
 	}
 	defer c.Close()
 	for range n {
-		answer, err := c.Do(client.Request{Method: http.MethodPost, Path: "/counter/metered/incr"}, nil)
-		if err != nil || answer.Status != http.StatusOK {
-			t.Fatalf("write: %+v, %v", answer, err)
+		response, err := c.Do(client.Request{Method: http.MethodPost, Path: "/counter/metered/incr"}, nil)
+		if err != nil || response.Status != http.StatusOK {
+			t.Fatalf("write: %+v, %v", response, err)
 		}
 	}
 }

@@ -149,12 +149,12 @@ func (s *sampler) refreshPids(ctx context.Context) (err error) {
 // Metrics fetches and parses a region's /metrics.
 func Metrics(c *client.Client) (scrape.Metrics, error) {
 	var body bytes.Buffer
-	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
+	response, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
 	if err != nil {
 		return nil, err
 	}
-	if answer.Status != http.StatusOK {
-		return nil, fmt.Errorf("/metrics returned %d", answer.Status)
+	if response.Status != http.StatusOK {
+		return nil, fmt.Errorf("/metrics returned %d", response.Status)
 	}
 	return scrape.Read(&body)
 }

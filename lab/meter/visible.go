@@ -45,12 +45,12 @@ const maxProbeKeys = 1000
 // fails.
 func (w *visibilityProber) probe(ctx context.Context) {
 	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%maxProbeKeys)
-	answer, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
+	response, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
 	if err != nil {
 		return
 	}
 	acknowledged := time.Now()
-	vector, err := crdt.ParseVector(answer.Vector)
+	vector, err := crdt.ParseVector(response.Vector)
 	if err != nil {
 		return
 	}

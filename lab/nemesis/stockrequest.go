@@ -89,19 +89,19 @@ func (s *shop) send(ctx context.Context, e *stockRequest) (told reply) {
 func (s *shop) sendOnce(at string, r request.Request) (told reply) {
 	var body bytes.Buffer
 	begun := time.Now()
-	answer, err := s.regions[at].Do(r, &body)
+	response, err := s.regions[at].Do(r, &body)
 	if err == nil {
-		_, err = r.ParseBody(answer.Status, body.Bytes())
+		_, err = r.ParseBody(response.Status, body.Bytes())
 		_ = json.Unmarshal(body.Bytes(), &told.StockLevel) // responses to batches and most errors have no top-level stock level
 	}
 	told.soldOut = errors.Is(err, request.SoldOut)
 	told.insufficient = told.soldOut || errors.Is(err, request.RightsAway)
-	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.IdempotencyKey, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
+	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.IdempotencyKey, time.Since(begun).Milliseconds(), response.Status, body.Bytes(), err)
 	switch {
 	case err == nil:
 		told.outcome = audit.Durable
-	case told.insufficient, errors.Is(err, client.ErrNotSent), answer.Status == http.StatusServiceUnavailable:
-	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, answer.Status):
+	case told.insufficient, errors.Is(err, client.ErrNotSent), response.Status == http.StatusServiceUnavailable:
+	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, response.Status):
 		told.outcome = audit.Unknown
 	default:
 		s.unexpected.CompareAndSwap(nil, &text)

@@ -68,11 +68,11 @@ func mayBeDelayed(r history.Record, started time.Time) bool {
 
 // entryOf returns the serving region's last entry in the version vector of r's response.
 func entryOf(r history.Record) (at region.Position) {
-	var answer struct {
+	var response struct {
 		Vector string `json:"version_vector"`
 	}
-	_ = json.Unmarshal(r.Answer, &answer) // gen/audit has already validated the body and its vector
-	v, _ := crdt.ParseVector(answer.Vector)
+	_ = json.Unmarshal(r.Response, &response) // gen/audit has already validated the body and its vector
+	v, _ := crdt.ParseVector(response.Vector)
 	for log, seq := range v {
 		if log.Region == r.ServedBy && seq > 0 && log.Epoch > at.Origin.Epoch {
 			at = region.Position{Origin: log, Seq: seq}

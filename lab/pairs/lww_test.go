@@ -60,9 +60,9 @@ func TestLWW_Claims(t *testing.T) {
 }
 
 // A write without a response may be gone or not.
-func TestLWW_TheUnansweredMayBeBookedOrNot(t *testing.T) {
+func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 	s := sound(scenarios()[0])
-	s.Pairs[0].Unanswered, s.Pairs[0].Lost = 1, 99
+	s.Pairs[0].UnknownOutcome, s.Pairs[0].Lost = 1, 99
 	reporttest.WantBroken(t, lwwRecord([]Scenario{s}))
 }
 

@@ -90,7 +90,7 @@ func withoutFault(send func()) error {
 }
 
 // writes returns the number of writes sent, excluding those with an unknown outcome.
-func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.Unanswered) }
+func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.UnknownOutcome) }
 
 // outcomeTable returns an empty table with the given leading columns, followed by the columns of Outcome.cells.
 func outcomeTable(caption string, columns ...string) report.Table {
@@ -99,7 +99,7 @@ func outcomeTable(caption string, columns ...string) report.Table {
 
 // cells returns the outcome as cells for an outcomeTable.
 func (o Outcome) cells() []any {
-	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Booked.Lost(), o.Booked.ClockSkew, o.Unanswered, len(o.Wrong)}
+	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Booked.Lost(), o.Booked.ClockSkew, o.UnknownOutcome, len(o.Wrong)}
 }
 
 // claim adds the claims about which writes the outcome's class must preserve.
@@ -108,14 +108,14 @@ func (o Outcome) claim(of report.ClaimGroup) {
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
 	}
-	of.Claim(len(o.Wrong) == 0 && o.Answered(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.Wrong), o.Pairs, o.Acknowledged)
+	of.Claim(len(o.Wrong) == 0 && o.EnoughAcknowledged(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.Wrong), o.Pairs, o.Acknowledged)
 	if o.Config.Class != workload.Profile {
-		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.Lost, o.Pairs, o.Unanswered)
+		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.Lost, o.Pairs, o.UnknownOutcome)
 		return
 	}
 	lost, gone := o.Booked.Lost(), int64(o.Lost)
 	booked := lost + o.Booked.Superseded
-	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.Unanswered), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
+	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.UnknownOutcome), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
 	if !o.Config.Causal {
 		of.ClaimTiming(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
 	}

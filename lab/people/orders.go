@@ -31,11 +31,11 @@ type Order struct {
 func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
 	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, keyItem))}}) // marshalling strings cannot fail
 	o := &Order{Person: person, Sent: time.Now()}
-	var answer struct {
+	var response struct {
 		ID string `json:"id"`
 	}
-	err := requestJSON(at, request.Request{Method: http.MethodPost, Path: "/erasures", Body: subject, Ack: ack}, &answer)
-	o.ID = answer.ID
+	err := requestJSON(at, request.Request{Method: http.MethodPost, Path: "/erasures", Body: subject, Ack: ack}, &response)
+	o.ID = response.ID
 	return o, err
 }
 
@@ -50,9 +50,9 @@ func (o *Order) Status(at *client.Client) (s region.ErasureStatus, err error) {
 
 func requestJSON(at *client.Client, r request.Request, into any) error {
 	var body bytes.Buffer
-	answer, err := at.Do(r, &body)
+	response, err := at.Do(r, &body)
 	if err == nil {
-		_, err = r.ParseBody(answer.Status, body.Bytes())
+		_, err = r.ParseBody(response.Status, body.Bytes())
 	}
 	if err != nil {
 		return err

@@ -16,19 +16,19 @@ import (
 
 // The places in a region that are searched. The first four together cover all of its tables.
 const (
-	Records     = "tables of records"
-	Conflicts   = "table of conflicts"
-	Answers     = "table of answers"
-	Entries     = "tables of logs"
-	Log         = "GET /log"
-	Stream      = "files of the stream"
-	Snapshot    = "GET /snapshot"
-	ProcessLogs = "lines of processes"
+	Records         = "tables of records"
+	Conflicts       = "table of conflicts"
+	IdempotencyKeys = "table of answers"
+	Entries         = "tables of logs"
+	Log             = "GET /log"
+	Stream          = "files of the stream"
+	Snapshot        = "GET /snapshot"
+	ProcessLogs     = "lines of processes"
 )
 
 // Places returns all places that are searched.
 func Places() []string {
-	return []string{Records, Conflicts, Answers, Entries, Log, Stream, Snapshot, ProcessLogs}
+	return []string{Records, Conflicts, IdempotencyKeys, Entries, Log, Stream, Snapshot, ProcessLogs}
 }
 
 // Traces are the markers that one search has found, by region and place.
@@ -71,7 +71,7 @@ func placeOf(table string) string {
 	case table == "conflicts":
 		return Conflicts
 	case table == "idempotency":
-		return Answers
+		return IdempotencyKeys
 	case strings.HasPrefix(table, "entry"):
 		return Entries
 	}

@@ -88,7 +88,7 @@ type system struct {
 // instance is a running system under comparison.
 type instance interface {
 	// send writes to every region until the duration is over.
-	send(context.Context, load.Load) (load.Answers, error)
+	send(context.Context, load.Load) (load.ResponseStats, error)
 	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)

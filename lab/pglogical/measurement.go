@@ -48,14 +48,14 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 		lag, err = sampleLag(beside, r, regions)
 		return err
 	})
-	answers, err := r.send(ctx, l)
+	responses, err := r.send(ctx, l)
 	ended := time.Now()
 	stop()
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	m := &measurement{System: name, P99: answers.P99, Trial: load.Trial{
-		Load: l, Elapsed: answers.Elapsed, AchievedRate: answers.Rate(), Writes: answers.Writes, Failed: answers.Failed(),
+	m := &measurement{System: name, P99: responses.P99, Trial: load.Trial{
+		Load: l, Elapsed: responses.Elapsed, AchievedRate: responses.Rate(), Writes: responses.Writes, Failed: responses.Failed(),
 		Links: []load.Link{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
 	err = awaitReplication(ctx, r, regions)

@@ -36,7 +36,7 @@ type world struct {
 	client *http.Client
 }
 
-func (w world) send(ctx context.Context, l load.Load) (load.Answers, error) {
+func (w world) send(ctx context.Context, l load.Load) (load.ResponseStats, error) {
 	return l.Send(ctx, w.Topology.Regions...)
 }
 
@@ -50,11 +50,11 @@ func (w world) put(ctx context.Context, region, key, value string) error {
 }
 
 func (w world) get(ctx context.Context, region, key string) (string, error) {
-	answer, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.Read("profile", key))
+	response, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.Read("profile", key))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}
-	return string(answer.Value), err
+	return string(response.Value), err
 }
 
 func (w world) countDifferingKeys(ctx context.Context) (int, error) {

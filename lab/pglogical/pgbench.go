@@ -24,7 +24,7 @@ const maxRows = 127
 
 // send runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
 // counted.
-func (m *mesh) send(ctx context.Context, l load.Load) (sum load.Answers, err error) {
+func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, err error) {
 	dir, err := os.MkdirTemp("", "pangea-pgbench-")
 	if err != nil {
 		return sum, fmt.Errorf("make pgbench's directory: %w", err)
@@ -34,11 +34,11 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.Answers, err err
 		return sum, fmt.Errorf("write pgbench's script: %w", err)
 	}
 	names := m.stack.Topology().Names()
-	answers := make([]load.Answers, len(names))
+	responses := make([]load.ResponseStats, len(names))
 	sending, one := errgroup.WithContext(ctx)
 	for i, name := range names {
 		sending.Go(func() (err error) {
-			if answers[i], err = m.pgbench(one, name, l, l.Seed*len(names)+i, dir); err != nil {
+			if responses[i], err = m.pgbench(one, name, l, l.Seed*len(names)+i, dir); err != nil {
 				return fmt.Errorf("pgbench on %s: %w", name, err)
 			}
 			return nil
@@ -47,10 +47,10 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.Answers, err err
 	if err := sending.Wait(); err != nil {
 		return sum, errors.Join(ctx.Err(), err)
 	}
-	return load.Total(answers), nil
+	return load.Total(responses), nil
 }
 
-func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.Answers, err error) {
+func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {
 	dsn, err := m.stack.DSN(node)
 	if err != nil {
 		return a, err
@@ -73,7 +73,7 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 	}
 	done, errDone := parseCount(printed, "number of transactions actually processed")
 	failed, errFailed := parseCount(printed, "number of failed transactions")
-	a = load.Answers{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.Rows), Errors: map[string]uint64{"transactions": failed}}
+	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.Rows), Errors: map[string]uint64{"transactions": failed}}
 	a.P99, err = p99(log, l.Rate > 0)
 	return a, errors.Join(errDone, errFailed, err)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-func (t *trial) sendRequest(r request.Request) (request.Answer, error) {
+func (t *trial) sendRequest(r request.Request) (request.Response, error) {
 	return t.Regions[t.Topology.Names()[0]].Call(r)
 }
 

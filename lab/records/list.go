@@ -42,7 +42,7 @@ func (t *trial) list(ctx context.Context) error {
 	return t.timePages(starts[:min(len(starts), 100)], starts[max(0, len(starts)-100):])
 }
 
-func (t *trial) readPage(after string) (request.Answer, error) {
+func (t *trial) readPage(after string) (request.Response, error) {
 	return t.sendRequest(request.List("profile", request.Range{Prefix: "listed:", After: after, PageSize: 100}))
 }
 

@@ -131,8 +131,8 @@ func (c *clients) send(r route, mark Marker) bool {
 		prefix = "open:"
 	}
 	var body bytes.Buffer
-	answer, err := c.at[mark.SentTo].Do(r.make(prefix+next(), next), &body)
-	kept := err == nil && r.stores && answer.Status < 300 && !bytes.Contains(body.Bytes(), []byte("/problems/"))
+	response, err := c.at[mark.SentTo].Do(r.make(prefix+next(), next), &body)
+	kept := err == nil && r.stores && response.Status < 300 && !bytes.Contains(body.Bytes(), []byte("/problems/"))
 	c.markers.setExpected(numbers, kept)
 	return kept
 }

@@ -135,12 +135,12 @@ func (t *trial) checkHome(there map[int]bool) error {
 		if m.Route != "POST /counter" {
 			continue
 		}
-		answer, err := t.Regions[home].Call(request.Read("counter", prefix+t.clients.markers.Marker(i)))
+		response, err := t.Regions[home].Call(request.Read("counter", prefix+t.clients.markers.Marker(i)))
 		if err != nil {
 			return err
 		}
-		if string(answer.Value) != "1" {
-			t.Miscounted = append(t.Miscounted, fmt.Sprintf("%s: %s, after: %s", m, answer.Value, t.stage))
+		if string(response.Value) != "1" {
+			t.Miscounted = append(t.Miscounted, fmt.Sprintf("%s: %s, after: %s", m, response.Value, t.stage))
 		}
 	}
 	return nil

@@ -142,8 +142,8 @@ func (t *trial) fillDisk(ctx context.Context) error {
 func (t *trial) writeUntilRefused() error {
 	large := quoted(strings.Repeat("-", 60_000))
 	for i := range 2000 {
-		answer, err := t.Regions[home].Do(request.PutProfile(fmt.Sprint("large", i%10), large), nil)
-		if err != nil || answer.Status == http.StatusServiceUnavailable {
+		response, err := t.Regions[home].Do(request.PutProfile(fmt.Sprint("large", i%10), large), nil)
+		if err != nil || response.Status == http.StatusServiceUnavailable {
 			t.write()
 			return nil
 		}

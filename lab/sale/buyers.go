@@ -17,7 +17,7 @@ const maxWaiting = 2000
 // purchase is the result of one buyer's request. Its times are relative to the scheduled arrival of the first buyer.
 type purchase struct {
 	region        string
-	due, answered time.Duration
+	due, finished time.Duration
 	outcome       outcome
 }
 
@@ -60,8 +60,8 @@ func regionOf(percent int) string {
 func (c *buyerLoad) record(v purchase) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if v.answered = time.Since(c.begun); v.outcome != soldOut {
-		c.lastNotSoldOut = v.answered
+	if v.finished = time.Since(c.begun); v.outcome != soldOut {
+		c.lastNotSoldOut = v.finished
 	}
 	c.purchases = append(c.purchases, v)
 }
@@ -78,7 +78,7 @@ type tally struct {
 	Buyers              int           `json:"buyers"`
 	Sold                int           `json:"sold"`
 	RefusedDespiteStock int           `json:"refused_though_left"` // buyers refused while a unit was certainly unsold
-	Unanswered          int           `json:"unanswered"`
+	NoResponse          int           `json:"unanswered"`
 	Latency             trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
 }
 
@@ -86,7 +86,7 @@ type tally struct {
 func summarize(visits []purchase, pieces int, picked func(purchase) bool) (t tally) {
 	var took []float64
 	for _, v := range visits {
-		if v.outcome == sold || v.outcome == unanswered {
+		if v.outcome == sold || v.outcome == noResponse {
 			pieces--
 		}
 		if !picked(v) {
@@ -94,9 +94,9 @@ func summarize(visits []purchase, pieces int, picked func(purchase) bool) (t tal
 		}
 		switch t.Buyers++; {
 		case v.outcome == sold:
-			t.Sold, took = t.Sold+1, append(took, 1000*(v.answered-v.due).Seconds())
-		case v.outcome == unanswered:
-			t.Unanswered++
+			t.Sold, took = t.Sold+1, append(took, 1000*(v.finished-v.due).Seconds())
+		case v.outcome == noResponse:
+			t.NoResponse++
 		case pieces > 0:
 			t.RefusedDespiteStock++
 		}

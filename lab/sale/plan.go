@@ -129,7 +129,7 @@ func (r *result) count(visits []purchase) {
 	}
 	begins := time.Duration(0)
 	for phase, ends := range r.phaseEnds {
-		r.Phases[phase] = summarize(visits, r.Pieces, func(v purchase) bool { return begins <= v.answered && v.answered < ends })
+		r.Phases[phase] = summarize(visits, r.Pieces, func(v purchase) bool { return begins <= v.finished && v.finished < ends })
 		begins = ends
 	}
 	r.curve.Name = r.Strategy
@@ -138,9 +138,9 @@ func (r *result) count(visits []purchase) {
 		if v.outcome == sold {
 			n++
 		}
-		if v.answered >= next {
+		if v.finished >= next {
 			r.curve.Points = append(r.curve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Pieces)})
-			next = v.answered.Truncate(time.Second) + time.Second
+			next = v.finished.Truncate(time.Second) + time.Second
 		}
 	}
 }

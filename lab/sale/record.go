@@ -40,7 +40,7 @@ func (f *findings) claim(of report.ClaimGroup) {
 	s, c, h := f.Stock, f.Counter, f.Handles
 	of.Claim(s.soldExactly(f.Left) && f.NoPartition.soldExactly(0), "a stock sells all its units and no more, though a region is cut off",
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
-		s.All.Sold, s.Pieces, s.All.Unanswered, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
+		s.All.Sold, s.Pieces, s.All.NoResponse, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
 	of.ClaimTiming(c.All.Sold > c.Pieces, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Pieces, c.All.Sold-c.Pieces)
 	of.ClaimTiming(h.All.Latency.Median > s.All.Latency.Median, "a handle for each unit is slower",
 		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Latency.Median, h.All.Latency.P99, s.All.Latency.Median, s.All.Latency.P99)
@@ -58,7 +58,7 @@ func (f *findings) claim(of report.ClaimGroup) {
 // soldExactly reports whether every unit may have been sold and none twice. The parameter left is the final level of
 // the stock.
 func (r *result) soldExactly(left int64) bool {
-	return audit.CheckSoldOut(r.Strategy, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.Unanswered)}, left) == nil
+	return audit.CheckSoldOut(r.Strategy, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.NoResponse)}, left) == nil
 }
 
 func (r *result) totalWaited() uint64 {
@@ -74,7 +74,7 @@ func (f *findings) salesTable() report.Table {
 	}
 	for _, r := range []*result{f.Stock, f.Counter, f.Handles, f.NoPartition} {
 		add := func(part string, s tally) {
-			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.Unanswered, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.Max))
+			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.NoResponse, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.Max))
 		}
 		add(fmt.Sprintf("all %d units", r.Pieces), r.All)
 		for phase, name := range phaseNames() {

@@ -14,12 +14,12 @@ func TestSum_CountsRefusalsWhilePiecesAreLeft(t *testing.T) {
 		{region: busyRegion, outcome: refused},
 		{region: partitionedRegion, outcome: sold},
 		{region: busyRegion, outcome: soldOut},
-		{region: busyRegion, outcome: sold, due: time.Second, answered: 1004 * time.Millisecond},
-		{region: busyRegion, outcome: unanswered},
+		{region: busyRegion, outcome: sold, due: time.Second, finished: 1004 * time.Millisecond},
+		{region: busyRegion, outcome: noResponse},
 		{region: busyRegion, outcome: soldOut},
 	}
 	got := summarize(visits, 3, func(v purchase) bool { return v.region == busyRegion })
-	if want := (tally{Buyers: 5, Sold: 1, RefusedDespiteStock: 2, Unanswered: 1, Latency: trend.Summarise([]float64{4})}); got != want {
+	if want := (tally{Buyers: 5, Sold: 1, RefusedDespiteStock: 2, NoResponse: 1, Latency: trend.Summarise([]float64{4})}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

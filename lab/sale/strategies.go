@@ -20,20 +20,20 @@ const (
 	sold       outcome = iota
 	soldOut            // refused because no units appear to be left
 	refused            // refused for another reason
-	unanswered         // the outcome is unknown: the unit may be sold
+	noResponse         // the outcome is unknown: the unit may be sold
 )
 
 func outcomeOf(err error) outcome {
-	p, answered := errors.AsType[*request.Problem](err)
+	p, responded := errors.AsType[*request.Problem](err)
 	switch {
 	case err == nil:
 		return sold
 	case errors.Is(err, request.SoldOut):
 		return soldOut
-	case errors.Is(err, client.ErrNotSent), answered && (p.Status < 500 || p.Status == http.StatusServiceUnavailable):
+	case errors.Is(err, client.ErrNotSent), responded && (p.Status < 500 || p.Status == http.StatusServiceUnavailable):
 		return refused
 	}
-	return unanswered
+	return noResponse
 }
 
 // strategy is one way to implement a sale.

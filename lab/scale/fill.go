@@ -39,7 +39,7 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 
 // putRange writes the keys in the inclusive range [from, to], and calls written after each batch.
 func putRange(ctx context.Context, region *client.Client, from, to int, written func()) error {
-	var lines, answer bytes.Buffer
+	var lines, response bytes.Buffer
 	for ; from <= to; from += rowsPerBatch {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -49,12 +49,12 @@ func putRange(ctx context.Context, region *client.Client, from, to int, written 
 		for key := from; key <= last; key++ {
 			fmt.Fprintf(&lines, `{"op":"profile.put","key":"%d","value":0}`+"\n", key)
 		}
-		answer.Reset()
-		if _, err := region.Do(request.Batch(lines.Bytes()), &answer); err != nil {
+		response.Reset()
+		if _, err := region.Do(request.Batch(lines.Bytes()), &response); err != nil {
 			return err
 		}
-		if n := bytes.Count(answer.Bytes(), []byte(`"status":200`)); n != last-from+1 {
-			return fmt.Errorf("%d of the rows %d to %d were written: %.200s", n, from, last, answer.Bytes())
+		if n := bytes.Count(response.Bytes(), []byte(`"status":200`)); n != last-from+1 {
+			return fmt.Errorf("%d of the rows %d to %d were written: %.200s", n, from, last, response.Bytes())
 		}
 		written()
 	}

@@ -30,14 +30,14 @@ var errGone = errors.New("gone (410)")
 
 func getPage(c *client.Client, path string) ([]byte, error) {
 	var body bytes.Buffer
-	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: path}, &body)
+	response, err := c.Do(client.Request{Method: http.MethodGet, Path: path}, &body)
 	switch {
 	case err != nil:
 		return nil, err
-	case answer.Status == http.StatusGone:
+	case response.Status == http.StatusGone:
 		return nil, fmt.Errorf("GET %s is %w", path, errGone)
-	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("GET %s returned %d: %.200s", path, answer.Status, body.Bytes())
+	case response.Status != http.StatusOK:
+		return nil, fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, body.Bytes())
 	}
 	return body.Bytes(), nil
 }

@@ -191,11 +191,11 @@ func (p regionClients) runPair(ctx context.Context, at pair) Observation {
 
 // observe waits until the observer region shows B, and then checks whether it shows A.
 func (p regionClients) observe(ctx context.Context, at pair, sight *Observation) {
-	answered := time.Now()
+	acknowledgedAt := time.Now()
 	if !at.b.awaitVisible(ctx, p.observer) {
 		return
 	}
-	sight.Behind = time.Since(answered)
+	sight.Behind = time.Since(acknowledgedAt)
 	there, err := at.a.visibleAt(p.observer)
 	sight.Complete, sight.Inverted = err == nil, err == nil && !there
 }

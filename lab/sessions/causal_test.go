@@ -85,8 +85,8 @@ func TestItem_In(t *testing.T) {
 		{workload.Text, `{"text":""}`, false},
 		{workload.Text, `{"text":"21"}`, true},
 	} {
-		answer, err := request.Request{}.ParseBody(200, []byte(test.body))
-		if got := (item{test.class, "k", 2}).reflectedIn(answer); got != test.want || err != nil {
+		response, err := request.Request{}.ParseBody(200, []byte(test.body))
+		if got := (item{test.class, "k", 2}).reflectedIn(response); got != test.want || err != nil {
 			t.Errorf("%s %s: got %t, %v", test.class, test.body, got, err)
 		}
 	}

@@ -41,7 +41,7 @@ func (i item) write() request.Request {
 func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
 
 // reflectedIn reports whether the response a shows exactly the result of writes 1 to i.n.
-func (i item) reflectedIn(a request.Answer) bool {
+func (i item) reflectedIn(a request.Response) bool {
 	marks := make([]workload.Mark, i.n)
 	for n := range marks {
 		marks[n] = mark(n + 1)
@@ -50,9 +50,9 @@ func (i item) reflectedIn(a request.Answer) bool {
 }
 
 // visibleAt reports whether a region shows the item now.
-func (i item) visibleAt(at *client.Client) (bool, error) { return i.answered(at.Call(i.read())) }
+func (i item) visibleAt(at *client.Client) (bool, error) { return i.checkResponse(at.Call(i.read())) }
 
-func (i item) answered(a request.Answer, err error) (bool, error) {
+func (i item) checkResponse(a request.Response, err error) (bool, error) {
 	if errors.Is(err, request.Reason("absent")) {
 		return false, nil
 	}

@@ -37,7 +37,7 @@ func (p regionClients) remove(ctx context.Context, i item) removal {
 }
 
 // writePosition returns the position of a write in the region's own log, taken from the write's response a.
-func writePosition(a request.Answer, region string) crdt.Vector {
+func writePosition(a request.Response, region string) crdt.Vector {
 	v, _ := crdt.ParseVector(a.Vector) // a region's response always has a valid vector
 	return meter.FilterByRegion(v, region)
 }

@@ -121,11 +121,11 @@ func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, hig
 	if c.Mode == OtherRegionWithVector {
 		read.MinVector = told.Vector
 	}
-	answer, err := at.Call(read)
+	response, err := at.Call(read)
 	if err == nil && own.class == workload.Counter {
-		c.noteCounter(answer, highest)
+		c.noteCounter(response, highest)
 	}
-	shown, err := own.answered(answer, err)
+	shown, err := own.checkResponse(response, err)
 	problem := (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &problem) && problem.Status == http.StatusServiceUnavailable:
@@ -142,7 +142,7 @@ func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, hig
 }
 
 // noteCounter compares a counter with the highest value that its client has read.
-func (c *ReadStats) noteCounter(a request.Answer, highest *int64) {
+func (c *ReadStats) noteCounter(a request.Response, highest *int64) {
 	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // an unparsable value counts as 0
 	if n < *highest {
 		c.add(&c.NonMonotonic)

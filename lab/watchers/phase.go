@@ -20,13 +20,13 @@ import (
 
 // phase holds the measurements of one period of writes, with or without watchers.
 type phase struct {
-	Watched bool        `json:"watched"`
-	Writes  int         `json:"writes"` // number of acknowledged writes
-	Failed  int         `json:"failed"`
-	Answer  percentiles `json:"answer"` // time from a write's scheduled start to its response
-	Told    percentiles `json:"told"`   // time from a write's scheduled start until its watcher received the event
-	Cores   float64     `json:"cores"`  // average cores used by the region's process
-	Memory  float64     `json:"memory"` // resident bytes of the region's process at the end
+	Watched      bool        `json:"watched"`
+	Writes       int         `json:"writes"` // number of acknowledged writes
+	Failed       int         `json:"failed"`
+	WriteLatency percentiles `json:"answer"` // time from a write's scheduled start to its response
+	Told         percentiles `json:"told"`   // time from a write's scheduled start until its watcher received the event
+	Cores        float64     `json:"cores"`  // average cores used by the region's process
+	Memory       float64     `json:"memory"` // resident bytes of the region's process at the end
 }
 
 // percentiles holds the p50 and p99 of a latency.
@@ -63,7 +63,7 @@ const maxConcurrentWrites = 256
 
 // write sends open-loop increments for the given duration, rotating through the watchers' prefixes.
 func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
-	var answers samples
+	var latencies samples
 	var sending sync.WaitGroup
 	begun, places, sent := time.Now(), make(chan struct{}, maxConcurrentWrites), 0
 	for c.delays.drain(); ; sent++ {
@@ -77,14 +77,14 @@ func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
 			defer func() { <-places }()
 			key := w.beginWrite(due)
 			if a, err := c.region.Do(request.Request{Method: http.MethodPost, Path: "/counter/" + key + "/incr"}, nil); err == nil && a.Status == http.StatusOK {
-				answers.add(time.Since(due))
+				latencies.add(time.Since(due))
 				w.markAcknowledged(key)
 			}
 		})
 	}
 	sending.Wait()
 	var t phase
-	t.Answer, t.Writes = answers.drain()
+	t.WriteLatency, t.Writes = latencies.drain()
 	t.Told, _ = c.delays.drain()
 	t.Failed = sent - t.Writes
 	return t

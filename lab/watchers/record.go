@@ -29,7 +29,7 @@ func (t *trial) record() *report.Record {
 		if turn.Watched {
 			watchers, p50, p99 = t.Int("watchers"), report.Milliseconds(turn.Told.P50), report.Milliseconds(turn.Told.P99)
 		}
-		turns.Add(watchers, turn.Writes, turn.Failed, report.Milliseconds(turn.Answer.P50), report.Milliseconds(turn.Answer.P99), p50, p99,
+		turns.Add(watchers, turn.Writes, turn.Failed, report.Milliseconds(turn.WriteLatency.P50), report.Milliseconds(turn.WriteLatency.P99), p50, p99,
 			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))
 	}
 	r.Tables = []report.Table{turns, t.costTable()}
@@ -64,12 +64,12 @@ func (t *trial) claim(r report.ClaimGroup) {
 	s := t.Slow
 	r.Claim(s.CutOff && s.AfterResume > 0 && s.BeforeResume+s.AfterResume == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
 		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.BeforeResume, s.AfterResume)
-	p99 := func(u phase) float64 { return u.Answer.P99.Seconds() }
+	p99 := func(u phase) float64 { return u.WriteLatency.P99.Seconds() }
 	with, without := t.median(true, p99), t.median(false, p99)
 	failed := slices.ContainsFunc(t.Phases, func(u phase) bool { return u.Failed > 0 })
 	r.ClaimTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
 		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
 	r.ClaimTiming(t.ResumeTime < 10*time.Second && t.WhileResuming.Failed == 0, "all watchers resume within 10 s, while the writes go on",
 		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
-		report.Seconds(t.ResumeTime), t.ResumeCores, report.Seconds(t.DisconnectedFor), report.Milliseconds(t.WhileResuming.Answer.P99), t.WhileResuming.Failed)
+		report.Seconds(t.ResumeTime), t.ResumeCores, report.Seconds(t.DisconnectedFor), report.Milliseconds(t.WhileResuming.WriteLatency.P99), t.WhileResuming.Failed)
 }

@@ -44,12 +44,12 @@ func sortCausally(lines []line) []line {
 // stageRank returns the position of the line's message in the normal course of a request. It breaks ties between equal
 // timestamps.
 func (l line) stageRank() int {
-	const routerAnswered = "the router has responded"
+	const routerResponded = "the router has responded"
 	text := l.text
-	if text == trace.Answered && l.attr("router") != "" {
-		text = routerAnswered
+	if text == trace.Responded && l.attr("router") != "" {
+		text = routerResponded
 	}
-	return slices.Index([]string{trace.Routed, trace.Requested, region.Committed, trace.Answered, routerAnswered, region.Shipped, region.Received, region.Merged}, text)
+	return slices.Index([]string{trace.Routed, trace.Requested, region.Committed, trace.Responded, routerResponded, region.Shipped, region.Received, region.Merged}, text)
 }
 
 // orderStages adjusts sort times so that each entry appears as committed, shipped, received and merged in that order.

@@ -37,7 +37,7 @@ func TestOverload_IsShed(t *testing.T) {
 }
 
 func (w *world) overload(t *testing.T, prefix, address string) {
-	s := &storm{world: w, address: address, prefix: prefix, written: map[string]bool{}, answers: map[answer]int{}}
+	s := &storm{world: w, address: address, prefix: prefix, written: map[string]bool{}, outcomes: map[outcome]int{}}
 	during, end := context.WithCancel(t.Context())
 	var watchers sync.WaitGroup
 	watchers.Go(func() { w.watchReady(during, t, address) })

@@ -31,13 +31,13 @@ type storm struct {
 	*world
 	address, prefix string
 
-	mu      sync.Mutex
-	written map[string]bool // the keys that were acknowledged
-	answers map[answer]int
+	mu       sync.Mutex
+	written  map[string]bool // the keys that were acknowledged
+	outcomes map[outcome]int
 }
 
 // outcome is the result of a kind of request. The status is 0 if that is not one of the promised responses.
-type answer struct {
+type outcome struct {
 	kind   string
 	status int
 	wrong  string
@@ -116,7 +116,7 @@ func (v *visitor) put(kind string, size int) {
 	key, quote := v.key(), []byte{'"'}
 	if _, served := v.ask(kind, "PUT /profile/"+key, quote, v.filler[:size-2], quote); served {
 		v.last = key
-		v.note(answer{}, key)
+		v.note(outcome{}, key)
 	}
 }
 
@@ -132,11 +132,11 @@ func (v *visitor) batch(kind string, size int) {
 		var line struct{ Status int }
 		switch err := lines.Decode(&line); line.Status {
 		case http.StatusOK:
-			v.note(answer{kind: "line of a batch", status: line.Status}, keys[0])
+			v.note(outcome{kind: "line of a batch", status: line.Status}, keys[0])
 		case http.StatusServiceUnavailable:
-			v.note(answer{kind: "line of a batch", status: line.Status})
+			v.note(outcome{kind: "line of a batch", status: line.Status})
 		default:
-			v.note(answer{kind: "line of a batch", wrong: fmt.Sprint(line.Status, err)})
+			v.note(outcome{kind: "line of a batch", wrong: fmt.Sprint(line.Status, err)})
 		}
 	}
 }
@@ -144,7 +144,7 @@ func (v *visitor) batch(kind string, size int) {
 // ask counts the response to a request, and returns its body.
 func (v *visitor) ask(kind, request string, parts ...[]byte) (body []byte, served bool) {
 	resp, body, err := v.conn.ask(request, parts...)
-	a := answer{kind: kind}
+	a := outcome{kind: kind}
 	switch {
 	case err != nil:
 		a.wrong = port.ReplaceAllString(err.Error(), "")
@@ -162,11 +162,11 @@ func (v *visitor) ask(kind, request string, parts ...[]byte) (body []byte, serve
 // port matches what makes equal errors differ.
 var port = regexp.MustCompile(`:\d{5}|[ab]\d+-\d+`)
 
-func (s *storm) note(a answer, written ...string) {
+func (s *storm) note(a outcome, written ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a != (answer{}) {
-		s.answers[a]++
+	if a != (outcome{}) {
+		s.outcomes[a]++
 	}
 	for _, key := range written {
 		s.written[key] = true
@@ -176,16 +176,16 @@ func (s *storm) note(a answer, written ...string) {
 // check also checks that it was an overload, and that writes of each size were served in it.
 func (s *storm) check(t *testing.T) {
 	shed := 0
-	for _, a := range slices.SortedFunc(maps.Keys(s.answers), func(a, b answer) int { return cmp.Or(cmp.Compare(a.kind, b.kind), a.status-b.status) }) {
+	for _, a := range slices.SortedFunc(maps.Keys(s.outcomes), func(a, b outcome) int { return cmp.Or(cmp.Compare(a.kind, b.kind), a.status-b.status) }) {
 		if a.wrong != "" {
-			t.Errorf("%-16s %7d times %s", a.kind, s.answers[a], a.wrong)
+			t.Errorf("%-16s %7d times %s", a.kind, s.outcomes[a], a.wrong)
 			continue
 		}
-		if t.Logf("%-16s %7d times %d", a.kind, s.answers[a], a.status); a.status == http.StatusServiceUnavailable {
-			shed += s.answers[a]
+		if t.Logf("%-16s %7d times %d", a.kind, s.outcomes[a], a.status); a.status == http.StatusServiceUnavailable {
+			shed += s.outcomes[a]
 		}
 	}
-	if shed == 0 || s.answers[answer{kind: "small write", status: 200}] == 0 || s.answers[answer{kind: "large write", status: 200}] == 0 {
+	if shed == 0 || s.outcomes[outcome{kind: "small write", status: 200}] == 0 || s.outcomes[outcome{kind: "large write", status: 200}] == 0 {
 		t.Error("nothing was shed, or no write of some size was served")
 	}
 }

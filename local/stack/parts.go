@@ -123,7 +123,7 @@ func (s *Stack) toxiproxyPart() part {
 			}
 			return cmd, err
 		},
-		checkReady:     answers("http://" + api + "/version"),
+		checkReady:     httpProbe("http://" + api + "/version"),
 		postStart:      links.Open(s.topo).EnsureLinks,
 		needsPostStart: func() bool { return true },
 		reload:         s.updateLinks,
@@ -146,7 +146,7 @@ func (s *Stack) regionPart(r topology.Region) part {
 			}
 			return s.regionCommand(ctx, r.Name, append(args, "-postgres", s.cluster(r, postgres.Binaries{}).DSN(postgres.User))...)
 		},
-		checkReady: answers("http://" + r.HTTP + "/readyz"),
+		checkReady: httpProbe("http://" + r.HTTP + "/readyz"),
 		reload:     s.voterReloader("region-"+r.Name, r.HTTP),
 	}
 }
@@ -160,7 +160,7 @@ func (s *Stack) witnessPart() part {
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			return s.Program(ctx, "witness", "-topology", s.topologyFile(), "-data", s.statePath(region.Witness))
 		},
-		checkReady: answers("http://" + at.HTTP + "/readyz"),
+		checkReady: httpProbe("http://" + at.HTTP + "/readyz"),
 		reload:     s.voterReloader(region.Witness, at.HTTP),
 	}
 }
@@ -174,7 +174,7 @@ func (s *Stack) routerPart(r topology.Region) part {
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			return s.Program(ctx, "router", "-region", r.Name, "-topology", s.topologyFile(), "-console-faults", s.statePath("bin", "chaos"))
 		},
-		checkReady: answers("http://" + r.Router + "/readyz"),
+		checkReady: httpProbe("http://" + r.Router + "/readyz"),
 		reload:     s.routerReloader(r),
 	}
 }

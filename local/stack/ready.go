@@ -23,7 +23,7 @@ const (
 )
 
 // httpProbe returns a readiness check that succeeds if a GET of url returns 200.
-func answers(url string) func(context.Context) error {
+func httpProbe(url string) func(context.Context) error {
 	return func(ctx context.Context) error { return probe.Get(ctx, url) }
 }
 

@@ -25,7 +25,7 @@ func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) 
 		return fmt.Errorf("%s does not run, so its commits cannot hang: start it first", part)
 	}
 	switch mode {
-	case chaos.StallAnswer:
+	case chaos.StallResponse:
 		return s.overridePostgresSettings(ctx, r, "synchronous_standby_names = 'nobody'\n")
 	case chaos.StallSlow:
 		return s.overridePostgresSettings(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds

@@ -154,19 +154,19 @@ func (v *verifier) digests(ctx context.Context, path string) ([]region.Digest, e
 }
 
 // fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of v.names.
-func fetchAll[T any](ctx context.Context, v *verifier, path string) (answers []T, errs []error) {
-	answers, errs = make([]T, len(v.names)), make([]error, len(v.names))
+func fetchAll[T any](ctx context.Context, v *verifier, path string) (responses []T, errs []error) {
+	responses, errs = make([]T, len(v.names)), make([]error, len(v.names))
 	var asking sync.WaitGroup
 	for i, name := range v.names {
-		asking.Go(func() { errs[i] = v.fetch(ctx, name, path, &answers[i]) })
+		asking.Go(func() { errs[i] = v.fetch(ctx, name, path, &responses[i]) })
 	}
 	asking.Wait()
-	return answers, errs
+	return responses, errs
 }
 
 // fetch requests path from the named region and decodes the JSON response. Its errors include the region's name.
-func (v *verifier) fetch(ctx context.Context, name, path string, answer any) error {
-	err := request.GetJSON(ctx, v.client, v.regions[name], path, answer)
+func (v *verifier) fetch(ctx context.Context, name, path string, response any) error {
+	err := request.GetJSON(ctx, v.client, v.regions[name], path, response)
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
 		return fmt.Errorf("%s does not respond (%w)", name, transport.Err)
 	}

@@ -28,7 +28,7 @@ import (
 
 // fakeRegion holds a region's responses: its vector, asked for the n-th time, and the
 // digest of every key by class.
-type answers struct {
+type fakeRegion struct {
 	vector func(n int) string
 	state  map[string]map[string]string
 }
@@ -36,7 +36,7 @@ type answers struct {
 func always(vector string) func(int) string { return func(int) string { return vector } }
 
 // serve handles /status and /digest as a region does, over keys that the test chose.
-func (a answers) serve(t *testing.T) string {
+func (a fakeRegion) serve(t *testing.T) string {
 	asked := 0
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
@@ -91,7 +91,7 @@ func numbered(n int, sum string) map[string]string {
 }
 
 // run compares us, eu and ap.
-func run(t *testing.T, timeout time.Duration, us, eu, ap answers) (verify.Report, string, error) {
+func run(t *testing.T, timeout time.Duration, us, eu, ap fakeRegion) (verify.Report, string, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
@@ -127,7 +127,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestVerify_EqualStateIsATable(t *testing.T) {
-	same := answers{always("ap=1,eu=2,us=3"), map[string]map[string]string{"counter": numbered(40, "aa"), "profile": {"p": "bb"}}}
+	same := fakeRegion{always("ap=1,eu=2,us=3"), map[string]map[string]string{"counter": numbered(40, "aa"), "profile": {"p": "bb"}}}
 	report, out, err := run(t, time.Minute, same, same, same)
 	if err != nil {
 		t.Fatal(err)
@@ -139,8 +139,8 @@ func TestVerify_EqualStateIsATable(t *testing.T) {
 }
 
 func TestVerify_NamesClassAndKey(t *testing.T) {
-	good := answers{always("us=3"), map[string]map[string]string{"counter": numbered(1000, "aa"), "tags": {"t": "aa"}, "prefs": {"x": "aa"}}}
-	bad := answers{always("eu=0,us=3"), map[string]map[string]string{"counter": numbered(1000, "aa"), "tags": {}, "prefs": {"x": "aa"}}}
+	good := fakeRegion{always("us=3"), map[string]map[string]string{"counter": numbered(1000, "aa"), "tags": {"t": "aa"}, "prefs": {"x": "aa"}}}
+	bad := fakeRegion{always("eu=0,us=3"), map[string]map[string]string{"counter": numbered(1000, "aa"), "tags": {}, "prefs": {"x": "aa"}}}
 	bad.state["counter"]["key:17"] = "ff"
 	report, out, err := run(t, time.Minute, good, bad, good)
 	if !errors.Is(err, verify.ErrDiverged) {
@@ -154,8 +154,8 @@ func TestVerify_NamesClassAndKey(t *testing.T) {
 }
 
 func TestVerify_ListsTwentyAndCounts(t *testing.T) {
-	good := answers{always("us=3"), map[string]map[string]string{"counter": numbered(57, "aa")}}
-	bad := answers{always("us=3"), map[string]map[string]string{"counter": numbered(57, "ff")}}
+	good := fakeRegion{always("us=3"), map[string]map[string]string{"counter": numbered(57, "aa")}}
+	bad := fakeRegion{always("us=3"), map[string]map[string]string{"counter": numbered(57, "ff")}}
 	report, out, err := run(t, time.Minute, good, good, bad)
 	if !errors.Is(err, verify.ErrDiverged) || len(report.Differences) != 57 {
 		t.Errorf("got %v with %d differences, want %v with 57", err, len(report.Differences), verify.ErrDiverged)
@@ -167,15 +167,15 @@ func TestVerify_ListsTwentyAndCounts(t *testing.T) {
 }
 
 func TestVerify_WaitsForEqualVectors(t *testing.T) {
-	done := answers{always("us=3"), nil}
-	late := answers{func(n int) string { return "us=" + strconv.Itoa(min(n, 3)) }, nil}
+	done := fakeRegion{always("us=3"), nil}
+	late := fakeRegion{func(n int) string { return "us=" + strconv.Itoa(min(n, 3)) }, nil}
 	if report, _, err := run(t, time.Minute, done, late, done); err != nil || report.Vector != "us=3" {
 		t.Errorf("got %q, %v, want us=3 after a while", report.Vector, err)
 	}
 }
 
 func TestVerify_AsksAgainAfterARestore(t *testing.T) {
-	behind, _ := url.Parse(answers{always("us=3"), nil}.serve(t))
+	behind, _ := url.Parse(fakeRegion{always("us=3"), nil}.serve(t))
 	var refusals atomic.Int64
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/digest" && refusals.Add(-1) >= 0 {
@@ -192,21 +192,21 @@ func TestVerify_AsksAgainAfterARestore(t *testing.T) {
 }
 
 func TestVerify_SaysWhoIsBehindAndWhoWrites(t *testing.T) {
-	stuck := answers{always("eu=7,us=3"), nil}
-	writing := answers{func(n int) string { return "eu=9,us=" + strconv.Itoa(100*n) }, nil}
+	stuck := fakeRegion{always("eu=7,us=3"), nil}
+	writing := fakeRegion{func(n int) string { return "eu=9,us=" + strconv.Itoa(100*n) }, nil}
 	_, _, err := run(t, time.Second, writing, stuck, writing)
 	if err == nil || errors.Is(err, verify.ErrDiverged) {
 		t.Fatalf("got %v, want no equal vectors", err)
 	}
 	wantAll(t, err.Error(), "eu lacks entries: 2 of eu, ", " of us; ", "writers are still active in us: stop them")
 
-	quiet := answers{always("eu=9,us=5"), nil}
+	quiet := fakeRegion{always("eu=9,us=5"), nil}
 	_, _, err = run(t, time.Second, quiet, stuck, quiet)
 	wantAll(t, err.Error(), "eu lacks entries: 2 of eu, 2 of us", "nobody writes any more")
 }
 
 func TestVerify_NamesTheSilentRegion(t *testing.T) {
-	same := answers{always("us=3"), nil}
+	same := fakeRegion{always("us=3"), nil}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := compare(ctx, map[string]string{"us": same.serve(t), "eu": "http://127.0.0.1:1"}, t.Output())
@@ -217,14 +217,14 @@ func TestVerify_NamesTheSilentRegion(t *testing.T) {
 }
 
 func TestVerify_RefusesToCompareWhatMoves(t *testing.T) {
-	settled := answers{always("us=3"), map[string]map[string]string{"counter": numbered(3, "aa")}}
+	settled := fakeRegion{always("us=3"), map[string]map[string]string{"counter": numbered(3, "aa")}}
 	afterwards := func(n int) string { // its first status and digest agree with the others, the next does not
 		if n <= 2 {
 			return "us=3"
 		}
 		return "us=4"
 	}
-	moving := answers{afterwards, map[string]map[string]string{"counter": numbered(3, "ff")}}
+	moving := fakeRegion{afterwards, map[string]map[string]string{"counter": numbered(3, "ff")}}
 	_, _, err := run(t, time.Minute, settled, moving, settled)
 	if err == nil || errors.Is(err, verify.ErrDiverged) {
 		t.Fatalf("got %v, want a refusal", err)

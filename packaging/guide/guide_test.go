@@ -111,8 +111,8 @@ func (w *world) throughNginx(t *testing.T) {
 		says(t, operator.gets(t, 404, "GET", nginx("eu")+path, ""), "nginx")
 	}
 	for _, path := range []string{"/router/drain/eu", "/profile/../router/drain/eu", "/profile%2F..%2Frouter/drain/eu", "/router/drain/eu/../../../batch"} {
-		if status, answer := operator.ask("POST", nginx("eu")+path, ""); status < 400 || status >= 500 {
-			t.Errorf("POST %s through nginx: %d %s", path, status, answer)
+		if status, reply := operator.ask("POST", nginx("eu")+path, ""); status < 400 || status >= 500 {
+			t.Errorf("POST %s through nginx: %d %s", path, status, reply)
 		}
 	}
 	operator.gets(t, 200, "GET", router("eu")+"/console", "")
@@ -148,7 +148,7 @@ func (w *world) largeBatch(t *testing.T) {
 	must(t, err)
 	defer response.Body.Close()
 	written, early := 0, ""
-	for answer := bufio.NewScanner(response.Body); answer.Scan() && strings.Contains(answer.Text(), `"status":200`); written++ {
+	for reply := bufio.NewScanner(response.Body); reply.Scan() && strings.Contains(reply.Text(), `"status":200`); written++ {
 		if written == 0 {
 			early = c.gets(t, 200, "GET", itself("us")+"/counter/"+key, "")
 		}

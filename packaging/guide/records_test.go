@@ -53,21 +53,21 @@ func (c caller) ask(method, url, body string) (int, string) {
 		return 0, err.Error()
 	}
 	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
+	reply, err := io.ReadAll(response.Body)
 	if err != nil {
 		return 0, err.Error()
 	}
-	return response.StatusCode, string(answer)
+	return response.StatusCode, string(reply)
 }
 
 // gets fails unless the response has a status, and returns its body.
 func (c caller) gets(t *testing.T, want int, method, url, body string) string {
 	t.Helper()
-	status, answer := c.ask(method, url, body)
+	status, reply := c.ask(method, url, body)
 	if status != want {
-		t.Fatalf("%s %s: got %d, want %d: %s", method, url, status, want, answer)
+		t.Fatalf("%s %s: got %d, want %d: %s", method, url, status, want, reply)
 	}
-	return answer
+	return reply
 }
 
 func nginx(region string) string  { return "https://" + region + domain }

@@ -111,10 +111,10 @@ func walk(t *testing.T, c caller, base string, expected func(method, path string
 			if want == 0 {
 				continue
 			}
-			switch status, answer := c.ask(method, base+path, ""); {
-			case status == 404 && want != 200 && strings.HasSuffix(base, domain) && (method == "HEAD" || strings.Contains(answer, "nginx")):
+			switch status, reply := c.ask(method, base+path, ""); {
+			case status == 404 && want != 200 && strings.HasSuffix(base, domain) && (method == "HEAD" || strings.Contains(reply, "nginx")):
 			case status != want:
-				t.Fatalf("%s %s%s: got %d, want %d: %.200s", method, base, path, status, want, answer)
+				t.Fatalf("%s %s%s: got %d, want %d: %.200s", method, base, path, status, want, reply)
 			case status != 200:
 				refused++
 			}

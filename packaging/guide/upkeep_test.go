@@ -125,8 +125,8 @@ func (w *world) admitted(t *testing.T, c caller, want int) {
 	t.Helper()
 	for _, base := range parts() {
 		regiontest.Eventually(t, 10*time.Second, func() string {
-			if status, answer := c.ask("GET", base+"/counter/all", ""); status != want {
-				return fmt.Sprintf("%s responds %d, want %d: %s", base, status, want, answer)
+			if status, reply := c.ask("GET", base+"/counter/all", ""); status != want {
+				return fmt.Sprintf("%s responds %d, want %d: %s", base, status, want, reply)
 			}
 			return ""
 		})

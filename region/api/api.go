@@ -167,7 +167,7 @@ func New(cfg Config, parts Backends) *API {
 		snapshotSlots: make(chan struct{}, maxSnapshotTransfers),
 	}
 	a.calls.New = func() any { return &call{api: a} }
-	a.routes, a.unmatched = a.buildRoutes(), &resource{answered: a.metrics.answered("other")}
+	a.routes, a.unmatched = a.buildRoutes(), &resource{responses: a.metrics.responseCounters("other")}
 	return a
 }
 
@@ -184,7 +184,7 @@ func (a *API) timeout(op *operation) time.Duration {
 func (a *API) peers() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
 
 // ServeRequest handles one HTTP request.
-func (a *API) Answer(req *fasthttp.RequestCtx) {
+func (a *API) ServeRequest(req *fasthttp.RequestCtx) {
 	c := a.beginCall(req, req.Time())
 	defer c.recoverPanic()
 	err := c.route()

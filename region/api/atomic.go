@@ -64,7 +64,7 @@ func (b *batch) serveAtomic() error {
 	for i, value := range result.Values() {
 		b.lines[i].result = region.Result{Value: value, Replayed: result.Replayed}
 	}
-	b.answers()
+	b.encodeResults()
 	b.call.send(http.StatusOK, contentNDJSON)
 	return nil
 }

@@ -105,7 +105,7 @@ func (b *batch) streamResults(w io.Writer) error {
 		}
 		if err := b.acquireSlot(); err != nil {
 			b.failLines(err)
-			b.answers()
+			b.encodeResults()
 			continue
 		}
 		b.commitChunk()
@@ -136,7 +136,7 @@ func (b *batch) commitChunk() {
 	if len(writes) > 0 {
 		b.commit(writes)
 	}
-	b.answers()
+	b.encodeResults()
 }
 
 // failLines sets err on each line of the current chunk that has no error yet.
@@ -148,10 +148,10 @@ func (b *batch) failLines(err error) {
 	}
 }
 
-func (b *batch) answers() {
+func (b *batch) encodeResults() {
 	b.out = b.out[:0]
 	for i := range b.lines {
-		b.answer(&b.lines[i])
+		b.appendResult(&b.lines[i])
 	}
 }
 
@@ -174,7 +174,7 @@ func (b *batch) commit(writes []region.Write) {
 }
 
 // appendResult appends the result of l to the response. Its version vector also covers all earlier lines.
-func (b *batch) answer(l *batchLine) {
+func (b *batch) appendResult(l *batchLine) {
 	out := append(b.out, '{')
 	if l.err != nil {
 		out = b.appendProblem(out, b.asProblem(l.err))

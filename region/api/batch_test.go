@@ -29,15 +29,15 @@ func TestAPI_BatchThatBreaksOff(t *testing.T) {
 	for range times {
 		client, body := connect(t, base), strings.Repeat(good+"\n", 1000)+sick
 		client.send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
-		resp, err := http.ReadResponse(client.answers, nil)
+		resp, err := http.ReadResponse(client.responses, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if answers, err := io.ReadAll(resp.Body); err == nil || bytes.Count(answers, []byte("\n")) != 1000 {
-			t.Errorf("got %d lines, %v, want 1000 and a broken connection", bytes.Count(answers, []byte("\n")), err)
+		if responses, err := io.ReadAll(resp.Body); err == nil || bytes.Count(responses, []byte("\n")) != 1000 {
+			t.Errorf("got %d lines, %v, want 1000 and a broken connection", bytes.Count(responses, []byte("\n")), err)
 		}
-		resp, answer := ask(t, base, "POST /batch", good)
-		want(t, resp, answer, 200, "")
+		resp, response := ask(t, base, "POST /batch", good)
+		want(t, resp, response, 200, "")
 	}
 	if n := strings.Count(said.String(), "response aborted"); n != times {
 		t.Errorf("the log reports it %d times, want %d", n, times)
@@ -136,11 +136,11 @@ func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
 	body := strings.Repeat("{}\n", maxLines)
 	reader := connect(t, base)
 	reader.send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
-	if _, err := reader.answers.Peek(1); err != nil { // and nothing more of 20 MB
+	if _, err := reader.responses.Peek(1); err != nil { // and nothing more of 20 MB
 		t.Fatal(err)
 	}
-	resp, answer := ask(t, base, "POST /batch", `{"op":"counter.incr","key":"a"}`)
-	want(t, resp, answer, 200, "")
+	resp, response := ask(t, base, "POST /batch", `{"op":"counter.incr","key":"a"}`)
+	want(t, resp, response, 200, "")
 }
 
 const maxLines = 100_000 // of a batch

@@ -67,7 +67,7 @@ func BenchmarkAPI(b *testing.B) {
 			body.Reset(text)
 			req.Request.SetBodyStream(body, len(text))
 			req.Response.Reset()
-			a.Answer(&req)
+			a.ServeRequest(&req)
 			if err := req.Response.BodyWriteTo(io.Discard); err != nil {
 				b.Fatal(err)
 			}
@@ -132,7 +132,7 @@ func roundTrip(conn net.Conn, r *bufio.Reader, request string) error {
 
 // canned is a server with one response to everything that comes.
 func canned(b *testing.B) (address string) {
-	const answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Served-By: us\r\n" +
+	const response = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Served-By: us\r\n" +
 		"X-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 2\r\n\r\n{}"
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -152,7 +152,7 @@ func canned(b *testing.B) (address string) {
 					if _, err := conn.Read(request); err != nil {
 						return
 					}
-					if _, err := io.WriteString(conn, answer); err != nil {
+					if _, err := io.WriteString(conn, response); err != nil {
 						return
 					}
 				}

@@ -78,7 +78,7 @@ func requestMemoryProblem() error {
 
 // responseMemoryProblem returns the problem for a request that was executed, but whose response exceeds the server's
 // memory budget.
-func (c *call) noRoomToAnswer() error {
+func (c *call) responseMemoryProblem() error {
 	if c.op.kind < kindBatch {
 		return requestMemoryProblem()
 	}

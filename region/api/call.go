@@ -43,8 +43,8 @@ type call struct {
 }
 
 const (
-	maxPooledBuffer = 128 << 10 // capacity above which a buffer is not reused
-	copiedAnswer    = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
+	maxPooledBuffer   = 128 << 10 // capacity above which a buffer is not reused
+	maxCopiedResponse = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
 )
 
 // beginCall takes a call from the pool, and sets the headers that every response has.
@@ -67,8 +67,8 @@ func (c *call) end(panicked bool) {
 	if c.op != nil && c.op.latency != nil {
 		c.op.latency.Observe(time.Since(c.start).Seconds())
 	}
-	if i := c.req.Response.StatusCode()/100 - 1; i >= 0 && i < len(c.resource.answered) {
-		c.resource.answered[i].Inc()
+	if i := c.req.Response.StatusCode()/100 - 1; i >= 0 && i < len(c.resource.responses) {
+		c.resource.responses[i].Inc()
 	}
 	if !panicked {
 		c.reset()

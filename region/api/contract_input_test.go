@@ -8,17 +8,17 @@ import (
 func keyCases() []contractCase {
 	cases := []contractCase{
 		{"keys: a slash is legal, percent-encoded", []parseAmount{
-			{Do: "PUT /profile/{key}a%2Fb", Body: `1`, Status: 200, Answer: `{"key":"{key}a/b"}`},
-			{Do: "GET /profile/{key}a%2fb", Status: 200, Answer: `{"key":"{key}a/b","value":1}`},
+			{Do: "PUT /profile/{key}a%2Fb", Body: `1`, Status: 200, Response: `{"key":"{key}a/b"}`},
+			{Do: "GET /profile/{key}a%2fb", Status: 200, Response: `{"key":"{key}a/b","value":1}`},
 			{Do: "GET /profile/{key}a", Status: 404, Problem: "absent"},
 			{Do: "GET /profile/{key}a/b", Status: 404, Problem: "no-route"},
-			{Do: "PUT /profile/{key}%2F%7Bc%7D", Body: `2`, Status: 200, Answer: `{"key":"{key}/{c}"}`},
-			{Do: "PUT /profile/%2F", Body: `3`, Status: 200, Answer: `{"key":"/"}`},
-			{Do: "GET /profile/%2F", Status: 200, Answer: `{"key":"/"}`},
+			{Do: "PUT /profile/{key}%2F%7Bc%7D", Body: `2`, Status: 200, Response: `{"key":"{key}/{c}"}`},
+			{Do: "PUT /profile/%2F", Body: `3`, Status: 200, Response: `{"key":"/"}`},
+			{Do: "GET /profile/%2F", Status: 200, Response: `{"key":"/"}`},
 		}},
 		{"keys: a percent sign, a space, a plus, dots", []parseAmount{
-			{Do: "PUT /profile/{key}%25%20+..", Body: `1`, Status: 200, Answer: `{"key":"{key}% +.."}`},
-			{Do: "POST /counter/...{key}/incr", Status: 200, Answer: `{"key":"...{key}"}`},
+			{Do: "PUT /profile/{key}%25%20+..", Body: `1`, Status: 200, Response: `{"key":"{key}% +.."}`},
+			{Do: "POST /counter/...{key}/incr", Status: 200, Response: `{"key":"...{key}"}`},
 		}},
 		{"keys: 256 bytes are the most", []parseAmount{
 			{Do: "GET /counter/" + strings.Repeat("%C3%A9", 128), Status: 200},
@@ -79,7 +79,7 @@ func bodyCases() []contractCase {
 			{Do: "GET /profile/{key}", Status: 404, Problem: "absent"},
 			{Do: "PATCH /prefs/{key}", Body: body, Status: 400, Problem: "malformed"},
 			{Do: "POST /tags/{key}/add", Body: body, Status: 400, Problem: "malformed"},
-			{Do: "GET /tags/{key}", Status: 200, Answer: `{"tags":[]}`},
+			{Do: "GET /tags/{key}", Status: 200, Response: `{"tags":[]}`},
 		}})
 	}
 	return append(append(cases, amountCases()...), nameCases()...)
@@ -92,7 +92,7 @@ func amountCases() (cases []contractCase) {
 		cases = append(cases, contractCase{"by: " + by, []parseAmount{
 			{Do: "POST /counter/{key}/incr", Body: `{"by":` + by + `}`, Status: 422, Problem: "impossible"},
 			{Do: "POST /counter/{key}/decr", Body: `{"by":` + by + `}`, Status: 422, Problem: "impossible"},
-			{Do: "GET /counter/{key}", Status: 200, Answer: `{"value":0}`},
+			{Do: "GET /counter/{key}", Status: 200, Response: `{"value":0}`},
 		}})
 	}
 	return append(cases, contractCase{"counters: no object, unknown members, malformed", []parseAmount{
@@ -102,10 +102,10 @@ func amountCases() (cases []contractCase) {
 		{Do: "POST /counter/{key}/incr", Body: `{"by":1,"by":2}`, Status: 400, Problem: "malformed"},
 		{Do: "POST /counter/{key}/incr", Body: `{"by":01}`, Status: 400, Problem: "malformed"},
 		{Do: "POST /counter/{key}/incr", Body: `by=1`, Status: 400, Problem: "malformed"},
-		{Do: "GET /counter/{key}", Status: 200, Answer: `{"value":0}`},
-		{Do: "POST /counter/{key}/incr", Body: `{"\u0062y":2}`, Status: 200, Answer: `{"value":2}`},
-		{Do: "POST /counter/{key}/incr", Body: `{"by":2.0}`, Status: 200, Answer: `{"value":4}`}, // as many clients write it
-		{Do: "POST /counter/{key}/incr", Body: `{"by":1e3}`, Status: 200, Answer: `{"value":1004}`},
+		{Do: "GET /counter/{key}", Status: 200, Response: `{"value":0}`},
+		{Do: "POST /counter/{key}/incr", Body: `{"\u0062y":2}`, Status: 200, Response: `{"value":2}`},
+		{Do: "POST /counter/{key}/incr", Body: `{"by":2.0}`, Status: 200, Response: `{"value":4}`}, // as many clients write it
+		{Do: "POST /counter/{key}/incr", Body: `{"by":1e3}`, Status: 200, Response: `{"value":1004}`},
 	}})
 }
 
@@ -118,7 +118,7 @@ func nameCases() (cases []contractCase) {
 			{Do: "POST /tags/{key}/remove", Body: `{"tag":` + raw + `}`, Status: 422, Problem: "impossible"},
 			{Do: "PATCH /prefs/{key}", Body: `{"good":1,` + raw + `:1}`, Status: 422, Problem: "impossible"},
 			{Do: "GET /prefs/{key}", Status: 404, Problem: "absent"},
-			{Do: "GET /tags/{key}", Status: 200, Answer: `{"tags":[]}`},
+			{Do: "GET /tags/{key}", Status: 200, Response: `{"tags":[]}`},
 		}})
 	}
 	var many strings.Builder

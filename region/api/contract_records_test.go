@@ -23,7 +23,7 @@ func lists(query, next string, suffixes ...string) parseAmount {
 	if next != "" {
 		next = `"next":"{key}` + next + `",`
 	}
-	return parseAmount{Do: "GET /profile?prefix={key}" + query, Status: 200, Answer: "{}", Raw: `{"items":[` + strings.Join(items, ",") + `],` + next + `"version_vector"`}
+	return parseAmount{Do: "GET /profile?prefix={key}" + query, Status: 200, Response: "{}", Raw: `{"items":[` + strings.Join(items, ",") + `],` + next + `"version_vector"`}
 }
 
 // eachClass writes a record of each class that a batch can write under {key}:a, and an emptied one under {key}:b.
@@ -73,8 +73,8 @@ func listCases() []contractCase {
 		}},
 		{"a page ends after 1 MiB", []parseAmount{
 			puts(large(), strings.Fields(":a :b :c :d :e :f :g :h :i :j :k :l :m :n :o :p :q :r :s")...),
-			{Do: "GET /profile?prefix={key}:", Status: 200, Answer: `{"next":"{key}:r"}`},
-			{Do: "GET /profile?prefix={key}:&after={key}:r", Status: 200, Answer: `{"next":null}`, Raw: `[{"key":"{key}:s"`},
+			{Do: "GET /profile?prefix={key}:", Status: 200, Response: `{"next":"{key}:r"}`},
+			{Do: "GET /profile?prefix={key}:&after={key}:r", Status: 200, Response: `{"next":null}`, Raw: `[{"key":"{key}:s"`},
 		}},
 		{"a list refuses a bad query", refusals},
 	}

@@ -40,8 +40,8 @@ func headerCases() []contractCase {
 		return parseAmount{Do: "POST /counter/{key}/incr", Header: with(pairs...), Status: status, Problem: problem}
 	}
 	const unchanged, once = `{"value":0}`, `{"value":1}`
-	after := func(answer string) parseAmount {
-		return parseAmount{Do: "GET /counter/{key}", Status: 200, Answer: answer}
+	after := func(response string) parseAmount {
+		return parseAmount{Do: "GET /counter/{key}", Status: 200, Response: response}
 	}
 	return []contractCase{
 		{"content types", []parseAmount{
@@ -57,7 +57,7 @@ func headerCases() []contractCase {
 			incr(403, "cross-origin", "Sec-Fetch-Site", "cross-site"),
 			incr(403, "cross-origin", "Origin", "https://example.com"),
 			incr(200, "", "Sec-Fetch-Site", "same-origin"),
-			{Do: "GET /counter/{key}", Header: with("Sec-Fetch-Site", "cross-site"), Status: 200, Answer: once},
+			{Do: "GET /counter/{key}", Header: with("Sec-Fetch-Site", "cross-site"), Status: 200, Response: once},
 		}},
 		{"vectors that are no vectors", []parseAmount{
 			incr(400, "malformed", "X-Min-Version-Vector", "us"),
@@ -101,14 +101,14 @@ func onceCases() []contractCase {
 	const once = `{"value":1}`
 	return []contractCase{
 		{"idempotency keys", []parseAmount{
-			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Answer: once, Headers: with("Idempotency-Replayed", "")},
-			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Answer: once, Headers: with("Idempotency-Replayed", "true")},
+			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Response: once, Headers: with("Idempotency-Replayed", "")},
+			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Response: once, Headers: with("Idempotency-Replayed", "true")},
 			{Do: "POST /counter/{key}/decr", Header: with("Idempotency-Key", "{key}-1"), Status: 422, Problem: "idempotency-key-reused"},
 			{Do: "POST /counter/{key}/incr", Body: `{"by":2}`, Header: with("Idempotency-Key", "{key}-1"), Status: 422, Problem: "idempotency-key-reused"},
 			{Do: "PUT /profile/{key}", Body: `1`, Header: with("Idempotency-Key", "{key}-1"), Status: 422, Problem: "idempotency-key-reused"},
 			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", ""), Status: 400, Problem: "malformed"},
 			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "\xff"), Status: 400, Problem: "malformed"},
-			{Do: "GET /counter/{key}", Header: with("Idempotency-Key", "{key}-1"), Vain: "Idempotency-Key", Status: 200, Answer: once},
+			{Do: "GET /counter/{key}", Header: with("Idempotency-Key", "{key}-1"), Vain: "Idempotency-Key", Status: 200, Response: once},
 			{Do: "PUT /handle/{key}", Body: `{"claimant":"a"}`, Header: with("Idempotency-Key", "{key}-h"), Status: 201},
 			{Do: "PUT /handle/{key}", Body: `{"claimant":"a"}`, Header: with("Idempotency-Key", "{key}-h"), Status: 201, Headers: with("Idempotency-Replayed", "true")},
 			{Do: "PUT /handle/{key}", Body: `{"claimant":"b"}`, Header: with("Idempotency-Key", "{key}-h"), Status: 422, Problem: "idempotency-key-reused"},

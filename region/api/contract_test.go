@@ -43,11 +43,11 @@ type parseAmount struct {
 	Body   string
 	Vain   string // a header that has no meaning here: the description lacks it
 
-	Status  int
-	Problem string            // the name in the problem's type
-	Answer  string            // JSON: members that the response must have, among others
-	Raw     string            // text that must be in the response as it is
-	Headers map[string]string // that the response must have
+	Status   int
+	Problem  string            // the name in the problem's type
+	Response string            // JSON: members that the response must have, among others
+	Raw      string            // text that must be in the response as it is
+	Headers  map[string]string // that the response must have
 }
 
 // keepsContract runs every case against the region at base, and holds what is sent and
@@ -72,11 +72,11 @@ func (s parseAmount) run(t *testing.T, base string, fill *strings.Replacer) (*ht
 	for name, value := range s.Header {
 		headers = append(headers, name, fill.Replace(value))
 	}
-	resp, answer, err := try(t.Context(), base, fill.Replace(s.Do), fill.Replace(s.Body), headers...)
+	resp, response, err := try(t.Context(), base, fill.Replace(s.Do), fill.Replace(s.Body), headers...)
 	if err != nil {
 		t.Fatalf("%s: %v", s.Do, err)
 	}
-	body := []byte(answer)
+	body := []byte(response)
 	if resp.StatusCode != s.Status {
 		t.Fatalf("%s: got %d, want %d: %.300s", s.Do, resp.StatusCode, s.Status, body)
 	}
@@ -108,10 +108,10 @@ func (s parseAmount) checkBody(t *testing.T, resp *http.Response, body []byte, f
 	if resp.StatusCode >= 400 && resp.Request.Method != http.MethodHead {
 		s.checkProblem(t, resp, decode(t, body))
 	}
-	if s.Answer == "" {
+	if s.Response == "" {
 		return
 	}
-	got, want := decode(t, body), decode(t, []byte(fill.Replace(s.Answer)))
+	got, want := decode(t, body), decode(t, []byte(fill.Replace(s.Response)))
 	for name, value := range want {
 		if !reflect.DeepEqual(got[name], value) {
 			t.Errorf("%s: got %s %v, want %v", s.Do, name, got[name], value)

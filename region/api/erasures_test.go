@@ -58,10 +58,10 @@ func erasureCases() []contractCase {
 // ordered sends an order that must get a status, and returns the id in the response.
 func ordered(t *testing.T, base string, status int, body string, header ...string) string {
 	t.Helper()
-	resp, answer := ask(t, base, order, body, header...)
+	resp, response := ask(t, base, order, body, header...)
 	var got struct{ ID string }
-	if err := json.Unmarshal([]byte(answer), &got); err != nil || resp.StatusCode != status || got.ID == "" {
-		t.Fatalf("got %d %s, want %d and an id", resp.StatusCode, answer, status)
+	if err := json.Unmarshal([]byte(response), &got); err != nil || resp.StatusCode != status || got.ID == "" {
+		t.Fatalf("got %d %s, want %d and an id", resp.StatusCode, response, status)
 	}
 	if at := resp.Header.Get("Location"); status == 202 && at != "/erasures/"+got.ID {
 		t.Errorf("%s is at %q", got.ID, at)
@@ -71,8 +71,8 @@ func ordered(t *testing.T, base string, status int, body string, header ...strin
 
 func gets(t *testing.T, base, do, body string, status int, text string, header ...string) {
 	t.Helper()
-	if resp, answer := ask(t, base, do, body, header...); resp.StatusCode != status || !strings.Contains(answer, text) {
-		t.Errorf("%s %s: got %d %s, want %d with %s", do, body, resp.StatusCode, answer, status, text)
+	if resp, response := ask(t, base, do, body, header...); resp.StatusCode != status || !strings.Contains(response, text) {
+		t.Errorf("%s %s: got %d %s, want %d with %s", do, body, resp.StatusCode, response, status, text)
 	}
 }
 
@@ -105,9 +105,9 @@ func TestErasures_ARepeatIsReplayed(t *testing.T) {
 	gets(t, route(t, base), order+"/preview", body, 200, `{"matched":{"records":0,"handles":0},"warning":"No record`)
 	gets(t, base, order+"/preview", body+strings.Repeat(" ", 64<<10), 413, "too-large")
 	id := ordered(t, base, 202, body, "Idempotency-Key", "k")
-	resp, answer := ask(t, base, order, body, "Idempotency-Key", "k")
-	if !strings.Contains(answer, id) || resp.Header.Get("Idempotency-Replayed") != "true" || resp.Header.Get("Location") != "/erasures/"+id {
-		t.Errorf("the repeat of %s got %s, %v", id, answer, resp.Header)
+	resp, response := ask(t, base, order, body, "Idempotency-Key", "k")
+	if !strings.Contains(response, id) || resp.Header.Get("Idempotency-Replayed") != "true" || resp.Header.Get("Location") != "/erasures/"+id {
+		t.Errorf("the repeat of %s got %s, %v", id, response, resp.Header)
 	}
 	gets(t, base, order, manyKeys(1), 422, "idempotency-key-reused", "Idempotency-Key", "k")
 	if again := ordered(t, base, 202, body); again == id {

@@ -54,14 +54,14 @@ func FuzzRequest(f *testing.F) {
 		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
 			Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
 			Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
-		}).Answer(&req)
-		answer, kind := req.Response.Body(), string(req.Response.Header.ContentType())
-		if req.Response.StatusCode() == 500 || bytes.Contains(answer, []byte(`"type":"/problems/unknown-outcome"`)) {
-			t.Fatalf("%d %s", req.Response.StatusCode(), answer)
+		}).ServeRequest(&req)
+		response, kind := req.Response.Body(), string(req.Response.Header.ContentType())
+		if req.Response.StatusCode() == 500 || bytes.Contains(response, []byte(`"type":"/problems/unknown-outcome"`)) {
+			t.Fatalf("%d %s", req.Response.StatusCode(), response)
 		}
-		for line := range bytes.Lines(answer) {
-			if strings.Contains(kind, "json") && !json.Valid(line) && !json.Valid(answer) {
-				t.Fatalf("no JSON: %s", answer)
+		for line := range bytes.Lines(response) {
+			if strings.Contains(kind, "json") && !json.Valid(line) && !json.Valid(response) {
+				t.Fatalf("no JSON: %s", response)
 			}
 		}
 	})

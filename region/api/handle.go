@@ -79,12 +79,12 @@ func (c *call) decide(op region.Op, claimant string) error {
 
 // serveAtOwner calls serve if this region owns the handle, and otherwise forwards the request to the owner. It retries
 // while ownership is changing.
-func (c *call) serveAtOwner(answer func(handles.AckOptions) (region.Result, error)) error {
+func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
 		err := c.resolveHandleName(asked)
 		if err == nil {
-			err = c.answerOrForward(forwarded, answer)
+			err = c.serveOrForward(forwarded, serve)
 		}
 		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.start) {
 			return err
@@ -110,7 +110,7 @@ func (c *call) resolveHandleName(asked string) error {
 
 // serveOrForward serves the request if this region owns the handle, and forwards it otherwise. A forwarded request is
 // forwarded again only if its sender asked for a relay.
-func (c *call) answerOrForward(forwarded bool, answer func(handles.AckOptions) (region.Result, error)) error {
+func (c *call) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.OnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
 		return c.forward(onward)
@@ -118,7 +118,7 @@ func (c *call) answerOrForward(forwarded bool, answer func(handles.AckOptions) (
 	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
-	result, err := answer(handles.AckOptions{All: c.options.ack == ackAll, Wait: c.options.ackWait})
+	result, err := serve(handles.AckOptions{All: c.options.ack == ackAll, Wait: c.options.ackWait})
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}

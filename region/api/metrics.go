@@ -64,7 +64,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 }
 
 // responseCounters returns a route's response counters, one per status class from 1xx to 5xx.
-func (m *metrics) answered(route string) (by [5]prometheus.Counter) {
+func (m *metrics) responseCounters(route string) (by [5]prometheus.Counter) {
 	for i := range by {
 		by[i] = m.requests.WithLabelValues(route, strconv.Itoa(i+1)+"xx")
 	}

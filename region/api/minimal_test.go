@@ -8,7 +8,7 @@ import (
 )
 
 // A client that prefers no body gets the vector only, and nothing is read for it.
-func TestAPI_MinimalAnswers(t *testing.T) {
+func TestAPI_MinimalResponses(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
 	m.SetFaults(fakeregion.Faults{ReadError: errors.New("nothing may be read")})

@@ -21,12 +21,12 @@ import (
 // ask sends one request; pairs are headers.
 func ask(t *testing.T, base, do, body string, pairs ...string) (*http.Response, string) {
 	t.Helper()
-	resp, answer, err := try(t.Context(), base, do, body, pairs...)
+	resp, response, err := try(t.Context(), base, do, body, pairs...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	openapitest.Read(t).Check(t, resp.Request, resp, []byte(answer))
-	return resp, answer
+	openapitest.Read(t).Check(t, resp.Request, resp, []byte(response))
+	return resp, response
 }
 
 func try(ctx context.Context, base, do, body string, pairs ...string) (*http.Response, string, error) {
@@ -43,8 +43,8 @@ func try(ctx context.Context, base, do, body string, pairs ...string) (*http.Res
 		return nil, "", fmt.Errorf("%s: %w", do, err)
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
-	return resp, string(answer), err
+	response, err := io.ReadAll(resp.Body)
+	return resp, string(response), err
 }
 
 // want checks a status and the name of a problem.
@@ -227,15 +227,15 @@ func TestAPI_Acknowledgements(t *testing.T) {
 	}
 }
 
-func TestAPI_BatchAnswersEveryLineInOrder(t *testing.T) {
+func TestAPI_BatchReturnsEveryLineInOrder(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	const n = 2500 // three parts
 	var body strings.Builder
 	for i := range n {
 		fmt.Fprintf(&body, `{"op":"counter.incr","key":"a","id":"%d"}`+"\n", i)
 	}
-	resp, answer := ask(t, base, "POST /batch", body.String())
-	lines := strings.Split(strings.TrimSpace(answer), "\n")
+	resp, response := ask(t, base, "POST /batch", body.String())
+	lines := strings.Split(strings.TrimSpace(response), "\n")
 	if resp.StatusCode != 200 || len(lines) != n {
 		t.Fatalf("got %d with %d lines, want %d", resp.StatusCode, len(lines), n)
 	}

@@ -35,7 +35,7 @@ func sharing(resp *http.Response) []string {
 
 var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
 
-func TestOrigins_PagesMayWriteAndReadAnswers(t *testing.T) {
+func TestOrigins_PagesMayWriteAndReadResponses(t *testing.T) {
 	base, _ := sharedDeadline(t)
 	for _, c := range []struct {
 		do, body string

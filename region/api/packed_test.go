@@ -50,19 +50,19 @@ func TestAPI_CompressedBodies(t *testing.T) {
 		"brotli":                  {"PUT /profile/a", "br", `"packed"`, "wrong-encoding", 415},
 	} {
 		t.Run(name, func(t *testing.T) {
-			resp, answer, err := try(t.Context(), base, c.do, c.body, "Content-Encoding", c.encoding)
+			resp, response, err := try(t.Context(), base, c.do, c.body, "Content-Encoding", c.encoding)
 			if err != nil {
 				t.Fatal(err)
 			}
-			want(t, resp, answer, c.status, c.problem)
-			if c.do == "PUT /profile/a" && c.status == 200 && !strings.Contains(answer, `"value":"packed"`) {
-				t.Errorf("got %s, want what was packed", answer)
+			want(t, resp, response, c.status, c.problem)
+			if c.do == "PUT /profile/a" && c.status == 200 && !strings.Contains(response, `"value":"packed"`) {
+				t.Errorf("got %s, want what was packed", response)
 			}
 			if accepted := resp.Header.Get("Accept-Encoding"); (accepted == "gzip") != (c.status == 415) {
 				t.Errorf("got Accept-Encoding %q", accepted)
 			}
-			if c.status == 415 && !strings.Contains(answer, c.encoding) {
-				t.Errorf("%s does not name %s", answer, c.encoding)
+			if c.status == 415 && !strings.Contains(response, c.encoding) {
+				t.Errorf("%s does not name %s", response, c.encoding)
 			}
 		})
 	}
@@ -73,13 +73,13 @@ func TestAPI_IdempotencyIsOfTheUnpackedBody(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	const body = `{"by":2}`
 	for i, packed := range []string{pack(t, body), pack(t, body[:3]) + pack(t, body[3:])} {
-		resp, answer, err := try(t.Context(), base, "POST /counter/a/incr", packed, "Content-Encoding", "gzip", "Idempotency-Key", "a")
+		resp, response, err := try(t.Context(), base, "POST /counter/a/incr", packed, "Content-Encoding", "gzip", "Idempotency-Key", "a")
 		if err != nil || resp.StatusCode != 200 || (resp.Header.Get("Idempotency-Replayed") == "true") != (i > 0) {
-			t.Errorf("request %d: got %s, %v, %v", i, answer, resp.Header, err)
+			t.Errorf("request %d: got %s, %v, %v", i, response, resp.Header, err)
 		}
 	}
-	resp, answer := ask(t, base, "POST /counter/a/incr", body, "Idempotency-Key", "a")
-	if want(t, resp, answer, 200, ""); resp.Header.Get("Idempotency-Replayed") != "true" {
-		t.Errorf("got %s, %v, want a replay", answer, resp.Header)
+	resp, response := ask(t, base, "POST /counter/a/incr", body, "Idempotency-Key", "a")
+	if want(t, resp, response, 200, ""); resp.Header.Get("Idempotency-Replayed") != "true" {
+		t.Errorf("got %s, %v, want a replay", response, resp.Header)
 	}
 }

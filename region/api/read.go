@@ -32,7 +32,7 @@ func (c *call) postRead() error {
 		return err
 	}
 	c.setVersion(page.Vector)
-	if page.More || !c.answerLines(lines, page.Items) {
+	if page.More || !c.encodeReadResults(lines, page.Items) {
 		c.version = nil // The error response has no data, and so no version vector.
 		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxReadBytes)
 	}
@@ -102,7 +102,7 @@ func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error
 
 // encodeReadResults writes the response to c.out, and reports whether it is within maxReadBytes. items has one element
 // per valid line.
-func (c *call) answerLines(lines []readRequestLine, items []region.Item) bool {
+func (c *call) encodeReadResults(lines []readRequestLine, items []region.Item) bool {
 	c.out = c.out[:0]
 	now := c.api.Positions.WorldClock()
 	for i := range items {

@@ -11,7 +11,7 @@ import (
 // reserve serves POST /reserve, by which a peer reserves handles that this region owns: the prepare phase of an atomic
 // batch.
 func (c *call) reserve() error {
-	return answerPeer(c, func(wishes handles.Wishes) (any, error) {
+	return servePeer(c, func(wishes handles.Wishes) (any, error) {
 		unfit := func(w handles.Wish) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
 		if !isValidName(string(wishes.Batch)) || len(wishes.Intents) > region.MaxBatchLines || slices.ContainsFunc(wishes.Intents, unfit) {
 			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxNameBytes)
@@ -23,7 +23,7 @@ func (c *call) reserve() error {
 // settle serves POST /settle, by which a handle's owner asks this region to resolve an in-doubt reservation of one of
 // this region's batches.
 func (c *call) settle() error {
-	return answerPeer(c, func(q handles.SettleRequest) (any, error) {
+	return servePeer(c, func(q handles.SettleRequest) (any, error) {
 		if err := checkKey(q.Name); err != nil {
 			return nil, err
 		}
@@ -33,7 +33,7 @@ func (c *call) settle() error {
 
 // servePeer decodes a peer's JSON request and responds with the result of serve. It relays a request that is addressed
 // to a third region.
-func answerPeer[T any](c *call, answer func(T) (any, error)) error {
+func servePeer[T any](c *call, serve func(T) (any, error)) error {
 	if to := string(c.req.QueryArgs().Peek("to")); to != "" && to != c.api.cfg.Region {
 		if c.req.Request.Header.Peek(handles.OnwardHeader) == nil {
 			return problemOtherRegion.withDetail("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
@@ -48,7 +48,7 @@ func answerPeer[T any](c *call, answer func(T) (any, error)) error {
 	if err := json.Unmarshal(c.body, &in); err != nil {
 		return problemMalformed.withDetail("Only regions use this route. To claim handles or take stock together with other writes, send a batch with ?atomic=true.")
 	}
-	out, err := answer(in)
+	out, err := serve(in)
 	if err != nil {
 		return err
 	}

@@ -42,16 +42,16 @@ func route(t *testing.T, base string) string {
 func TestAPI_ByARouter(t *testing.T) {
 	base := route(t, serve(t, fakeregion.New("us")))
 	for _, c := range []struct {
-		body, encoding, prefer, answer string
-		status                         int
+		body, encoding, prefer, response string
+		status                           int
 	}{
 		{pack(t, `{"tag":"packed"}`), "gzip", "return=minimal", "", 204},
 		{`{"tag":"plain"}`, "identity", "", `"tags":["packed","plain"]`, 200},
 		{`{"tag":"brotli"}`, "br", "", "/problems/wrong-encoding", 415},
 	} {
 		resp, body, err := try(t.Context(), base, "POST /tags/a/add", c.body, "Content-Encoding", c.encoding, "Prefer", c.prefer)
-		if err != nil || resp.StatusCode != c.status || !strings.Contains(body, c.answer) || resp.Header.Get("X-Routed-By") != "us" {
-			t.Errorf("%s: got %v, %s, %v, want %d %s", c.encoding, resp, body, err, c.status, c.answer)
+		if err != nil || resp.StatusCode != c.status || !strings.Contains(body, c.response) || resp.Header.Get("X-Routed-By") != "us" {
+			t.Errorf("%s: got %v, %s, %v, want %d %s", c.encoding, resp, body, err, c.status, c.response)
 		}
 		if c.status == 204 && (body != "" || resp.Header.Get("X-Version-Vector") != "us=1") {
 			t.Errorf("got %q, %v, want a vector only", body, resp.Header)

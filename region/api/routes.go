@@ -28,7 +28,7 @@ type resource struct {
 	operations     []*operation
 	hasPinnableKey bool                  // whether the path contains a key that may be pinned to a region
 	allow          string                // value of the Allow header
-	answered       [5]prometheus.Counter // response counters, by status class
+	responses      [5]prometheus.Counter // response counters, by status class
 }
 
 // operation is one method of one resource.
@@ -103,7 +103,7 @@ func (a *API) buildRoutes() map[routeKey]*resource {
 	for _, o := range slices.Concat(classRoutes(), lifeRoutes(), listRoutes(), a.otherRoutes()) {
 		s, _ := splitPath(o.path)
 		if routes[s] == nil {
-			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}
+			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responses: a.metrics.responseCounters(strings.TrimSuffix(s.root+"."+s.action, "."))}
 		}
 		routes[s].add(&operation{o.method, o.kind, o.handle, a.metrics.latencyOf(s.root, o.kind), o.path == "/handle/{name}"})
 	}

@@ -22,7 +22,7 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 	defer end()
 	a.deadlines, a.serving = newDeadlineCache(calls), ctx
 	server := httpserver.Server{
-		Answer: a.Answer, Refuse: a.rejectUnreadable, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
+		Handler: a.ServeRequest, Refuse: a.rejectUnreadable, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
 		HeaderTimeout: a.cfg.HeadTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
 		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: drainTime, MemoryBudget: httpserver.DefaultMemoryBudget, Log: a.cfg.Logger,
 	}

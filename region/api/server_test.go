@@ -41,9 +41,9 @@ func TestServer_SlowClients(t *testing.T) {
 			if err := slow.SetReadDeadline(time.Now().Add(10 * time.Second)); err != nil {
 				t.Fatal(err)
 			}
-			answer, err := io.ReadAll(slow)
-			if refused := strings.HasPrefix(string(answer), "HTTP/1.1 408 "); err != nil || refused != (start != "") || !refused && len(answer) > 0 {
-				t.Errorf("got %q, %v, want a refusal, if anything was sent, and the end of the connection", answer, err)
+			response, err := io.ReadAll(slow)
+			if refused := strings.HasPrefix(string(response), "HTTP/1.1 408 "); err != nil || refused != (start != "") || !refused && len(response) > 0 {
+				t.Errorf("got %q, %v, want a refusal, if anything was sent, and the end of the connection", response, err)
 			}
 			_, body = ask(t, base, "GET /counter/a", "")
 			if !strings.Contains(body, `"value":1`) {
@@ -69,7 +69,7 @@ func TestServer_SteadySenders(t *testing.T) {
 					break // refused
 				}
 			}
-			if resp, body := client.answer(t, "PUT"); resp.StatusCode != status {
+			if resp, body := client.readResponse(t, "PUT"); resp.StatusCode != status {
 				t.Errorf("got %d %s, want %d", resp.StatusCode, body, status)
 			}
 		})
@@ -130,7 +130,7 @@ func TestServer_Stop(t *testing.T) {
 	base, stop := start(t, newAPI(t, m, nil))
 	idle, fresh, waiting := connect(t, base), connect(t, base), connect(t, base)
 	idle.send(t, "GET /healthz HTTP/1.1\r\n"+end)
-	idle.answer(t, "GET")
+	idle.readResponse(t, "GET")
 	waiting.send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
 	for m.Waits() == 0 { // a request that a stopping server has not read yet gets no response
 		time.Sleep(time.Millisecond)
@@ -139,7 +139,7 @@ func TestServer_Stop(t *testing.T) {
 	go func() { stopped <- stop() }()
 	idle.ended(t)
 	m.Apply(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
-	if resp, body := waiting.answer(t, "GET"); resp.StatusCode != 200 || !resp.Close {
+	if resp, body := waiting.readResponse(t, "GET"); resp.StatusCode != 200 || !resp.Close {
 		t.Errorf("got %s %s, want a response, the last one", resp.Status, body)
 	}
 	waiting.ended(t)
@@ -207,7 +207,7 @@ func TestServer_TooManyFiles(t *testing.T) {
 	go func() { ended <- newAPI(t, fakeregion.New("us"), nil).Run(ctx, &crowded{l, 2}) }()
 	client := connect(t, "http://"+l.Addr().String())
 	client.send(t, "GET /healthz HTTP/1.1\r\nConnection: close\r\n"+end)
-	if resp, body := client.answer(t, "GET"); resp.StatusCode != 200 {
+	if resp, body := client.readResponse(t, "GET"); resp.StatusCode != 200 {
 		t.Errorf("got %s", body)
 	}
 	cancel()

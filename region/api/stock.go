@@ -130,7 +130,7 @@ func (c *call) freeze() error {
 
 // transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
 func (c *call) transferStock() error {
-	return answerPeer(c, func(q escrow.TransferRequest) (any, error) {
+	return servePeer(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}

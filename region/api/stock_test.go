@@ -19,32 +19,32 @@ func stockCases() []contractCase {
 	keyed := with("Idempotency-Key", "{key}")
 	return []contractCase{
 		{"stock: absent is 0, added, taken, sold out", []parseAmount{
-			{Do: "GET /stock/{key}", Status: 200, Answer: `{"key":"{key}","left":0,"here":0,"frozen":0,"shares":{},"frozen_in":{}}`},
+			{Do: "GET /stock/{key}", Status: 200, Response: `{"key":"{key}","left":0,"here":0,"frozen":0,"shares":{},"frozen_in":{}}`},
 			{Do: takeStock, Status: 409, Problem: "sold-out", Raw: `"left":0,"here":0,"frozen":0`},
-			{Do: "GET /stock?prefix={key}", Status: 200, Answer: `{"items":[]}`},
-			{Do: addStock, Status: 200, Answer: `{"key":"{key}","left":1,"here":1,"frozen":0}`},
+			{Do: "GET /stock?prefix={key}", Status: 200, Response: `{"items":[]}`},
+			{Do: addStock, Status: 200, Response: `{"key":"{key}","left":1,"here":1,"frozen":0}`},
 			{Do: takeStock, Body: `{"by":2}`, Status: 409, Problem: "sold-out", Raw: `"left":1,"here":1,"frozen":0`},
-			{Do: "GET /stock?prefix={key}", Status: 200, Answer: `{"items":[{"key":"{key}","left":1,"here":1,"frozen":0,"shares":{"us":1},"frozen_in":{}}]}`},
+			{Do: "GET /stock?prefix={key}", Status: 200, Response: `{"items":[{"key":"{key}","left":1,"here":1,"frozen":0,"shares":{"us":1},"frozen_in":{}}]}`},
 			{Do: "POST /read", Body: `{"class":"stock","key":"{key}"}`, Status: 200, Raw: `"left":1,"here":1,"frozen":0,"shares":{"us":1}`},
 			{Do: takeStock, Body: "{}", Header: with("Prefer", "return=minimal"), Status: 204},
 			{Do: "GET /stock?prefix={key}", Status: 200, Raw: `"left":0`},
 			{Do: "POST /read", Body: `{"class":"stock","key":"{key}-"}`, Status: 200, Raw: `"status":200,"class":"stock"`},
-			{Do: addStock, Body: `{"by":1000000000000}`, Status: 200, Answer: `{"left":1000000000000}`},
+			{Do: addStock, Body: `{"by":1000000000000}`, Status: 200, Response: `{"left":1000000000000}`},
 		}},
 		{"stock: a repeat takes nothing, and a refusal is not kept", []parseAmount{
 			{Do: takeStock, Header: keyed, Status: 409, Problem: "sold-out"},
 			{Do: addStock, Status: 200},
-			{Do: takeStock, Header: keyed, Status: 200, Answer: `{"left":0}`},
-			{Do: takeStock, Header: keyed, Status: 200, Answer: `{"left":0}`, Headers: with("Idempotency-Replayed", "true")},
+			{Do: takeStock, Header: keyed, Status: 200, Response: `{"left":0}`},
+			{Do: takeStock, Header: keyed, Status: 200, Response: `{"left":0}`, Headers: with("Idempotency-Replayed", "true")},
 			{Do: addStock, Header: keyed, Status: 422, Problem: "idempotency-key-reused"},
 		}},
 		{"stock: in batches", []parseAmount{
 			{Do: atomicBatch, Body: lines(`{"op":"stock.add","key":"{key}"}`, `{"op":"stock.take","key":"{key}","by":2,"id":"x"}`), Status: 409, Problem: "sold-out", Raw: `"line":2`},
 			{Do: atomicBatch, Body: lines(`{"op":"stock.add","key":"{key}","by":3}`, `{"op":"stock.take","key":"{key}","by":2}`), Status: 200, Raw: `"left":1,"here":1,"frozen":0`},
 			{Do: "POST /batch", Body: lines(`{"op":"stock.take","key":"{key}"}`, `{"op":"stock.take","key":"{key}"}`), Status: 200, Raw: `/problems/sold-out`},
-			{Do: "GET /stock/{key}", Status: 200, Answer: `{"left":0}`},
+			{Do: "GET /stock/{key}", Status: 200, Response: `{"left":0}`},
 		}},
-		{"stock: bad input", append(badStock(), parseAmount{Do: "GET /stock?prefix={key}", Status: 200, Answer: `{"items":[]}`})},
+		{"stock: bad input", append(badStock(), parseAmount{Do: "GET /stock?prefix={key}", Status: 200, Response: `{"items":[]}`})},
 	}
 }
 
@@ -92,7 +92,7 @@ func TestStock_RightsAreAway(t *testing.T) {
 	base := serve(t, m)
 	m.SetFaults(fakeregion.Faults{StockPeers: []string{"eu"}})
 	takeSteps(t, base,
-		parseAmount{Do: addStock, Body: `{"by":8}`, Status: 200, Answer: `{"left":8,"here":4}`},
+		parseAmount{Do: addStock, Body: `{"by":8}`, Status: 200, Response: `{"left":8,"here":4}`},
 		parseAmount{Do: "POST /give", Body: `{"key":"{key}","till":"eu","had":4}`, Status: 200, Raw: `"given":true`},
 		parseAmount{Do: takeStock, Body: `{"by":3}`, Header: with("Prefer", "wait=0"), Status: 503, Problem: "rights-away", Raw: `"region":"eu","left":8,"here":2,"frozen":0`},
 		parseAmount{Do: "POST /release/{key}", Body: `{"by":0}`, Status: 421, Problem: "not-owner", Raw: `"owner":"eu"`},
@@ -101,7 +101,7 @@ func TestStock_RightsAreAway(t *testing.T) {
 	takeSteps(t, base,
 		parseAmount{Do: atomicBatch, Body: `{"op":"stock.take","key":"{key}","by":3}`, Status: 503, Problem: "rights-away", Raw: `"line":1`},
 		parseAmount{Do: "POST /batch", Body: `{"op":"stock.take","key":"{key}","by":3}`, Status: 200, Raw: `"region":"eu"`},
-		parseAmount{Do: "GET /stock/{key}", Status: 200, Answer: `{"left":8,"shares":{"us":2,"eu":6}}`},
+		parseAmount{Do: "GET /stock/{key}", Status: 200, Response: `{"left":8,"shares":{"us":2,"eu":6}}`},
 	)
 }
 
@@ -126,7 +126,7 @@ func TestStock_AGiftIsAtMostHalfUnlessTakesWait(t *testing.T) {
 		here -= c.gives
 		takeSteps(t, base,
 			parseAmount{Do: "POST /give", Body: body, Status: 200, Raw: `"limit":200`},
-			parseAmount{Do: "GET /stock/{key}", Status: 200, Answer: fmt.Sprintf(`{"left":200,"here":%d}`, here)},
+			parseAmount{Do: "GET /stock/{key}", Status: 200, Response: fmt.Sprintf(`{"left":200,"here":%d}`, here)},
 		)
 	}
 }
@@ -136,16 +136,16 @@ func TestStock_IsFrozenAndReleased(t *testing.T) {
 	takeSteps(t, serve(t, fakeregion.New("us")),
 		parseAmount{Do: addStock, Body: `{"by":5}`, Status: 200},
 		parseAmount{Do: "POST /freeze", Header: with("X-Only-Region", "us"), Status: 200, Raw: `"frozen_till":"us"`},
-		parseAmount{Do: "GET /stock/{key}", Status: 200, Answer: `{"left":5,"here":0,"frozen":5,"shares":{},"frozen_in":{"us":5}}`},
+		parseAmount{Do: "GET /stock/{key}", Status: 200, Response: `{"left":5,"here":0,"frozen":5,"shares":{},"frozen_in":{"us":5}}`},
 		parseAmount{Do: takeStock, Status: 503, Problem: "rights-away", Raw: "pangea stock release"},
 		parseAmount{Do: release, Status: 422, Problem: "impossible"},
 		parseAmount{Do: release, Body: `{"by":null}`, Status: 422, Problem: "impossible"},
 		parseAmount{Do: release, Body: `{"by":-1}`, Status: 422, Problem: "impossible", Raw: "from 0 to"},
 		parseAmount{Do: release, Body: `{"by":6}`, Status: 422, Problem: "impossible"},
-		parseAmount{Do: release, Body: `{"by":3}`, Status: 200, Answer: `{"left":3,"here":3,"frozen":0}`},
+		parseAmount{Do: release, Body: `{"by":3}`, Status: 200, Response: `{"left":3,"here":3,"frozen":0}`},
 		parseAmount{Do: release, Body: `{"by":3}`, Status: 422, Problem: "impossible"},
 		parseAmount{Do: "POST /freeze", Status: 200, Raw: `"frozen_till":"us.2"`},
-		parseAmount{Do: release, Body: `{"by":0}`, Status: 200, Answer: `{"left":0,"frozen":0}`},
+		parseAmount{Do: release, Body: `{"by":0}`, Status: 200, Response: `{"left":0,"frozen":0}`},
 	)
 }
 

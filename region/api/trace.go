@@ -29,7 +29,7 @@ func (c *call) endTrace() {
 	if c.problem != "" {
 		problem = slog.String("problem", c.problem)
 	}
-	c.trace.Answered(c.req.Response.StatusCode(), problem)
+	c.trace.LogResponse(c.req.Response.StatusCode(), problem)
 }
 
 // routeAttr returns a log attribute with the method and route pattern. It omits the key, which must not be logged.

@@ -16,7 +16,7 @@ import (
 // connection is a client that writes what it likes.
 type connection struct {
 	net.Conn
-	answers *bufio.Reader
+	responses *bufio.Reader
 }
 
 func connect(t *testing.T, base string) connection {
@@ -40,9 +40,9 @@ func (c connection) send(t *testing.T, text string) {
 }
 
 // readResponse reads the response to a request with the given method.
-func (c connection) answer(t *testing.T, method string) (*http.Response, string) {
+func (c connection) readResponse(t *testing.T, method string) (*http.Response, string) {
 	t.Helper()
-	resp, err := http.ReadResponse(c.answers, &http.Request{Method: method})
+	resp, err := http.ReadResponse(c.responses, &http.Request{Method: method})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func (c connection) answer(t *testing.T, method string) (*http.Response, string)
 // ended checks that the server closes the connection, and says nothing more on it.
 func (c connection) ended(t *testing.T) {
 	t.Helper()
-	if rest, err := io.ReadAll(c.answers); err != nil || len(rest) > 0 {
+	if rest, err := io.ReadAll(c.responses); err != nil || len(rest) > 0 {
 		t.Errorf("got %q, %v, want the end", rest, err)
 	}
 }
@@ -88,7 +88,7 @@ func TestWire_Refusals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			client := connect(t, base)
 			client.send(t, c.text)
-			resp, body := client.answer(t, "")
+			resp, body := client.readResponse(t, "")
 			if resp.StatusCode != c.status || !strings.Contains(body, `"/problems/`+c.problem+`"`) || !resp.Close {
 				t.Errorf("got %d %s, want %d %s and no more on this connection", resp.StatusCode, body, c.status, c.problem)
 			}
@@ -107,7 +107,7 @@ func TestWire_RefusedWhileSending(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	client := connect(t, base)
 	client.send(t, "POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n"+end+strings.Repeat(" ", 1<<20))
-	if resp, body := client.answer(t, ""); resp.StatusCode != 413 {
+	if resp, body := client.readResponse(t, ""); resp.StatusCode != 413 {
 		t.Errorf("got %d %s, want 413", resp.StatusCode, body)
 	}
 	client.ended(t)
@@ -119,7 +119,7 @@ func TestWire_UnwantedBody(t *testing.T) {
 	for _, path := range []string{"/metrics", "/healthz", "/counter/a"} {
 		client := connect(t, base)
 		client.send(t, "GET "+path+" HTTP/1.1\r\nTransfer-Encoding: chunked\r\n"+end+"5\r\nhello\r\n")
-		if resp, body := client.answer(t, "GET"); resp.StatusCode != 200 {
+		if resp, body := client.readResponse(t, "GET"); resp.StatusCode != 200 {
 			t.Errorf("%s: got %s %s", path, resp.Status, body)
 		}
 	}
@@ -137,7 +137,7 @@ func TestWire_BodyBreaksOff(t *testing.T) {
 		if err := client.Conn.(*net.TCPConn).CloseWrite(); err != nil {
 			t.Fatal(err)
 		}
-		if resp, body := client.answer(t, "POST"); resp.StatusCode != 400 {
+		if resp, body := client.readResponse(t, "POST"); resp.StatusCode != 400 {
 			t.Errorf("%s: got %d %s, want 400", name, resp.StatusCode, body)
 		}
 	}
@@ -163,7 +163,7 @@ func TestWire_KeepAlive(t *testing.T) {
 		{"GET", "/healthz HTTP/1.1\r\nConnection: close\r\n" + end, 200},
 	} {
 		client.send(t, c.method+" "+c.rest)
-		resp, body := client.answer(t, c.method)
+		resp, body := client.readResponse(t, c.method)
 		if resp.StatusCode != c.status || resp.Header.Get("Date") == "" {
 			t.Errorf("%s %.30s: got %d %s, Date %q, want %d", c.method, c.rest, resp.StatusCode, body, resp.Header.Get("Date"), c.status)
 		}
@@ -181,7 +181,7 @@ func TestWire_HTTP10(t *testing.T) {
 	} {
 		client := connect(t, base)
 		client.send(t, request)
-		resp, body := client.answer(t, "")
+		resp, body := client.readResponse(t, "")
 		if resp.StatusCode != 200 || resp.ContentLength != int64(len(body)) || len(resp.TransferEncoding) > 0 || !strings.HasSuffix(body, last) {
 			t.Errorf("%.40q: got %s, %v, %d bytes in %v, %.100q", request, resp.Status, resp.Header, resp.ContentLength, resp.TransferEncoding, body)
 		}
@@ -197,7 +197,7 @@ func TestWire_Pipelined(t *testing.T) {
 	const n = 50
 	client.send(t, strings.Repeat("POST /counter/a/incr HTTP/1.1\r\nContent-Length: 8\r\n"+end+`{"by":2}`, n))
 	for i := range n {
-		if _, body := client.answer(t, "POST"); !strings.Contains(body, fmt.Sprintf(`"value":%d,`, 2*i+2)) {
+		if _, body := client.readResponse(t, "POST"); !strings.Contains(body, fmt.Sprintf(`"value":%d,`, 2*i+2)) {
 			t.Fatalf("response %d: got %s", i, body)
 		}
 	}
@@ -206,14 +206,14 @@ func TestWire_Pipelined(t *testing.T) {
 func TestWire_Expect(t *testing.T) {
 	client := connect(t, serve(t, fakeregion.New("us")))
 	client.send(t, "POST /counter/a/incr HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 8\r\n"+end)
-	if line, err := client.answers.ReadString('\n'); err != nil || line != "HTTP/1.1 100 Continue\r\n" {
+	if line, err := client.responses.ReadString('\n'); err != nil || line != "HTTP/1.1 100 Continue\r\n" {
 		t.Fatalf("got %q, %v, want 100", line, err)
 	}
-	if _, err := client.answers.ReadString('\n'); err != nil {
+	if _, err := client.responses.ReadString('\n'); err != nil {
 		t.Fatal(err)
 	}
 	client.send(t, `{"by":2}`)
-	if resp, body := client.answer(t, "POST"); resp.StatusCode != 200 || !strings.Contains(body, `"value":2,`) {
+	if resp, body := client.readResponse(t, "POST"); resp.StatusCode != 200 || !strings.Contains(body, `"value":2,`) {
 		t.Errorf("got %d %s, want 2", resp.StatusCode, body)
 	}
 }
@@ -232,7 +232,7 @@ func TestWire_DuplicateHeaders(t *testing.T) {
 		"Idempotency-Key: a\r\nIdempotency-Key:\r\n":                                      "200",
 	} {
 		client.send(t, "POST /counter/a/incr HTTP/1.1\r\n"+headers+end)
-		if resp, body := client.answer(t, "POST"); !strings.HasPrefix(resp.Status, want) {
+		if resp, body := client.readResponse(t, "POST"); !strings.HasPrefix(resp.Status, want) {
 			t.Errorf("%q: got %s %s, want %s", headers, resp.Status, body, want)
 		}
 	}
@@ -246,7 +246,7 @@ func TestWire_PathIsTakenAsSent(t *testing.T) {
 		"/counter/a%": "", "/counter/%2e%2e": "", "/counter/a%zz": "", "http://other.example/counter/a%2fb": "a/b",
 	} {
 		client.send(t, "GET "+target+" HTTP/1.1\r\n"+end)
-		resp, body := client.answer(t, "GET")
+		resp, body := client.readResponse(t, "GET")
 		if key == "" && resp.StatusCode != 400 || key != "" && !strings.Contains(body, `"key":"`+key+`"`) {
 			t.Errorf("%s: got %s %s, want the key %q", target, resp.Status, body, key)
 		}
@@ -260,9 +260,9 @@ func TestAPI_BodiesFromFilesOfWindows(t *testing.T) {
 		"PUT /profile/a": "\ufeff{\r\n  \"name\": \"Ada\"\r\n}\r\n",
 		"POST /batch":    "\ufeff{\"op\":\"counter.incr\",\"key\":\"a\"}\r\n{\"op\":\"counter.incr\",\"key\":\"b\"}\r\n",
 	} {
-		resp, answer, err := try(t.Context(), base, do, body)
-		if err != nil || resp.StatusCode != 200 || strings.Contains(answer, "problems") || resp.Header.Get("Cache-Control") != "no-store" {
-			t.Errorf("%s: %v, %s, %v", do, resp, answer, err)
+		resp, response, err := try(t.Context(), base, do, body)
+		if err != nil || resp.StatusCode != 200 || strings.Contains(response, "problems") || resp.Header.Get("Cache-Control") != "no-store" {
+			t.Errorf("%s: %v, %s, %v", do, resp, response, err)
 		}
 	}
 }
@@ -282,8 +282,8 @@ func TestAPI_TooLargeIsToldWhoeverGoesOnSending(t *testing.T) {
 			t.Fatalf("after %d bytes: %v", sent, err)
 		}
 	}
-	answer, err := bufio.NewReader(conn).ReadString('\n')
-	if err != nil || !strings.Contains(answer, " 413 ") {
-		t.Errorf("got %q, %v", answer, err)
+	response, err := bufio.NewReader(conn).ReadString('\n')
+	if err != nil || !strings.Contains(response, " 413 ") {
+		t.Errorf("got %q, %v", response, err)
 	}
 }

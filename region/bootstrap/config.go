@@ -22,7 +22,7 @@ type Config struct {
 	// PollInterval is how often to check whether a snapshot is needed. Defaults to 200ms.
 	PollInterval time.Duration
 	// ResponseTimeout is how long a donor may take to send its response headers. Defaults to 10s.
-	AnswerTimeout time.Duration
+	ResponseTimeout time.Duration
 	// IdleTimeout is how long a snapshot download may stall. Defaults to 30s.
 	IdleTimeout time.Duration
 	// ProgressEvery is the interval between progress log lines while a snapshot is installed. Defaults to 10s.
@@ -39,7 +39,7 @@ type Config struct {
 
 func (c Config) withDefaults() Config {
 	c.PollInterval = cmp.Or(c.PollInterval, 200*time.Millisecond)
-	c.AnswerTimeout = cmp.Or(c.AnswerTimeout, 10*time.Second)
+	c.ResponseTimeout = cmp.Or(c.ResponseTimeout, 10*time.Second)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 30*time.Second)
 	c.ProgressEvery = cmp.Or(c.ProgressEvery, 10*time.Second)
 	c.RetryMin = cmp.Or(c.RetryMin, 200*time.Millisecond)

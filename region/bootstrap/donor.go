@@ -14,7 +14,7 @@ import (
 func newClient(cfg Config) *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		DialContext:           cfg.Dial,
-		ResponseHeaderTimeout: cfg.AnswerTimeout,
+		ResponseHeaderTimeout: cfg.ResponseTimeout,
 		DisableKeepAlives:     true,
 	}}
 }

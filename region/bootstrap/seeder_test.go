@@ -79,7 +79,7 @@ func TestSeeder_AsksTheNextDonor(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := begin(t, bootstrap.Config{IdleTimeout: 2 * time.Second, AnswerTimeout: 2 * time.Second}, c.eu, whole("ap"))
+			w := begin(t, bootstrap.Config{IdleTimeout: 2 * time.Second, ResponseTimeout: 2 * time.Second}, c.eu, whole("ap"))
 			w.waitJoined(t, "ap")
 			if lines := w.log.LinesWith("was not installed", "peer=eu", c.cause, `next="asking ap"`); len(lines) != 1 {
 				t.Errorf("no line says that eu failed with %q, and what is next: %q", c.cause, w.log.LinesWith())

@@ -23,19 +23,19 @@ type world struct {
 	topology *topology.Topology
 	running  sync.WaitGroup
 
-	mu       sync.Mutex
-	members  map[string]*member
-	cut      map[string]bool // from whom nothing comes and goes
-	deaf     map[string]bool // regions that receive no reports, but still send theirs
-	severed  func(a, b string) bool
-	lags     func(from, to string) bool // reports arrive, and the log does not
-	delay    func() time.Duration
-	slowest  atomic.Int64 // nanoseconds that a vote may take to be saved
-	idle     atomic.Bool  // no client asks anything
-	stale    string       // the first response that was older than another
-	terms    map[string]uint64
-	answered map[string]crdt.Vector // by home, the decisions that clients know of
-	epochs   uint32                 // of all regions together
+	mu        sync.Mutex
+	members   map[string]*member
+	cut       map[string]bool // from whom nothing comes and goes
+	deaf      map[string]bool // regions that receive no reports, but still send theirs
+	severed   func(a, b string) bool
+	lags      func(from, to string) bool // reports arrive, and the log does not
+	delay     func() time.Duration
+	slowest   atomic.Int64 // nanoseconds that a vote may take to be saved
+	idle      atomic.Bool  // no client asks anything
+	stale     string       // the first response that was older than another
+	terms     map[string]uint64
+	responded map[string]crdt.Vector // by home, the decisions that clients know of
+	epochs    uint32                 // of all regions together
 }
 
 // sever cuts the links between some members and all others.
@@ -116,7 +116,7 @@ func newWorld(seed uint64, names ...string) *world {
 		t.Regions = append(t.Regions, topology.Region{Name: name})
 		t.Handles.Owners[name] = fmt.Sprint(i)
 	}
-	w := &world{topology: t, members: map[string]*member{}, cut: map[string]bool{}, deaf: map[string]bool{}, terms: map[string]uint64{}, answered: map[string]crdt.Vector{}}
+	w := &world{topology: t, members: map[string]*member{}, cut: map[string]bool{}, deaf: map[string]bool{}, terms: map[string]uint64{}, responded: map[string]crdt.Vector{}}
 	w.lags = func(string, string) bool { return false }
 	w.sever()
 	w.delay = func() time.Duration { return time.Duration(20+chance(60)) * time.Millisecond }
@@ -235,7 +235,7 @@ func (m *member) request(home string, decides bool) {
 	ctx, cancel := context.WithTimeout(m.ctx, 300*time.Millisecond)
 	defer cancel()
 	m.world.mu.Lock()
-	known, answered := m.world.terms[home], m.world.answered[home].Clone()
+	known, responded := m.world.terms[home], m.world.responded[home].Clone()
 	m.world.mu.Unlock()
 	seat, err := m.election.Acquire(ctx, m.world.handle(home))
 	if err != nil {
@@ -255,13 +255,13 @@ func (m *member) request(home string, decides bool) {
 		m.world.stale = fmt.Sprintf("%s reads a handle of %s in term %d, after somebody had in term %d", m.name, home, seat.Term, known)
 	}
 	m.world.terms[home] = max(m.world.terms[home], seat.Term)
-	if !had.Covers(answered) && m.world.stale == "" {
-		m.world.stale = fmt.Sprintf("%s owns handles of %s by %v, and lacks some of %v", m.name, home, had, answered)
+	if !had.Covers(responded) && m.world.stale == "" {
+		m.world.stale = fmt.Sprintf("%s owns handles of %s by %v, and lacks some of %v", m.name, home, had, responded)
 	}
 	if decides {
-		answered.Join(m.world.answered[home])
-		answered.Join(crdt.Vector{p.Origin: p.Seq})
-		m.world.answered[home] = answered
+		responded.Join(m.world.responded[home])
+		responded.Join(crdt.Vector{p.Origin: p.Seq})
+		m.world.responded[home] = responded
 	}
 }
 

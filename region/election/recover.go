@@ -19,7 +19,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	if c.voting && c.cycle > 0 {
 		return true
 	}
-	if !v.HasOwnDecisions || !v.answered() || time.Now().Before(c.nextSaveAt) {
+	if !v.HasOwnDecisions || !v.acknowledgedByPeer() || time.Now().Before(c.nextSaveAt) {
 		return false
 	}
 	vote, cycle, err := c.store.Vote(ctx)
@@ -58,9 +58,9 @@ func (c *Election) forget() {
 }
 
 // acknowledgedByPeer reports whether at least one peer has echoed a report of this process, or there are no peers.
-func (v *view) answered() bool {
+func (v *view) acknowledgedByPeer() bool {
 	for _, p := range v.Peers {
-		if p.Answers {
+		if p.Acknowledged {
 			return true
 		}
 	}
@@ -86,12 +86,12 @@ func (v *view) peerSawLaterPromise(vote region.Vote) bool {
 // the region must store every entry that those peers store, because its lost copy may have counted towards the quorum
 // for a decision.
 func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
-	answers, voters, withheld := regionSet{}, regionSet{}, false
+	responders, voters, withheld := regionSet{}, regionSet{}, false
 	for name, p := range v.Peers {
-		if !p.Answers || !v.reachable(name) {
+		if !p.Acknowledged || !v.reachable(name) {
 			continue
 		}
-		answers[name], withheld = true, withheld || p.VoteWithheld
+		responders[name], withheld = true, withheld || p.VoteWithheld
 		promised := []region.Ballot{p.Echoes[v.self].Promised}
 		if p.Vote != nil {
 			voters[name] = true
@@ -102,12 +102,12 @@ func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 		}
 		vote.Promised = slices.MaxFunc(append(promised, vote.Promised), region.Ballot.Compare)
 	}
-	if !v.intersectsAllQuorums(vote.Assignment, voters) && (withheld || len(answers) < len(v.Peers)) {
+	if !v.intersectsAllQuorums(vote.Assignment, voters) && (withheld || len(responders) < len(v.Peers)) {
 		c.recoveryTarget = nil
 		return false
 	}
-	if c.recoveryTarget == nil || !answers.isSupersetOf(c.recoveryPeers) {
-		c.recoveryTarget, c.recoveryPeers = v.storedByAny(answers), answers
+	if c.recoveryTarget == nil || !responders.isSupersetOf(c.recoveryPeers) {
+		c.recoveryTarget, c.recoveryPeers = v.storedByAny(responders), responders
 	}
 	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLost(c.recoveryTarget))
 }

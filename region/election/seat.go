@@ -189,5 +189,5 @@ func (c *Election) sendProbe() {
 		c.probes = c.probes[1:]
 	}
 	at := sinceBoot()
-	c.probes = append(c.probes, probe{c.tracker.Ask(), at})
+	c.probes = append(c.probes, probe{c.tracker.SendProbe(), at})
 }

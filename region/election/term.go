@@ -28,7 +28,7 @@ type term struct {
 
 // A probe asks the members to confirm the leader. It records its send time as measured by sinceBoot.
 type probe struct {
-	position.Question
+	position.Probe
 	sentSinceBoot time.Duration
 }
 
@@ -144,13 +144,13 @@ func (c *Election) prove(v *view, home string, leader region.Leader, followers r
 	probes, proved := c.probes, c.term(home, leader).proved
 	c.mu.Unlock()
 	for _, q := range slices.Backward(probes) {
-		answered := func(name string) bool {
-			return followers[name] && (name == v.self || q.AnsweredBy(v.Peers[name].Echoes[v.self].Ask))
+		echoed := func(name string) bool {
+			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].Ask))
 		}
 		if !q.Sent.After(proved) {
 			return
 		}
-		if v.vote.Assignment.HasQuorum(answered) {
+		if v.vote.Assignment.HasQuorum(echoed) {
 			c.update(func() { c.terms[home].proved, c.terms[home].provedAt = q.Sent, q.sentSinceBoot })
 			return
 		}

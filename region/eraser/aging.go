@@ -89,7 +89,7 @@ func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
 
 // blockingData describes retained data that may still contain the subject of e. It returns "" if there is none.
 func (k retainedData) blockingData(view position.View, e store.Erasure) string {
-	if !k.Answer.IsZero() && !k.Answer.After(e.Since) {
+	if !k.OldestIdempotencyKey.IsZero() && !k.OldestIdempotencyKey.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
 	for log, last := range e.AffectedEntries {

@@ -39,7 +39,7 @@ func (r *Rights) GrantTransfer(ctx context.Context, q TransferRequest, commit fu
 	}
 	if r.hasTakes(q.Key) {
 		if !q.Urgent || q.Till.Region > r.Positions.Tills().Own.Region {
-			return r.answer(ctx, q, region.Result{}), nil
+			return r.buildResponse(ctx, q, region.Result{}), nil
 		}
 		w.Stock.Limit = w.By
 	}
@@ -47,11 +47,11 @@ func (r *Rights) GrantTransfer(ctx context.Context, q TransferRequest, commit fu
 	if err != nil {
 		return Gift{}, err
 	}
-	return r.answer(ctx, q, result), nil
+	return r.buildResponse(ctx, q, result), nil
 }
 
 // buildResponse returns the response to q, given the result of committing the transfer.
-func (r *Rights) answer(ctx context.Context, q TransferRequest, result region.Result) Gift {
+func (r *Rights) buildResponse(ctx context.Context, q TransferRequest, result region.Result) Gift {
 	own := r.Positions.Tills().Own
 	gift := Gift{Transferred: result.Position.Seq > 0, At: result.Position}
 	for log, seq := range result.Vector {

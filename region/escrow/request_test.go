@@ -30,14 +30,14 @@ func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
 }
 
 func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
-	for answer, want := range map[string]int{
+	for reply, want := range map[string]int{
 		`{"given":false,"limit":5}`:  spareTakes,
 		`{"given":true,"limit":105}`: spareTakes + 100,
 		`{"given":true}`:             spareTakes + 1000, // an older build
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			call := func(_ context.Context, _, _ string, _ time.Duration, _, out any) error {
-				return json.Unmarshal([]byte(answer), out)
+				return json.Unmarshal([]byte(reply), out)
 			}
 			r := New(Parts{Reader: healed{}, Positions: healed{}, Call: call}, nil)
 			var takes sync.WaitGroup
@@ -51,7 +51,7 @@ func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
 			}
 			r.mu.Lock()
 			if got := r.queues["lamp"].takes; got != int64(want) || r.numPending != 1 {
-				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", answer, got, r.numPending, want)
+				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", reply, got, r.numPending, want)
 			}
 			r.mu.Unlock()
 			takes.Wait()

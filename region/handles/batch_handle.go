@@ -14,7 +14,7 @@ type batchHandle struct {
 	firstLine, lastLine int    // indexes of the first and the last line that name the handle
 	finalClaimant       string // the handle's claimant after the last line; "" if the batch releases it
 	owner               string // region that was last asked to reserve the handle
-	Answer
+	ReserveResult
 	err error // why the last attempt neither reserved nor denied the handle
 }
 

@@ -24,14 +24,14 @@ func (l electedOwners) whyOwnerUnknown() string {
 }
 
 func (l electedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
-	return l.answer(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
+	return l.withLease(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
 		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.Doubtful
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
 
 func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
-	return l.answer(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
+	return l.withLease(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
 		held, err := l.readAsOwner(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
@@ -46,7 +46,7 @@ const acquireTimeout = time.Second
 
 // withLease runs op in this region's term for the named handle. It returns a result as successful only after
 // LeaseGuard.Confirm, because this region may have been deposed without knowing it.
-func (l electedOwners) answer(ctx context.Context, name string, peers AckOptions, op func(*election.Seat) (region.Result, error)) (region.Result, error) {
+func (l electedOwners) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.Seat) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
 	seat, err := l.parts.Election.Acquire(waiting, name)

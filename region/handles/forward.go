@@ -87,7 +87,7 @@ func newClient(cfg Config) *http.Client {
 
 // handoverGrace is how long to keep waiting for a response after the owner has changed. A resigning owner finishes its
 // requests in progress.
-const lateAnswer = 500 * time.Millisecond
+const handoverGrace = 500 * time.Millisecond
 
 // Forward sends a client's request to the owner of the named handle, through a third region if the direct link is down.
 // wait is how long the client allows the owner to wait for its peers.
@@ -119,7 +119,7 @@ func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait tim
 			defer cancel()
 			h.parts.Election.WaitLeaderChange(ctx, name, owner)
 			select {
-			case <-time.After(lateAnswer):
+			case <-time.After(handoverGrace):
 			case <-ctx.Done():
 			}
 		}()
@@ -180,14 +180,14 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 		return Reply{}, outcomeUnknown, err
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxReplyBytes+1))
-	if err == nil && len(answer) > maxReplyBytes {
+	respBody, err := io.ReadAll(io.LimitReader(resp.Body, maxReplyBytes+1))
+	if err == nil && len(respBody) > maxReplyBytes {
 		err = fmt.Errorf("a response of more than %d bytes", maxReplyBytes)
 	}
 	if err != nil {
 		return Reply{}, outcomeUnknown, err
 	}
-	reply := Reply{Status: resp.StatusCode, Header: resp.Header, Body: answer}
+	reply := Reply{Status: resp.StatusCode, Header: resp.Header, Body: respBody}
 	outcome := reply.outcome()
 	if _, elected := h.policy().(electedOwners); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
 		outcome = outcomeUnavailable // the handle has another owner by now, or an older build does not pass the request on

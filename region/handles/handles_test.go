@@ -84,11 +84,11 @@ func start(t *testing.T, topo *topology.Topology, name string, l net.Listener) *
 // ask sends a request; pairs are headers.
 func (s *site) ask(t *testing.T, do, body string, pairs ...string) (*http.Response, string) {
 	t.Helper()
-	resp, answer, err := s.try(t.Context(), do, body, pairs...)
+	resp, respBody, err := s.try(t.Context(), do, body, pairs...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return resp, answer
+	return resp, respBody
 }
 
 func (s *site) try(ctx context.Context, do, body string, pairs ...string) (*http.Response, string, error) {
@@ -106,15 +106,15 @@ func (s *site) try(ctx context.Context, do, body string, pairs ...string) (*http
 		return nil, "", fmt.Errorf("%s: %w", do, err)
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
-	return resp, string(answer), err
+	response, err := io.ReadAll(resp.Body)
+	return resp, string(response), err
 }
 
 func (s *site) want(t *testing.T, status int, text, do, body string, pairs ...string) *http.Response {
 	t.Helper()
-	resp, answer := s.ask(t, do, body, pairs...)
-	if resp.StatusCode != status || !strings.Contains(answer, text) {
-		t.Errorf("%s: got %d %s, want %d with %s", do, resp.StatusCode, answer, status, text)
+	resp, response := s.ask(t, do, body, pairs...)
+	if resp.StatusCode != status || !strings.Contains(response, text) {
+		t.Errorf("%s: got %d %s, want %d with %s", do, resp.StatusCode, response, status, text)
 	}
 	return resp
 }
@@ -181,7 +181,7 @@ func TestForward_OnlyOnce(t *testing.T) {
 // The response is held back until the region that forwarded shows the claim too.
 func TestForward_WaitsForOwnCopy(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	answered := make(chan error, 1)
+	responded := make(chan error, 1)
 	us.want(t, 201, "", "PUT /handle/x", ada)
 	start := time.Now()
 	eu.want(t, 200, "", "GET /handle/x", "") // eu never applies us=1
@@ -191,10 +191,10 @@ func TestForward_WaitsForOwnCopy(t *testing.T) {
 	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 1})
 	go func() {
 		_, _, err := eu.try(t.Context(), "GET /handle/x", "")
-		answered <- err
+		responded <- err
 	}()
 	select {
-	case err := <-answered:
+	case err := <-responded:
 		if err != nil {
 			t.Error(err)
 		}
@@ -393,7 +393,7 @@ func TestForward_KeepsTheKeysSpelling(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		answer, err := io.ReadAll(c)
+		response, err := io.ReadAll(c)
 		_ = c.Close()
 		select {
 		case got := <-targets:
@@ -401,15 +401,15 @@ func TestForward_KeepsTheKeysSpelling(t *testing.T) {
 				t.Errorf("the owner was asked for %q, want %q", got, target)
 			}
 		default:
-			t.Errorf("%s was not forwarded: %s, %v", target, answer, err)
+			t.Errorf("%s was not forwarded: %s, %v", target, response, err)
 		}
 	}
 }
 
-func respond(answer string) func(net.Conn) {
+func respond(response string) func(net.Conn) {
 	return func(c net.Conn) {
 		_, _ = c.Read(make([]byte, 4096))
-		_, _ = io.WriteString(c, answer)
+		_, _ = io.WriteString(c, response)
 	}
 }
 

@@ -26,12 +26,12 @@ type Wish struct {
 }
 
 // ReserveResponse is the response to POST /reserve. It has one ReserveResult for each Intent, in the same order.
-type Answers struct {
-	Results []Answer `json:"names"`
+type ReserveResponse struct {
+	Results []ReserveResult `json:"names"`
 }
 
 // ReserveResult is an owner's response to one Intent.
-type Answer struct {
+type ReserveResult struct {
 	Outcome Outcome         `json:"outcome"`
 	At      region.Position `json:"at,omitzero"`      // the log entry that the result depends on
 	Holder  string          `json:"holder,omitempty"` // the claimant if the handle is Taken, the other batch if it is Blocked
@@ -63,10 +63,10 @@ func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names 
 			for _, n := range names {
 				wishes.Intents = append(wishes.Intents, n.Wish)
 			}
-			answers, err := h.reserveAtOwner(ctx, owner, wishes, wait)
+			response, err := h.reserveAtOwner(ctx, owner, wishes, wait)
 			for i, n := range names {
 				if n.err = err; err == nil {
-					n.setResult(answers.Results[i])
+					n.setResult(response.Results[i])
 				}
 			}
 		})
@@ -74,8 +74,8 @@ func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names 
 	asking.Wait()
 }
 
-func (n *batchHandle) setResult(a Answer) {
-	switch n.Answer = a; a.Outcome {
+func (n *batchHandle) setResult(a ReserveResult) {
+	switch n.ReserveResult = a; a.Outcome {
 	case Reserved, Taken, Free:
 	case Erased:
 		n.err = region.ErrErased
@@ -88,19 +88,19 @@ func (n *batchHandle) setResult(a Answer) {
 
 // reserveAtOwner sends the request to one owner. A reservation does not change a handle's claimant, so an error has no
 // effect that clients can see, even if the request arrived.
-func (h *Handles) reserveAtOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (answers Answers, err error) {
+func (h *Handles) reserveAtOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (response ReserveResponse, err error) {
 	if why := h.policy().whyOwnerUnknown(); why != "" {
-		return answers, &Undecided{why}
+		return response, &Undecided{why}
 	}
 	if owner == h.cfg.Region {
 		return h.Reserve(ctx, wishes, wait), nil
 	}
 	ctx, cancel := h.ownerContext(ctx, wishes.Intents[0].Name, owner, wait)
 	defer cancel()
-	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &answers); err != nil || len(answers.Results) != len(wishes.Intents) {
-		return answers, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerUnavailable, owner, len(answers.Results), err)
+	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &response); err != nil || len(response.Results) != len(wishes.Intents) {
+		return response, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerUnavailable, owner, len(response.Results), err)
 	}
-	return answers, nil
+	return response, nil
 }
 
 // maxConcurrentReserves limits how many handles of one batch are reserved concurrently.
@@ -109,24 +109,24 @@ const maxConcurrentReserves = 512
 // Reserve reserves handles that this region owns, as a participant in the prepare phase. It reports a handle as
 // Reserved only when the reservation is durable, so that a successor of this owner honours it. wait is the timeout for
 // that.
-func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration) Answers {
-	answers := Answers{Results: make([]Answer, len(wishes.Intents))}
+func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration) ReserveResponse {
+	response := ReserveResponse{Results: make([]ReserveResult, len(wishes.Intents))}
 	var all errgroup.Group
 	all.SetLimit(maxConcurrentReserves)
 	for i, wish := range wishes.Intents {
 		all.Go(func() error {
-			answers.Results[i] = h.reserve(ctx, wishes.Batch, wish, wait)
+			response.Results[i] = h.reserve(ctx, wishes.Batch, wish, wait)
 			return nil
 		})
 	}
 	_ = all.Wait()
-	return answers
+	return response
 }
 
-func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wait time.Duration) Answer {
+func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wait time.Duration) ReserveResult {
 	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
 	if row, err := h.RowName(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
-		return Answer{Outcome: Unavailable}
+		return ReserveResult{Outcome: Unavailable}
 	}
 	w := region.Write{Op: region.ClaimHandle, Key: wish.Name, Value: wish.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
 	if wish.Release {
@@ -136,15 +136,15 @@ func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wai
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
 	case blocked:
-		return Answer{Outcome: Blocked, At: other.At, Holder: string(other.For)}
+		return ReserveResult{Outcome: Blocked, At: other.At, Holder: string(other.For)}
 	case errors.Is(err, region.ErrErased):
-		return Answer{Outcome: Erased}
+		return ReserveResult{Outcome: Erased}
 	case err != nil:
-		return Answer{Outcome: Unavailable}
+		return ReserveResult{Outcome: Unavailable}
 	case result.Outcome == region.Taken:
-		return Answer{Outcome: Taken, At: result.Position, Holder: result.Value}
+		return ReserveResult{Outcome: Taken, At: result.Position, Holder: result.Value}
 	case result.Outcome == region.Free:
-		return Answer{Outcome: Free, At: result.Position}
+		return ReserveResult{Outcome: Free, At: result.Position}
 	}
-	return Answer{Outcome: Reserved, At: result.Position}
+	return ReserveResult{Outcome: Reserved, At: result.Position}
 }

@@ -19,7 +19,7 @@ import (
 
 // A response has no members and no headers but those in the file: so its objects are closed,
 // and each response has a list of headers to compare with.
-func TestAnswersAreClosed(t *testing.T) {
+func TestResponsesAreClosed(t *testing.T) {
 	eachObject(t, func(at string, o map[string]any) {
 		_, closed := o["additionalProperties"]
 		if o["type"] == "object" && !closed && !strings.Contains(at, "/requestBody/") {

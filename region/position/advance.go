@@ -107,7 +107,7 @@ func (t *Tracker) BeginDelivery() (done func()) {
 		t.lockForUpdate()
 		defer t.mu.Unlock()
 		t.deliveries.open = slices.DeleteFunc(t.deliveries.open, func(open uint64) bool { return open == receipt })
-		if t.lockedView().owesAnswer() {
+		if t.lockedView().owesAcknowledgement() {
 			t.broadcast()
 		}
 	}

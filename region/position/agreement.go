@@ -71,7 +71,9 @@ func (v View) TopologyMismatch() string {
 }
 
 // inContact reports whether p is reachable, has acknowledged this process, and has the same topology.yaml.
-func (v View) inContact(p *peer) bool { return v.reachable(p) && v.answers(p) && v.sameTopology(p) }
+func (v View) inContact(p *peer) bool {
+	return v.reachable(p) && v.acknowledgedBy(p) && v.sameTopology(p)
+}
 
 // isolationTimeout is how long a peer must have sent no report before it is certain to have noticed the partition too.
 // It adds the report interval and the network delay to ReportTimeout.

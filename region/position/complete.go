@@ -62,7 +62,7 @@ func (v View) Completeness() region.Completeness {
 // this region.
 func (v View) ownWritesCompleteUntil() time.Time {
 	l := v.local
-	lacks := func(p *peer) bool { return !v.answers(p) || !l.Applied.Covers(v.ownEndedLogs(p.report.Stored)) }
+	lacks := func(p *peer) bool { return !v.acknowledgedBy(p) || !l.Applied.Covers(v.ownEndedLogs(p.report.Stored)) }
 	if l.Log != recovery.Verified || l.Doubt != region.NoDoubt ||
 		!l.Applied.Covers(v.ownEndedLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}

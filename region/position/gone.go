@@ -115,7 +115,7 @@ func (v View) allReadyLongEnough() bool {
 func (v View) allReady() bool {
 	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.salvaging() && v.united(v.peers)
 	for _, p := range v.peers {
-		all = all && v.reachable(p) && v.answers(p) && p.report.Ready && !p.report.Salvaging
+		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.Salvaging
 	}
 	return all
 }

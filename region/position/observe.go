@@ -32,7 +32,7 @@ func (t *Tracker) Observe(r region.Report) {
 	if t.statusDiffers(&p.report, &r) {
 		defer t.broadcastStatus()
 	}
-	if asked(r) != asked(p.report) || p.lastSeen.IsZero() {
+	if roundOf(r) != roundOf(p.report) || p.lastSeen.IsZero() {
 		p.deliveriesBefore = t.deliveries.begun
 	}
 	if restarted {

@@ -37,7 +37,7 @@ func (v View) peerRecord(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
 	c := recovery.PeerRecord{
 		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.Rests), p.report.Echoes[v.self].Epoch),
-		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.answers(p), EpochReused: v.epochMayBeReused(p),
+		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
 	}
 	c.Checksum, c.HasChecksum = p.report.Checksums[own]
 	return c
@@ -90,7 +90,7 @@ func (v View) HasOwnWrites() bool {
 		case !p.registered && !v.reachable(p):
 		case !v.local.Applied.Covers(v.ownEndedLogs(p.report.Stored)):
 			return false
-		case v.answers(p):
+		case v.acknowledgedBy(p):
 			some = true
 		case p.registered:
 			all = false

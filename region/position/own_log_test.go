@@ -22,12 +22,12 @@ var (
 func TestClaims(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, sum := track("us", 0, "eu", "ap"), region.Checksum{7}
-		want := func(answers int, all, settled bool) {
+		want := func(acknowledgements int, all, settled bool) {
 			t.Helper()
 			claims, gotAll, gotSettled := survey(tracker)
 			claims = slices.DeleteFunc(claims, func(c recovery.PeerRecord) bool { return !c.Acknowledged })
-			if len(claims) != answers || gotAll != all || gotSettled != settled {
-				t.Errorf("%d answers, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, answers, all, settled)
+			if len(claims) != acknowledgements || gotAll != all || gotSettled != settled {
+				t.Errorf("%d answers, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, acknowledgements, all, settled)
 			}
 		}
 		want(0, false, false)
@@ -219,7 +219,7 @@ func TestSound(t *testing.T) {
 	whole, part := true, false // of what its stream has
 	for name, c := range map[string]struct {
 		local   *position.Local
-		answers []region.Report
+		reports []region.Report
 		stream  bool
 		sound   bool
 	}{
@@ -246,7 +246,7 @@ func TestSound(t *testing.T) {
 					t.Error("sound without a database")
 				}
 				tracker.Advance(c.local)
-				for _, r := range c.answers {
+				for _, r := range c.reports {
 					tracker.Observe(r)
 				}
 				tracker.Salvaged(us2, c.stream)
@@ -329,9 +329,9 @@ func TestWaitApplied_DoesNotWaitForWhatIsLost(t *testing.T) {
 		w.want(t, errWaiting)
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 6}))
 		w.want(t, errWaiting) // ap may be storing more
-		answered := report(ap, 0, crdt.Vector{eu: 6})
-		answered.Echoes["eu"] = region.Echo{Instance: "the next"}
-		tracker.Observe(answered)
+		acknowledged := report(ap, 0, crdt.Vector{eu: 6})
+		acknowledged.Echoes["eu"] = region.Echo{Instance: "the next"}
+		tracker.Observe(acknowledged)
 		w.want(t, nil)
 
 		future := crdt.Vector{{Region: "eu", Epoch: 3}: 1}

@@ -20,7 +20,7 @@ type peer struct {
 	// round is acknowledged only after all of them have ended.
 	deliveriesBefore uint64
 	// acknowledgedRound is the peer's last round that a report of this region has acknowledged.
-	answered question
+	acknowledgedRound roundID
 	// echoedProbe is the peer's last probe that a report of this region has echoed.
 	told uint64
 	// promised is the highest ballot that the peer has ever reported as promised. It is echoed if the peer loses its
@@ -144,15 +144,15 @@ func (v View) PeerHead(name string) region.Position {
 // VoterReport is the last report of a peer or of the witness.
 type Heard struct {
 	region.Report
-	Silent  time.Duration // the time since the report arrived or, if none has, since this process started
-	Answers bool          // whether the report acknowledges this process
+	Silent       time.Duration // the time since the report arrived or, if none has, since this process started
+	Acknowledged bool          // whether the report acknowledges this process
 }
 
 // Voters returns the last report of each peer and of the witness.
 func (v View) Voters() map[string]Heard {
 	heard := make(map[string]Heard, len(v.peers))
 	for _, p := range v.voters() {
-		heard[p.name] = Heard{Report: p.report, Silent: v.silent(p), Answers: !p.lastSeen.IsZero() && v.answers(p)}
+		heard[p.name] = Heard{Report: p.report, Silent: v.silent(p), Acknowledged: !p.lastSeen.IsZero() && v.acknowledgedBy(p)}
 	}
 	return heard
 }

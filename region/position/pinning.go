@@ -107,7 +107,7 @@ func (v View) WhyUnpinnable() string {
 	}
 	for _, p := range v.peers {
 		switch {
-		case p.lastSeen.IsZero() || !v.answers(p):
+		case p.lastSeen.IsZero() || !v.acknowledgedBy(p):
 			return fmt.Sprintf("%s has not been reachable since this region started", p.name)
 		case p.report.WorldDigest != v.membership.world.Digest:
 			return fmt.Sprintf("%s has another topology.yaml", p.name)

@@ -39,7 +39,7 @@ func (v View) hears(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p
 
 // AllRegisteredAcknowledge reports whether every registered peer is reachable and has acknowledged this process.
 func (v View) HearsRegistered() bool {
-	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.answers(p) })
+	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.acknowledgedBy(p) })
 }
 
 // registeredPeerMissing reports whether a registered peer is unreachable, or has not reported yet.
@@ -50,7 +50,7 @@ func (v View) registeredPeerMissing() bool {
 // acknowledgedBy reports whether the last report of p echoes this process and its current round. Only such a report is
 // known to be current: old reports may have queued up while this process was paused, and another process may be using
 // this region's name.
-func (v View) answers(p *peer) bool {
+func (v View) acknowledgedBy(p *peer) bool {
 	echo := p.report.Echoes[v.self]
 	return echo.Instance == v.instance && echo.Round >= v.data.Round
 }
@@ -59,7 +59,7 @@ func (v View) answers(p *peer) bool {
 // registered, all peers count, because this region was probably the isolated one.
 func (v View) unheard() []string {
 	none := len(v.registered()) == 0
-	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.answers(p) }))
+	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.acknowledgedBy(p) }))
 }
 
 // surveyFinished reports whether every registered peer has acknowledged the current round, or the round has timed out.

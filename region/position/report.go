@@ -19,7 +19,7 @@ type Publisher interface {
 const (
 	reportInterval = time.Second
 	// unreadyReportInterval is the interval between reports while the region is not ready (I13).
-	askEvery = 200 * time.Millisecond
+	unreadyReportInterval = 200 * time.Millisecond
 	// reportDelay is how long after the last change a report is sent if no peer waits for it.
 	reportDelay = 100 * time.Millisecond
 	// minReportInterval is the minimum time between two reports. It may delay an acknowledgement by that long.
@@ -35,7 +35,7 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
-		changed, local, owes := t.changed, t.local, t.reportNow || t.lockedView().owesAnswer()
+		changed, local, owes := t.changed, t.local, t.reportNow || t.lockedView().owesAcknowledgement()
 		t.mu.Unlock()
 		if local != latest {
 			latest, since = local, time.Now()
@@ -61,7 +61,7 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 		_ = to.PublishReport(r)
 		last, sent, every = local, time.Now(), reportInterval
 		if !r.Ready {
-			every = askEvery
+			every = unreadyReportInterval
 		}
 	}
 	return nil
@@ -97,7 +97,7 @@ func (t *Tracker) buildReport() region.Report {
 		Unproven: l.Log != recovery.Verified, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, Till: l.Till.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Ask: t.question.N,
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Ask: t.lastProbe.N,
 		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
@@ -126,8 +126,8 @@ func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
 		e.Promised = p.promised
 	}
 	if t.lockedView().vouches(p) {
-		p.answered = asked(p.report)
-		e.Instance, e.Round = p.answered.instance, p.answered.round
+		p.acknowledgedRound = roundOf(p.report)
+		e.Instance, e.Round = p.acknowledgedRound.instance, p.acknowledgedRound.round
 	}
 	return e
 }

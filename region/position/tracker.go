@@ -18,7 +18,7 @@ type Tracker struct {
 	floors               crdt.Vector // the first entry of each log that this region retains
 	recent               recentEntries
 	electionState        ElectionState // this region's election state, as sent in reports
-	question             Question      // the last probe sent to the peers
+	lastProbe            Probe         // the last probe sent to the peers
 	reportNow            bool          // whether a change must be reported without delay
 	registrationOutdated bool          // whether the database's list of registered peers is outdated by a rollback
 
@@ -29,7 +29,7 @@ type Tracker struct {
 // New returns a tracker for the region self. No other process may ever have the same
 // instance. now is the region's clock, including a skew that was set for an experiment.
 func New(self, instance string, now func() time.Time) *Tracker {
-	t := &Tracker{now: now, question: Question{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
+	t := &Tracker{now: now, lastProbe: Probe{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
 	t.facts = facts{
 		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
 		changed: make(chan struct{}), statusChanged: make(chan struct{}),

@@ -83,8 +83,8 @@ func (t *Tracker) meet(v View) {
 	if m.ready.done && m.met.done || t.local == nil {
 		return
 	}
-	answering, all := t.peersWhere(func(p *peer) bool { return v.hears(p) && v.answers(p) }), crdt.Vector{}
-	for _, p := range answering {
+	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.hears(p) && v.acknowledgedBy(p) }), crdt.Vector{}
+	for _, p := range acknowledging {
 		if all.Join(p.report.Applied); p.report.Ready {
 			m.ready.compare(p.name, p.report.Applied, t.local.Applied)
 		}
@@ -92,7 +92,7 @@ func (t *Tracker) meet(v View) {
 			m.met.compare(p.name, p.report.Applied, t.local.Applied)
 		}
 	}
-	if len(answering) == len(t.peers) {
+	if len(acknowledging) == len(t.peers) {
 		m.met.compare("", all, t.local.Applied)
 	}
 }

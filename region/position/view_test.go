@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-func answers(v position.View) string {
+func queryResults(v position.View) string {
 	return fmt.Sprint(v.Local(), v.Peers(), v.Voters(), v.Lag(), v.World(), v.Stable(), v.AppliedByAll(), v.LogsToRelay(time.Second),
 		v.ClockLead(), v.CanCommit(), v.WhyLeaving(), v.RegionExists("sa"), v.WhyUnwritable(region.Text))
 }
@@ -37,12 +37,12 @@ func TestView_IsImmutable(t *testing.T) {
 		} {
 			change()
 			for was, view := range earlier {
-				if is := answers(view); is != was {
+				if is := queryResults(view); is != was {
 					t.Fatalf("change %d altered a view from\n%s\nto\n%s", i, was, is)
 				}
 			}
 			view := tracker.View()
-			if earlier[answers(view)] = view; len(earlier) != i+1 {
+			if earlier[queryResults(view)] = view; len(earlier) != i+1 {
 				t.Fatalf("a new view does not show change %d", i)
 			}
 		}

@@ -18,13 +18,13 @@ type ElectionState struct {
 }
 
 // Probe is a request that peers echo at once. An echo shows that the peer's report was made after Sent.
-type Question struct {
+type Probe struct {
 	N    uint64    // a random process ID in the upper 32 bits, and a sequence number in the lower
 	Sent time.Time // a lower bound of the time at which the probe was sent
 }
 
 // EchoedBy reports whether a peer that echoes probe number n has received q or a later probe of the same process.
-func (q Question) AnsweredBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
+func (q Probe) EchoedBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
 
 // SetElectionState reports s to the peers at once, unless it is unchanged.
 func (t *Tracker) SetElectionState(s ElectionState) {
@@ -38,27 +38,27 @@ func (t *Tracker) SetElectionState(s ElectionState) {
 }
 
 // SendProbe sends a new probe to all peers, and returns it.
-func (t *Tracker) Ask() Question {
+func (t *Tracker) SendProbe() Probe {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	return t.ask()
+	return t.sendProbe()
 }
 
-func (t *Tracker) ask() Question {
-	t.question, t.reportNow = Question{t.question.N + 1, time.Now()}, true
+func (t *Tracker) sendProbe() Probe {
+	t.lastProbe, t.reportNow = Probe{t.lastProbe.N + 1, time.Now()}, true
 	t.broadcast()
-	return t.question
+	return t.lastProbe
 }
 
 // minProbeInterval is the minimum time between two probes that request the peers' positions.
-const inquireEvery = 100 * time.Millisecond
+const minProbeInterval = 100 * time.Millisecond
 
 // RequestReports asks the peers to report their positions, unless a probe was just sent.
 func (t *Tracker) RequestReports() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	if time.Since(t.question.Sent) >= inquireEvery {
-		t.ask()
+	if time.Since(t.lastProbe.Sent) >= minProbeInterval {
+		t.sendProbe()
 	}
 }
 

@@ -21,20 +21,20 @@ type deliveries struct {
 func (r *deliveries) ended(n uint64) bool { return !r.unsure && (len(r.open) == 0 || r.open[0] > n) }
 
 // roundID identifies one request of a peer for current positions: the peer's process, and the number of its round.
-type question struct {
+type roundID struct {
 	instance string
 	round    uint64
 }
 
-func asked(r region.Report) question { return question{r.Instance, r.Round} }
+func roundOf(r region.Report) roundID { return roundID{r.Instance, r.Round} }
 
 // mayAcknowledge reports whether this region may acknowledge the current round of p.
 func (v View) vouches(p *peer) bool { return v.deliveries.ended(p.deliveriesBefore) }
 
 // owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
-func (v View) owesAnswer() bool {
+func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
-		return !p.lastSeen.IsZero() && (p.answered != asked(p.report) && v.vouches(p) || p.told != p.report.Ask)
+		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.vouches(p) || p.told != p.report.Ask)
 	})
 }
 
@@ -46,11 +46,11 @@ func (v View) united(peers []*peer) bool {
 		if q.lastSeen.IsZero() {
 			continue
 		}
-		if !v.vouches(q) || !v.answers(q) || !v.sameTopology(q) {
+		if !v.vouches(q) || !v.acknowledgedBy(q) || !v.sameTopology(q) {
 			return false
 		}
 		for _, p := range peers {
-			if p != q && !v.answered(p, q) {
+			if p != q && !v.hasAcknowledged(p, q) {
 				return false
 			}
 		}
@@ -60,7 +60,7 @@ func (v View) united(peers []*peer) bool {
 
 // hasAcknowledged reports whether p has acknowledged the current round of q. If p has never received a report from q,
 // it is true only if q is unreachable from here too.
-func (v View) answered(p, q *peer) bool {
+func (v View) hasAcknowledged(p, q *peer) bool {
 	echo, heard := p.report.Echoes[q.name]
 	if !heard {
 		return !v.reachable(q)

@@ -11,12 +11,12 @@ import (
 
 // A peer's new process is answered only when all has been stored or dropped that came before it was
 // heard of (I14); what comes later does not keep it waiting.
-func TestReport_AnswersWhenWhatCameBeforeIsStored(t *testing.T) {
+func TestReport_AcknowledgesAfterEarlierDeliveriesAreStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
 		here.Advance(has(eu, 1, nil))
 		there.Advance(has(us, 2, nil))
-		answered := func() bool {
+		acknowledged := func() bool {
 			synctest.Wait()
 			_, all, _ := survey(there)
 			return all
@@ -24,21 +24,21 @@ func TestReport_AnswersWhenWhatCameBeforeIsStored(t *testing.T) {
 		before := here.BeginDelivery()
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
-		if answered() {
+		if acknowledged() {
 			t.Error("eu answers while it may store more")
 		}
 		later := here.BeginDelivery()
 		defer later()
 		before()
 		time.Sleep(20 * time.Millisecond)
-		if !answered() {
+		if !acknowledged() {
 			t.Error("eu does not answer at once when it has stored all")
 		}
 	})
 }
 
 // An unknown outcome of a merge is as good as an entry that is being stored.
-func TestReport_DoesNotAnswerWhileAMergeIsUnsure(t *testing.T) {
+func TestReport_DoesNotAcknowledgeWhileAMergeIsInDoubt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
 		here.Advance(has(eu, 1, nil))

@@ -86,7 +86,7 @@ func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []st
 
 // waitProbing is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
 func (t *Tracker) waitProbing(ctx context.Context, done func() bool) error {
-	for every := time.Duration(0); ; every = inquireEvery {
+	for every := time.Duration(0); ; every = minProbeInterval {
 		soon, stop := context.WithTimeout(ctx, every)
 		err := t.wait(soon, done)
 		stop()

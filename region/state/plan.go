@@ -86,7 +86,7 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 	}
 	result, err := plan(p, w)
 	if err == nil && once != nil {
-		once.New = Answer{Hash: w.Idempotency.Hash, Flags: w.Idempotency.Flags, Result: result}
+		once.New = StoredResult{Hash: w.Idempotency.Hash, Flags: w.Idempotency.Flags, Result: result}
 		once.New.Result.Replayed = true
 	}
 	return result, err

@@ -92,7 +92,7 @@ type Rows struct {
 	Handle      map[string]*Cell[crdt.Register]
 	Text        map[string]*text.Document    // documents track their own changes, so they need no Cell
 	Stock       map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
-	Idempotency map[string]*Cell[Answer]
+	Idempotency map[string]*Cell[StoredResult]
 	Lives       map[region.Class]map[string]*Cell[Life]
 	Erasures    map[string]*Cell[*region.Erasure]
 
@@ -126,7 +126,7 @@ func NewRows() *Rows {
 		Prefs:       map[Member]*Cell[crdt.Register]{},
 		Handle:      map[string]*Cell[crdt.Register]{},
 		Text:        map[string]*text.Document{},
-		Idempotency: map[string]*Cell[Answer]{},
+		Idempotency: map[string]*Cell[StoredResult]{},
 	}
 }
 

@@ -16,14 +16,14 @@ type Member struct{ Key, Name string }
 type Cell[T any] struct{ Old, New T }
 
 // StoredResult is the result of a write, stored under the write's idempotency key.
-type Answer struct {
+type StoredResult struct {
 	Hash   region.Checksum
 	Flags  region.RequestFlags
 	Result region.Result
 }
 
 // Used reports whether a write has already used the idempotency key.
-func (a Answer) Used() bool { return a.Result.Outcome != 0 }
+func (a StoredResult) Used() bool { return a.Result.Outcome != 0 }
 
 // AddWriteReads adds the rows needed to plan w to the read set.
 func (r *Rows) Want(w *region.Write) {

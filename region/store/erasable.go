@@ -103,8 +103,8 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 // ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
 // erasure must wait until such rows have aged out.
 type ErasureResidue struct {
-	Answer        time.Time   // when that key was stored, by the database's clock; zero if there is none
-	OldestRelease crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
+	OldestIdempotencyKey time.Time   // when that key was stored, by the database's clock; zero if there is none
+	OldestRelease        crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
 }
 
 // ErasureResidue looks up the oldest idempotency key and the oldest tombstones of released handles.
@@ -114,7 +114,7 @@ func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error
 		l.OldestRelease, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereReleased+" group by origin")
 	}
 	if at != nil {
-		l.Answer = *at
+		l.OldestIdempotencyKey = *at
 	}
 	return l, wrapUnavailable("look for old idempotency keys and released handles", err)
 }

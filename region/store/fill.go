@@ -24,7 +24,7 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 		class.fill(batch, rows)
 	}
 	w.store.classes.fillSweep(batch, rows)
-	queueAnswers(batch, rows.Idempotency)
+	queueReadIdempotency(batch, rows.Idempotency)
 	queueReadErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
 		return nil
@@ -101,7 +101,7 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	if version > w.schemaVersion {
 		b.Queue(raiseSchemaVersion, version)
 	}
-	queueNewAnswers(b, rows.Idempotency)
+	queueWriteIdempotency(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)
 	s.spellings.addAll(rows.Handle)
 	return version

@@ -250,7 +250,7 @@ func TestLog_IsMissingUntilItIsOffered(t *testing.T) {
 }
 
 // A person's tools speak the same API over TCP.
-func TestServer_AnswersAnOrdinaryClient(t *testing.T) {
+func TestServer_ServesAnOrdinaryClient(t *testing.T) {
 	s := serve(t, config(t))
 	l := openLog(t, s, us)
 	recreate(t, l, 1)

@@ -16,7 +16,7 @@ const Key = "trace"
 const (
 	Routed    = "routed"    // a router has sent the request to a region; logged once per attempt
 	Requested = "requested" // a region has received the request from a client, a router or another region
-	Answered  = "answered"
+	Responded = "answered"
 )
 
 // Tracer chooses the requests that a process logs.
@@ -111,8 +111,8 @@ func (r *Request) LogCommit(e *region.Entry) {
 }
 
 // LogResponse logs the status and duration of the finished request.
-func (r *Request) Answered(status int, more ...slog.Attr) {
-	r.Log(Answered, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.startedAt).Round(time.Microsecond))}, more...)...)
+func (r *Request) LogResponse(status int, more ...slog.Attr) {
+	r.Log(Responded, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.startedAt).Round(time.Microsecond))}, more...)...)
 }
 
 // RouteAttr returns the log attributes for a request's method and route. They never contain text that the client has

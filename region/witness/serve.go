@@ -13,8 +13,8 @@ import (
 // serve serves GET /readyz and GET /world until ctx is cancelled.
 func (w *Witness) serve(ctx context.Context) error {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /readyz", func(out http.ResponseWriter, _ *http.Request) { answer(out, map[string]bool{"ready": true}) })
-	mux.HandleFunc("GET /world", func(out http.ResponseWriter, _ *http.Request) { answer(out, w.worldStatus()) })
+	mux.HandleFunc("GET /readyz", func(out http.ResponseWriter, _ *http.Request) { writeJSON(out, map[string]bool{"ready": true}) })
+	mux.HandleFunc("GET /world", func(out http.ResponseWriter, _ *http.Request) { writeJSON(out, w.worldStatus()) })
 	server := &http.Server{Handler: mux, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := w.trust.Serve(server, w.listener); !errors.Is(err, http.ErrServerClosed) {
@@ -23,7 +23,7 @@ func (w *Witness) serve(ctx context.Context) error {
 	return nil
 }
 
-func answer(out http.ResponseWriter, page any) {
+func writeJSON(out http.ResponseWriter, page any) {
 	out.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(out).Encode(page) // fails only if the client has disconnected
 }

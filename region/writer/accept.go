@@ -24,7 +24,7 @@ type request struct {
 	mu        sync.Mutex
 	taken     int  // the number of writes that are in a group or were refused
 	abandoned bool // whether the caller has stopped waiting, so that no more writes are taken
-	answered  int
+	completed int
 }
 
 // Do performs one write, and returns when it is committed or refused. Its errors wrap region.ErrUnavailable (the write
@@ -107,11 +107,11 @@ func (r *request) takeNext(fits func(*region.Write) bool) (i int, ok, more bool)
 	return r.taken - 1, true, true
 }
 
-func (r *request) answer(i int, result region.Result, err error) {
+func (r *request) setResult(i int, result region.Result, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.results[i], r.errs[i] = result, err
-	if r.answered++; r.answered == len(r.writes) {
+	if r.completed++; r.completed == len(r.writes) {
 		close(r.done)
 	}
 }
@@ -120,7 +120,7 @@ func (r *request) answer(i int, result region.Result, err error) {
 func (r *request) refuse(err error) {
 	all := func(*region.Write) bool { return true }
 	for i, ok, _ := r.takeNext(all); ok; i, ok, _ = r.takeNext(all) {
-		r.answer(i, region.Result{}, err)
+		r.setResult(i, region.Result{}, err)
 	}
 }
 

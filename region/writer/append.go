@@ -66,14 +66,14 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 		return w.retrySeparately(ctx, g, err)
 	}
 	w.noteMergeError(g.merged, err)
-	w.answer(g.merged, err)
+	w.finishDeliveries(g.merged, err)
 	if err != nil {
 		return w.handleGroupError(ctx, g, c, err)
 	}
 	if !g.merged.empty() {
 		w.noteMerged(g.merged, start)
 	}
-	g.answer()
+	g.respond()
 	w.metrics.observe(w.metrics.local, len(g.members), time.Since(start))
 	return nil
 }

@@ -147,7 +147,7 @@ func (w *Writer) resolveInDoubt() {
 		g.fail(fmt.Errorf("%w: %w", region.ErrUnknownOutcome, err))
 	case wrote:
 		g.logCommitted(g.entry)
-		g.answer()
+		g.respond()
 	default:
 		g.fail(fmt.Errorf("%w: the connection broke before the commit", region.ErrUnavailable))
 	}

@@ -15,7 +15,7 @@ type delivery struct {
 	onEnd   func()     // notifies the tracker that the delivery has ended
 }
 
-func (d *delivery) answer(err error) {
+func (d *delivery) finish(err error) {
 	d.onEnd()
 	d.done <- err
 }
@@ -93,7 +93,7 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 func (w *Writer) refuseDeliveries() {
 	w.pollQueues()
 	for _, d := range w.pendingDeliveries {
-		d.answer(fmt.Errorf("deliver: %w", region.ErrUnavailable))
+		d.finish(fmt.Errorf("deliver: %w", region.ErrUnavailable))
 	}
 	w.pendingDeliveries = nil
 }

@@ -39,15 +39,15 @@ func TestFence_AnOldProcessThatMergesIsRefused(t *testing.T) {
 			merge := emptyCommit()
 			eu := crdt.Origin{Region: "eu", Epoch: 1}
 			merge.Positions = map[crdt.Origin]region.Progress{eu: {Stored: 7, Applied: 7, Ordinal: 7}}
-			answer := make(chan error, 1)
-			go func() { answer <- old.Commit(ctx, merge) }()
+			outcome := make(chan error, 1)
+			go func() { outcome <- old.Commit(ctx, merge) }()
 			if meanwhile {
 				r.waitBlocked(t)
 				if err := other.Commit(ctx); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if err := <-answer; !errors.Is(err, region.ErrFenced) {
+			if err := <-outcome; !errors.Is(err, region.ErrFenced) {
 				t.Errorf("the old process's merge: %v, want %v", err, region.ErrFenced)
 			}
 			if n := number(t, r.sql(t), "select count(*) from positions"); n != 0 {
@@ -75,10 +75,10 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 			if _, err := tx.Exec(t.Context(), "select from log_head for update"); err != nil {
 				t.Fatal(err)
 			}
-			answer := make(chan error, 1)
+			outcome := make(chan error, 1)
 			go func() {
 				_, err := r.writer.Do(context.Background(), incr("a"))
-				answer <- err
+				outcome <- err
 			}()
 			backend := r.waitBlocked(t)
 			r.wire.Kill(t)
@@ -86,17 +86,17 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 				number(t, r.sql(t), "select pg_terminate_backend($1)::int", backend)
 			}
 			select {
-			case err := <-answer:
+			case err := <-outcome:
 				if wins {
 					t.Fatalf("answered %v before the outcome was known", err)
 				}
-				answer <- err
+				outcome <- err
 			case <-time.After(500 * time.Millisecond):
 			}
 			if err := tx.Rollback(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			err = <-answer
+			err = <-outcome
 			value := number(t, r.sql(t), "select value from counter_value where key = 'a'")
 			entries := number(t, r.sql(t), "select count(*) from outbox")
 			if wins && (err != nil || value != 2 || entries != 2) {

@@ -114,10 +114,10 @@ func (g *group) setVectors(p *state.Plan) (remembered bool) {
 	return remembered
 }
 
-func (g *group) answer() {
+func (g *group) respond() {
 	for i := range g.members {
 		m := &g.members[i]
-		m.request.answer(m.index, m.result, m.err)
+		m.request.setResult(m.index, m.result, m.err)
 	}
 }
 
@@ -126,5 +126,5 @@ func (g *group) fail(err error) {
 	for i := range g.members {
 		g.members[i].result, g.members[i].err = region.Result{}, err
 	}
-	g.answer()
+	g.respond()
 }

@@ -53,19 +53,19 @@ func TestWriter_RefusesWhatItCannotQueue(t *testing.T) {
 	if _, err := r.writer.Do(t.Context(), incr("a")); err != nil { // the next group is due in 2 s
 		t.Fatal(err)
 	}
-	answers, callers := make(chan error, 1000), 0
+	outcomes, callers := make(chan error, 1000), 0
 	pace := time.NewTicker(time.Millisecond) // slow enough for the writer to take each
 	defer pace.Stop()
 	var refused error
-	for refused == nil && callers < cap(answers) {
+	for refused == nil && callers < cap(outcomes) {
 		callers++
 		go func() {
 			_, err := r.writer.Do(context.Background(), incr("a"))
-			answers <- err
+			outcomes <- err
 		}()
 		<-pace.C
 		select {
-		case refused = <-answers:
+		case refused = <-outcomes:
 		default:
 		}
 	}
@@ -74,7 +74,7 @@ func TestWriter_RefusesWhatItCannotQueue(t *testing.T) {
 	}
 	written := int64(0)
 	for range callers - 1 {
-		switch err := <-answers; {
+		switch err := <-outcomes; {
 		case err == nil:
 			written++
 		case !errors.Is(err, region.ErrUnavailable):

@@ -24,7 +24,7 @@ func (w *Writer) merge(ctx context.Context) error {
 // finishMerge reports err, the outcome of a merge, to its callers, and pauses merging if the database refused it. It
 // returns an error if the session must end.
 func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error {
-	w.answer(a, err)
+	w.finishDeliveries(a, err)
 	switch {
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)

@@ -35,7 +35,7 @@ func (w *Writer) takeDeliveries() mergeBatch {
 	for _, d := range w.pendingDeliveries {
 		entries, err := w.checkDelivery(d.entries, a.progress)
 		if err != nil || len(entries) == 0 { // Without an error, all entries were duplicates.
-			d.answer(err)
+			d.finish(err)
 			continue
 		}
 		a.toStore, a.deliveries = append(a.toStore, entries...), append(a.deliveries, d)
@@ -45,12 +45,12 @@ func (w *Writer) takeDeliveries() mergeBatch {
 }
 
 // finishDeliveries reports err, the outcome of the commit, to the callers of Deliver.
-func (w *Writer) answer(a mergeBatch, err error) {
+func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 	if errors.Is(err, store.ErrUnknownOutcome) {
 		w.tracker.CommitInDoubt()
 	}
 	for _, d := range a.deliveries {
-		d.answer(err)
+		d.finish(err)
 	}
 }
 

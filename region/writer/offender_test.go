@@ -52,7 +52,7 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 	for _, way := range []string{"up", "down"} {
 		t.Run(way, func(t *testing.T) {
 			r := newRig(t, func(c *writer.Config) { c.LocalPace = time.Millisecond })
-			var acknowledged, unanswered int64
+			var acknowledged, unknown int64
 			for bytes := 1; bytes < 2500; bytes += 83 {
 				if way == "up" {
 					r.wire.Limit(bytes, -1)
@@ -67,7 +67,7 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 					case err == nil:
 						acknowledged++
 					case errors.Is(err, region.ErrUnknownOutcome):
-						unanswered++
+						unknown++
 					case !errors.Is(err, region.ErrUnavailable):
 						t.Fatalf("at %d bytes: %v", bytes, err)
 					}
@@ -76,11 +76,11 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 				r.waitWritable(t, &acknowledged)
 			}
 			value := number(t, r.sql(t), "select value from counter_value where key = 'a'")
-			if value < acknowledged || value > acknowledged+unanswered {
-				t.Errorf("counter %d, acknowledged %d, unanswered %d", value, acknowledged, unanswered)
+			if value < acknowledged || value > acknowledged+unknown {
+				t.Errorf("counter %d, acknowledged %d, unanswered %d", value, acknowledged, unknown)
 			}
 			checkDense(t, r)
-			t.Logf("acknowledged %d, unanswered %d, counter %d", acknowledged, unanswered, value)
+			t.Logf("acknowledged %d, unanswered %d, counter %d", acknowledged, unknown, value)
 		})
 	}
 }

@@ -42,10 +42,10 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			if err := pair.standby.Stop(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			answer := r.begin(t)
-			r.waitForStandby(t, 1, answer)
+			outcome := r.begin(t)
+			r.waitForStandby(t, 1, outcome)
 			c.end(t, r)
-			r.waitForStandby(t, 2, answer) // by the next session
+			r.waitForStandby(t, 2, outcome) // by the next session
 			if count, err := r.store.Counter(t.Context(), "a"); err == nil && count != "1" || r.tracker.Local().Head.Seq != 1 {
 				t.Errorf("clients are told %s, %v, peers %+v", count, err, r.tracker.Local().Head)
 			}
@@ -57,7 +57,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			} else {
 				pair.startStandby(t)
 			}
-			if err := <-answer; c.failOver != errors.Is(err, region.ErrUnknownOutcome) || !c.failOver && err != nil {
+			if err := <-outcome; c.failOver != errors.Is(err, region.ErrUnknownOutcome) || !c.failOver && err != nil {
 				t.Errorf("the answer is %v", err)
 			}
 			if count, err := r.store.Counter(t.Context(), "a"); err != nil || count != want {
@@ -101,7 +101,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			if _, err := tx.Exec(t.Context(), "select from log_head for update"); err != nil {
 				t.Fatal(err)
 			}
-			answer := r.begin(t)
+			outcome := r.begin(t)
 			r.waitBlocked(t)
 			r.wire.Limit(-1, 0) // the commit has arrived, its answer will not
 			if err := tx.Rollback(t.Context()); err != nil {
@@ -115,7 +115,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			})
 			r.mustExec(t, c.put)
 			r.wire.Limit(-1, -1)
-			if err := <-answer; !errors.Is(err, c.want) {
+			if err := <-outcome; !errors.Is(err, c.want) {
 				t.Errorf("the answer is %v, want %v", err, c.want)
 			}
 		})
@@ -166,22 +166,22 @@ func TestOutcome_ReadersOutliveTheWritersConnection(t *testing.T) {
 
 // begin makes a write that is answered later.
 func (r *rig) begin(t *testing.T) <-chan error {
-	answer := make(chan error, 1)
+	outcome := make(chan error, 1)
 	go func() {
 		_, err := r.writer.Do(t.Context(), incr("a"))
-		answer <- err
+		outcome <- err
 	}()
-	return answer
+	return outcome
 }
 
 // waitForStandby waits until the writer waits for the standby, after so many entries that everybody
 // can see.
-func (r *rig) waitForStandby(t *testing.T, entries int64, answer <-chan error) {
+func (r *rig) waitForStandby(t *testing.T, entries int64, outcome <-chan error) {
 	t.Helper()
 	conn := r.sql(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		select {
-		case err := <-answer:
+		case err := <-outcome:
 			t.Fatalf("the standby is away, the answer is %v", err)
 		default:
 		}

@@ -71,13 +71,13 @@ func configure(t testing.TB, c *postgres.Cluster, name, text string) {
 	fatal(t, os.WriteFile(filepath.Join(c.Dir(), name), []byte(text), 0o644)) //nolint:gosec // the server's account reads it
 }
 
-func ask(t testing.TB, c *postgres.Cluster, query string) (answer string) {
+func ask(t testing.TB, c *postgres.Cluster, query string) (outcome string) {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), c.DSN(postgres.User))
 	fatal(t, err)
 	defer conn.Close(t.Context())
-	fatal(t, conn.QueryRow(t.Context(), query).Scan(&answer))
-	return answer
+	fatal(t, conn.QueryRow(t.Context(), query).Scan(&outcome))
+	return outcome
 }
 
 func fatal(t testing.TB, err error) {

@@ -193,12 +193,12 @@ func fakeRegion(t *testing.T, name string, ready int) string {
 
 // load is clients that write without a pause.
 type load struct {
-	url     string
-	mu      sync.Mutex
-	answers []answer
+	url       string
+	mu        sync.Mutex
+	responses []routedResponse
 }
 
-type answer struct {
+type routedResponse struct {
 	asked time.Time
 	text  string
 }
@@ -207,7 +207,7 @@ func (l *load) run(ctx context.Context) {
 	client := http.Client{Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
 	for ctx.Err() == nil {
-		a := answer{asked: time.Now()}
+		a := routedResponse{asked: time.Now()}
 		resp, err := client.Post(l.url, "", nil)
 		if err != nil {
 			a.text = err.Error()
@@ -216,7 +216,7 @@ func (l *load) run(ctx context.Context) {
 			a.text = fmt.Sprintf("%d by %s", resp.StatusCode, resp.Header.Get("X-Served-By"))
 		}
 		l.mu.Lock()
-		l.answers = append(l.answers, a)
+		l.responses = append(l.responses, a)
 		l.mu.Unlock()
 	}
 }
@@ -226,7 +226,7 @@ func (l *load) since(start time.Time) []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var texts []string
-	for _, a := range l.answers {
+	for _, a := range l.responses {
 		if a.asked.After(start) {
 			texts = append(texts, a.text)
 		}

@@ -20,13 +20,13 @@ func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.
 	network := links.Open(top)
 	var asking singleflight.Group // toxiproxy's requests cannot be canceled, so keep abandoned ones from piling up
 	return func(ctx context.Context) ([]console.ProxyLink, error) {
-		answered := asking.DoChan("", func() (any, error) { return network.Status(context.WithoutCancel(ctx)) })
+		results := asking.DoChan("", func() (any, error) { return network.Status(context.WithoutCancel(ctx)) })
 		select {
-		case answer := <-answered:
-			if answer.Err != nil {
-				return nil, answer.Err
+		case response := <-results:
+			if response.Err != nil {
+				return nil, response.Err
 			}
-			return toConsoleLinks(answer.Val.([]links.LinkState)), nil
+			return toConsoleLinks(response.Val.([]links.LinkState)), nil
 		case <-ctx.Done():
 			return nil, fmt.Errorf("toxiproxy on %s does not respond in time", top.Links.API)
 		}

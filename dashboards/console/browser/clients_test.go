@@ -38,7 +38,7 @@ func served(t *testing.T, origins ...string) topology.Region {
 }
 
 // used fails the test unless the responses to a client of testdata are right. The last one says what to do.
-func used(t *testing.T, answers string) {
+func used(t *testing.T, responses string) {
 	t.Helper()
 	want := regexp.MustCompile(`^us 200 {"key":"\w+","value":2,.*
 us 200 {"key":"\w+","value":{"a":1},.*
@@ -47,8 +47,8 @@ us 200 {"status":200,.*"value":3.*
 {"status":200,.*
 us 404 {.*write a / within a key as %2F.*
 $`)
-	if !want.MatchString(answers) {
-		t.Errorf("got\n%s, want\n%s", answers, want)
+	if !want.MatchString(responses) {
+		t.Errorf("got\n%s, want\n%s", responses, want)
 	}
 }
 

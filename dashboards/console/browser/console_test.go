@@ -144,7 +144,7 @@ func TestConsole_TellsWhoIsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = router.Wait() }) // it is killed with the test's context
-	answers(t, top.Regions[0].Router)
+	awaitResponse(t, top.Regions[0].Router)
 	p := open(t, "http://"+top.Regions[0].Router+"/console")
 	p.until("two regions are shown as unreachable", `document.querySelectorAll('.card[data-state=silent]').length === 2`, 10*time.Second)
 	p.until("the links are listed", `document.querySelectorAll('#links tbody tr').length === 2`, time.Second)
@@ -166,7 +166,7 @@ func signal(t *testing.T, p *os.Process, s os.Signal) {
 	}
 }
 
-func answers(t *testing.T, address string) {
+func awaitResponse(t *testing.T, address string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		conn, err := net.Dial("tcp", address)

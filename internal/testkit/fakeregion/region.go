@@ -21,7 +21,7 @@ type Region struct {
 	mu           sync.Mutex
 	freezes      uint32 // the number of escrow accounts that Freeze has closed
 	rows         memrows.Rows
-	once         map[string]*state.Cell[state.Answer]
+	once         map[string]*state.Cell[state.StoredResult]
 	erasing      region.ErasureIndex // the subjects of all requested erasures, which never finish
 	vector       crdt.Vector
 	events       uint64 // the number of events in this region's log

@@ -13,10 +13,10 @@ import (
 
 // Rights returns an escrow manager for r, whose requests to peers always fail.
 func (r *Region) Rights() *escrow.Rights {
-	unanswered := func(context.Context, string, string, time.Duration, any, any) error {
+	unreachable := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
 	}
-	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unanswered}, nil)
+	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unreachable}, nil)
 }
 
 // Tills returns the escrow accounts of r and of Faults.StockPeers.

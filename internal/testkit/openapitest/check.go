@@ -75,7 +75,7 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 		err = errors.Join(openapi3filter.ValidateRequest(req.Context(), in), checkUndocumentedRequest(in))
 	}
 	out := &openapi3filter.ResponseValidationInput{RequestValidationInput: in, Status: resp.StatusCode, Header: resp.Header, Options: in.Options}
-	return errors.Join(err, openapi3filter.ValidateResponse(req.Context(), out.SetBodyBytes(body)), extraOfAnswer(out))
+	return errors.Join(err, openapi3filter.ValidateResponse(req.Context(), out.SetBodyBytes(body)), checkUndocumentedResponse(out))
 }
 
 // normalizeRequest returns a copy of sent in the form that the description uses: HEAD becomes GET, a blank body is
@@ -136,13 +136,13 @@ func checkUndocumentedRequest(in *openapi3filter.RequestValidationInput) error {
 }
 
 // checkUndocumentedResponse returns an error for response headers that the description lacks.
-func extraOfAnswer(out *openapi3filter.ResponseValidationInput) error {
-	answer := out.RequestValidationInput.Route.Operation.Responses.Status(out.Status)
-	if answer == nil {
+func checkUndocumentedResponse(out *openapi3filter.ResponseValidationInput) error {
+	response := out.RequestValidationInput.Route.Operation.Responses.Status(out.Status)
+	if response == nil {
 		return nil // ValidateResponse reports the undocumented status
 	}
 	known := standardHeaders()
-	for name := range answer.Value.Headers {
+	for name := range response.Value.Headers {
 		known = append(known, name)
 	}
 	return checkKnownNames("header", out.Header, known)

@@ -15,14 +15,14 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-type Answer struct {
+type Response struct {
 	Status int
 	Header http.Header
 	Body   string
 }
 
 // Field returns the named member of the JSON body as text, or "" if it is absent.
-func (a Answer) Field(name string) string {
+func (a Response) Field(name string) string {
 	var body map[string]any
 	decoder := json.NewDecoder(strings.NewReader(a.Body))
 	decoder.UseNumber()
@@ -36,7 +36,7 @@ func (a Answer) Field(name string) string {
 func (w *World) URL(name, path string) string { return w.Topology.URLs()[name] + path }
 
 // Do sends one request to the named region, with header as name-value pairs. It fails the test if there is no response.
-func (w *World) Do(t testing.TB, name, method, path, body string, header ...string) Answer {
+func (w *World) Do(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
 	a, err := w.Try(t, name, method, path, body, header...)
 	if err != nil {
@@ -46,7 +46,7 @@ func (w *World) Do(t testing.TB, name, method, path, body string, header ...stri
 }
 
 // Try is like Do, but returns an error if there is no response. The end of the test does not cancel the request.
-func (w *World) Try(t testing.TB, name, method, path, body string, header ...string) (Answer, error) {
+func (w *World) Try(t testing.TB, name, method, path, body string, header ...string) (Response, error) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(context.WithoutCancel(t.Context()), method, w.URL(name, path), strings.NewReader(body))
 	must(t, err)
@@ -57,15 +57,15 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 	client.Timeout = 2 * time.Minute
 	resp, err := client.Do(req)
 	if err != nil {
-		return Answer{}, err
+		return Response{}, err
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
-	return Answer{resp.StatusCode, resp.Header, string(text)}, err
+	return Response{resp.StatusCode, resp.Header, string(text)}, err
 }
 
 // OK is like Do, but fails the test unless the status is 2xx.
-func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Answer {
+func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
 	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // the region may detect the restore during a read
@@ -103,10 +103,10 @@ func (w *World) RetryBatch(t testing.TB, name, lines string) {
 }
 
 // firstFailedLine returns the first line of a batch response whose status is not 2xx, or "".
-func firstFailedLine(answers string) string {
-	for line := range strings.Lines(answers) {
-		var answer struct{ Status int }
-		if err := json.Unmarshal([]byte(line), &answer); err != nil || answer.Status/100 != 2 {
+func firstFailedLine(responses string) string {
+	for line := range strings.Lines(responses) {
+		var response struct{ Status int }
+		if err := json.Unmarshal([]byte(line), &response); err != nil || response.Status/100 != 2 {
 			return line
 		}
 	}

@@ -42,7 +42,7 @@ func (q *clientRequest) setMultiOp(op workload.Op) {
 // retryBatch resends a batch that claims handles to the next region if r shows that its outcome is unknown.
 func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 	again, is := q.multiOp.RetryBatch()
-	if !is || r.Outcome != measure.Unanswered {
+	if !is || r.Outcome != measure.Unknown {
 		return
 	}
 	var regions []string

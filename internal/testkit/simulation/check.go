@@ -64,7 +64,7 @@ func (w *World) retryUntilServed(who, region, words string) error {
 			return nil
 		}
 	}
-	return audit.Brokenf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Answer, r.Error)
+	return audit.Brokenf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Response, r.Error)
 }
 
 // readFinalState reads the vectors, ledgers and records of all regions.
@@ -106,7 +106,7 @@ func (w *World) checkHistory() error {
 	}
 	for _, gone := range report.LostWrites {
 		if log := logOf(&gone.Record); !w.lostLogs[log] {
-			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Answer)
+			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
 		}
 	}
 	return nil
@@ -114,7 +114,7 @@ func (w *World) checkHistory() error {
 
 // logOf returns the log that the serving region was writing when it responded to r.
 func logOf(r *history.Record) (log crdt.Origin) {
-	for origin, seq := range vectorOf(r.Answer) {
+	for origin, seq := range vectorOf(r.Response) {
 		if origin.Region == r.ServedBy && seq > 0 && origin.Epoch > log.Epoch {
 			log = origin
 		}
@@ -146,11 +146,11 @@ func (w *World) readRecords(state *audit.State, region string) error {
 		if err != nil {
 			return err
 		}
-		answer, err := audit.NewAnswer(region, r.Class, r.Key, resp.StatusCode, body)
+		response, err := audit.NewFinalRead(region, r.Class, r.Key, resp.StatusCode, body)
 		if err != nil {
 			return err
 		}
-		state.Answers = append(state.Answers, answer)
+		state.FinalReads = append(state.FinalReads, response)
 	}
 	return nil
 }

@@ -87,7 +87,7 @@ func (w *World) expectCatchUp(p *process) {
 }
 
 // checkCaughtUp checks a response of the named region against the vectors that expectCatchUp recorded.
-func (w *World) checkCaughtUp(name string, answer []byte) {
+func (w *World) checkCaughtUp(name string, response []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	p := w.machines[name].running
@@ -96,8 +96,8 @@ func (w *World) checkCaughtUp(name string, answer []byte) {
 	}
 	for peer, had := range p.mustCover {
 		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // the peer was removed without handing over its log
-		if !dropped && !vectorOf(answer).Covers(had) {
-			w.fail("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, vectorOf(answer), peer, had)
+		if !dropped && !vectorOf(response).Covers(had) {
+			w.fail("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, vectorOf(response), peer, had)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func (w *World) checkGCProgress(names []string) {
 
 // findGarbage describes an item in t that should have been deleted by now, or returns "".
 func (w *World) findGarbage(t *tables, allUp bool) string {
-	for key, at := range t.answered {
+	for key, at := range t.keyStoredAt {
 		if time.Since(at) > idempotencyTTL+localGCTimeout {
 			return "the idempotency key " + key
 		}

@@ -233,14 +233,14 @@ func (d *simStore) edit(change func(*tables)) error {
 
 // Forget implements gc.Store.
 func (d *simStore) Forget(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
-	if t, err := d.readLatest(); err != nil || len(t.answered) == 0 {
+	if t, err := d.readLatest(); err != nil || len(t.keyStoredAt) == 0 {
 		return 0, err
 	}
 	err = d.edit(func(t *tables) {
-		for key, at := range t.answered {
+		for key, at := range t.keyStoredAt {
 			if time.Since(at) > age && deleted < limit {
 				delete(t.idempotency, key)
-				delete(t.answered, key)
+				delete(t.keyStoredAt, key)
 				deleted++
 			}
 		}

@@ -25,15 +25,15 @@ func both(t *testing.T, test func(t *testing.T, create func(t testing.TB, name s
 }
 
 // Whatever two regions do, and whatever happens to them, the simulated database responds to each call as Postgres does.
-func TestStore_TheSimulatedOneAnswersAsPostgres(t *testing.T) {
+func TestStore_SimulationMatchesPostgres(t *testing.T) {
 	for seed := range uint64(2) {
-		var answers [][]string
+		var responses [][]string
 		both(t, func(t *testing.T, create func(testing.TB, string) server) {
-			answers = append(answers, play(t, seed, create))
+			responses = append(responses, play(t, seed, create))
 		})
-		for i := 0; !t.Failed() && i < len(answers[0]); i++ {
-			if was, is := answers[0][i], answers[1][i]; was != is {
-				t.Fatalf("with seed %d, after %s\nPostgres (-) and the simulation (+) differ:\n%s%s", seed, names(answers[0][:i+1]), missing("-", was, is), missing("+", is, was))
+		for i := 0; !t.Failed() && i < len(responses[0]); i++ {
+			if was, is := responses[0][i], responses[1][i]; was != is {
+				t.Fatalf("with seed %d, after %s\nPostgres (-) and the simulation (+) differ:\n%s%s", seed, names(responses[0][:i+1]), missing("-", was, is), missing("+", is, was))
 			}
 		}
 	}

@@ -31,13 +31,13 @@ type tables struct {
 	world           region.World
 	pins            region.Pins
 	knownPins       region.Pins
-	answered        map[string]time.Time // when each idempotency key was stored
+	keyStoredAt     map[string]time.Time // when each idempotency key was stored
 	positions       map[crdt.Origin]region.Progress
 	entries         map[crdt.Origin][]*region.Entry
 	partitionedUpTo map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
 	rows            memrows.Rows
 	edited          map[string]crdt.Vector // the applied vector at the last change of each text
-	idempotency     map[string]state.Answer
+	idempotency     map[string]state.StoredResult
 	ledger          map[state.Book]state.Tally
 	conflicts       []state.Conflict
 	peers           map[string]store.Peer
@@ -56,7 +56,7 @@ func (t *tables) clone() *tables {
 	c := *t
 	c.positions, c.entries, c.rows = cloneMap(t.positions), cloneMap(t.entries), cloneMap(t.rows)
 	c.idempotency, c.ledger, c.peers = cloneMap(t.idempotency), cloneMap(t.ledger), cloneMap(t.peers)
-	c.edited, c.partitionedUpTo, c.answered = cloneMap(t.edited), cloneMap(t.partitionedUpTo), cloneMap(t.answered)
+	c.edited, c.partitionedUpTo, c.keyStoredAt = cloneMap(t.edited), cloneMap(t.partitionedUpTo), cloneMap(t.keyStoredAt)
 	return &c
 }
 
@@ -122,7 +122,7 @@ func (t *tables) fill(rows *state.Rows) {
 // copies the changes at once, because the writer reuses rows while a slow commit is in progress.
 func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
-	once := map[string]state.Answer{}
+	once := map[string]state.StoredResult{}
 	for key, cell := range rows.Idempotency {
 		if cell.New.Used() {
 			once[key] = cell.New
@@ -143,8 +143,8 @@ func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 			}
 		}
 		t.head.Format = max(t.head.Format, version)
-		for key, answer := range once {
-			t.idempotency[key], t.answered[key] = answer, cmp.Or(t.answered[key], time.Now())
+		for key, response := range once {
+			t.idempotency[key], t.keyStoredAt[key] = response, cmp.Or(t.keyStoredAt[key], time.Now())
 		}
 		for book, tally := range tallies {
 			t.book(book, tally)

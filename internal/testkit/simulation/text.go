@@ -13,7 +13,7 @@ import (
 
 // textVersion is a text as a client last saw it, with the time of that request.
 type textVersion struct {
-	request.Answer
+	request.Response
 	requestedAt int64
 }
 

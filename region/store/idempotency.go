@@ -13,7 +13,7 @@ import (
 )
 
 // queueReadIdempotency queues a query that fills cells with the results stored under their idempotency keys.
-func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
+func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.StoredResult]) {
 	if len(cells) == 0 {
 		return
 	}
@@ -35,11 +35,11 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 			if err != nil {
 				return fmt.Errorf("idempotency key %q: %w", key, err)
 			}
-			a := state.Answer{Hash: region.Checksum(hash), Result: r}
+			a := state.StoredResult{Hash: region.Checksum(hash), Result: r}
 			if len(hash) > len(a.Hash) {
 				a.Flags = region.RequestFlags(hash[len(a.Hash)])
 			}
-			*cells[key] = state.Cell[state.Answer]{Old: a, New: a}
+			*cells[key] = state.Cell[state.StoredResult]{Old: a, New: a}
 			return nil
 		})
 		return err
@@ -48,7 +48,7 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 
 // queueWriteIdempotency queues an insert of the result for each newly used idempotency key. The request's conditions
 // (region.RequestFlags) are stored as one byte after the request hash, where older builds ignore them.
-func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
+func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.StoredResult]) {
 	for key, cell := range cells {
 		if cell.Old.Used() || !cell.New.Used() {
 			continue

@@ -50,13 +50,13 @@ const NotReady Reason = "not-ready"
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }
 
 // ParseResponse parses body as ParseBody does, and adds the values from the headers of resp.
-func (r Request) ParseResponse(resp *http.Response, body []byte) (Answer, error) {
-	answer, err := r.ParseBody(resp.StatusCode, body)
-	answer.Region, answer.RetryAfter = resp.Header.Get("X-Served-By"), parseRetryAfter(resp.Header.Get("Retry-After"))
-	answer.HeaderVector = resp.Header.Get("X-Version-Vector")
-	answer.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // zero without the header
-	answer.Vector = cmp.Or(answer.Vector, answer.HeaderVector)
-	return answer, err
+func (r Request) ParseResponse(resp *http.Response, body []byte) (Response, error) {
+	response, err := r.ParseBody(resp.StatusCode, body)
+	response.Region, response.RetryAfter = resp.Header.Get("X-Served-By"), parseRetryAfter(resp.Header.Get("Retry-After"))
+	response.HeaderVector = resp.Header.Get("X-Version-Vector")
+	response.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // zero without the header
+	response.Vector = cmp.Or(response.Vector, response.HeaderVector)
+	return response, err
 }
 
 // parseRetryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It returns 0 for an
@@ -72,7 +72,7 @@ func parseRetryAfter(header string) time.Duration {
 }
 
 // ParseBody parses the body of a response to r. It returns a *Problem unless status is a success and the body is valid.
-func (r Request) ParseBody(status int, body []byte) (a Answer, err error) {
+func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 	p := &Problem{}
 	switch {
 	case status >= 400:
@@ -84,7 +84,7 @@ func (r Request) ParseBody(status int, body []byte) (a Answer, err error) {
 	case r.Minimal && status == http.StatusNoContent:
 		return a, nil
 	case r.Path == batchPath, r.Path == atomicPath, r.Path == readPath:
-		return Answer{Lines: body}, nil
+		return Response{Lines: body}, nil
 	default:
 		if err = json.Unmarshal(body, &a); err == nil {
 			return a, nil

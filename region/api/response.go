@@ -136,12 +136,12 @@ func (c *call) send(status int, contentType string) {
 	if len(c.out) == 0 || c.out[len(c.out)-1] == '}' {
 		c.out = append(c.out, '\n')
 	}
-	if len(c.out) <= copiedAnswer {
+	if len(c.out) <= maxCopiedResponse {
 		c.req.SetBody(c.out)
 		return
 	}
-	if httpserver.HoldAnswer(c.req, len(c.out)) != nil {
-		c.fail(c.noRoomToAnswer())
+	if httpserver.ReserveResponse(c.req, len(c.out)) != nil {
+		c.fail(c.responseMemoryProblem())
 		return
 	}
 	c.req.Response.SetBodyRaw(c.out) // SetBody would copy into a buffer that the connection retains.

@@ -15,7 +15,7 @@ import (
 // response is the result of one attempt at a region. It holds an HTTP response unless the outcome is outcomeNotSent,
 // outcomeOlderBuild or outcomeBroken. A body that fits the buffer is read completely before any of it is forwarded.
 // Values are pooled.
-type answer struct {
+type response struct {
 	destination
 	upstream *upstream // the region's connection pool that was used: the one for requests or the one for feeds
 	outcome  outcome
@@ -30,7 +30,7 @@ type answer struct {
 }
 
 // fetch sends the request f to the region, and reads as much of the response as fits the buffer.
-func (a *answer) fetch(f *flight) (err error) {
+func (a *response) fetch(f *flight) (err error) {
 	if err := a.upstream.acquireBytes(len(f.body)); err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (a *answer) fetch(f *flight) (err error) {
 
 // readMore appends more of the body to the buffer. At the end of the body it returns io.EOF and releases the
 // connection, so that a slow client does not hold it.
-func (a *answer) readMore() error {
+func (a *response) readMore() error {
 	if a.conn == nil {
 		return io.EOF
 	}
@@ -78,7 +78,7 @@ func (a *answer) readMore() error {
 
 // readNextPart extends the deadline and calls readMore. A response that is being forwarded has no overall time limit
 // while it makes progress.
-func (a *answer) readNextPart() error {
+func (a *response) readNextPart() error {
 	if a.conn != nil {
 		a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
 	}
@@ -87,7 +87,7 @@ func (a *answer) readNextPart() error {
 
 // classify returns the outcome of the response. A 503 without problem details comes from a proxy in front of the
 // region, which may have forwarded the request.
-func (a *answer) classify() outcome {
+func (a *response) classify() outcome {
 	switch a.resp.StatusCode() {
 	case http.StatusServiceUnavailable:
 		if string(a.resp.Header.ContentType()) != "application/problem+json" {
@@ -99,10 +99,10 @@ func (a *answer) classify() outcome {
 		case "not-caught-up":
 			return outcomeNotCaughtUp
 		case "reserved": // the region is healthy, and every other region would respond the same way
-			return answered
+			return outcomeFinal
 		case "rights-away":
 			if p.Frozen == p.Left { // no region has a unit to sell
-				return answered
+				return outcomeFinal
 			}
 			return noRights
 		}
@@ -112,11 +112,11 @@ func (a *answer) classify() outcome {
 	case http.StatusGatewayTimeout:
 		return outcomeGatewayTimeout
 	}
-	return answered
+	return outcomeFinal
 }
 
 // vector returns the version vector from the response's trailer or header, or nil.
-func (a *answer) vector() []byte {
+func (a *response) vector() []byte {
 	for name, value := range trailers(&a.resp.Header) {
 		if string(name) == versionVectorHeader {
 			return value
@@ -127,7 +127,7 @@ func (a *answer) vector() []byte {
 
 // release returns the response to its pool. It must be called exactly once, and the response must not be used
 // afterwards.
-func (a *answer) release() {
+func (a *response) release() {
 	a.releaseConn(false)
 	a.resp.Reset()
 	a.destination, a.upstream, a.buffered = destination{}, nil, nil
@@ -138,7 +138,7 @@ func (a *answer) release() {
 }
 
 // releaseConn returns the connection to its pool. The connection is reused only if the body was read completely.
-func (a *answer) releaseConn(whole bool) {
+func (a *response) releaseConn(whole bool) {
 	if a.conn != nil {
 		a.upstream.releaseConn(a.conn, whole && !a.resp.ConnectionClose())
 		a.conn = nil

@@ -9,7 +9,7 @@ import (
 )
 
 // ResponseStats summarises the responses to a load.
-type Answers struct {
+type ResponseStats struct {
 	Elapsed  time.Duration `json:"elapsed_ns"`
 	Requests uint64        `json:"requests"` // requests that received a response of any status
 	Writes   uint64        `json:"writes"`   // rows that were acknowledged
@@ -22,7 +22,7 @@ type Answers struct {
 }
 
 // Failed returns the total number of errors.
-func (a Answers) Failed() (sum uint64) {
+func (a ResponseStats) Failed() (sum uint64) {
 	for n := range maps.Values(a.Errors) {
 		sum += n
 	}
@@ -30,13 +30,13 @@ func (a Answers) Failed() (sum uint64) {
 }
 
 // Rate returns the number of rows acknowledged per second.
-func (a Answers) Rate() float64 {
+func (a ResponseStats) Rate() float64 {
 	return float64(a.Writes) / max(a.Elapsed, time.Nanosecond).Seconds()
 }
 
 // Total combines the statistics of several regions.
-func Total(all []Answers) Answers {
-	sum := Answers{Errors: map[string]uint64{}}
+func Total(all []ResponseStats) ResponseStats {
+	sum := ResponseStats{Errors: map[string]uint64{}}
 	for _, a := range all {
 		sum.Elapsed, sum.P99 = max(sum.Elapsed, a.Elapsed), max(sum.P99, a.P99)
 		sum.Requests += a.Requests
@@ -49,7 +49,7 @@ func Total(all []Answers) Answers {
 }
 
 // parseOutput decodes the JSON line that the Lua script prints within wrk's output.
-func parseOutput(printed []byte) (a Answers, err error) {
+func parseOutput(printed []byte) (a ResponseStats, err error) {
 	_, line, found := bytes.Cut(printed, []byte("\n{"))
 	if !found {
 		return a, fmt.Errorf("it printed no result: %s", lastLine(string(printed)))
