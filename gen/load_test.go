@@ -36,7 +36,7 @@ func startRegion(t *testing.T) *region {
 	r := &region{applied: map[string]int64{}, keys: map[string]bool{}}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /counter/{key}/{op}", r.write)
-	r.keepBooks(mux)
+	r.serveLedger(mux)
 	r.Server = httptest.NewServer(mux)
 	t.Cleanup(r.Close)
 	return r

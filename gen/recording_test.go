@@ -19,8 +19,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// keepBooks has the region respond to what is asked of it before a run is recorded.
-func (r *region) keepBooks(mux *http.ServeMux) {
+// serveLedger has the region respond to what is asked of it before a run is recorded.
+func (r *region) serveLedger(mux *http.ServeMux) {
 	var mark atomic.Value // of the body that was put
 	mux.HandleFunc("GET /profile/{key}", func(w http.ResponseWriter, _ *http.Request) {
 		if mark.Load() == nil {

@@ -12,7 +12,7 @@ import (
 func TestRestore_AWholeWorldFromOneBackup(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	b := newBooks()
+	b := newClientLedger()
 	fill(t, w, b, "us")
 	handles := map[string]string{}
 	for _, owner := range w.Names() {

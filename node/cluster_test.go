@@ -64,7 +64,7 @@ func TestCluster_ACutLinkIsNotBypassed(t *testing.T) {
 	c := newClusterWorld(t)
 	c.w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	before := c.w.OK(t, "eu", "GET", "/counter/cut", "").Field("value")
-	c.books.send(t, c.w, "us", incr("cut"))
+	c.ledger.send(t, c.w, "us", incr("cut"))
 	regiontest.Throughout(t, 3*time.Second, func() string { return shows(t, c.w, "eu", "/counter/cut", "value", before) })
 	if up := c.w.Status(t, "eu").Links[0]; up.Region != "us" || up.Up {
 		t.Errorf("eu says of its link to %s that it is up: %v", up.Region, up.Up)
@@ -77,14 +77,14 @@ func TestCluster_ACutLinkIsNotBypassed(t *testing.T) {
 type clusterWorld struct {
 	t       *testing.T // of all that follows
 	w       *regiontest.World
-	books   *books
+	ledger  *clientLedger
 	journal *logtest.Log
 	rebuilt float64 // streams of us, when all had just started
 	stop    func()
 }
 
 func newClusterWorld(t *testing.T) *clusterWorld {
-	c := &clusterWorld{t: t, books: newBooks(), journal: &logtest.Log{}, stop: func() {}}
+	c := &clusterWorld{t: t, ledger: newClientLedger(), journal: &logtest.Log{}, stop: func() {}}
 	c.w = regiontest.New(t, regiontest.Options{Clustered: "us", Change: func(cfg *node.Config) {
 		if cfg.Region == "us" {
 			cfg.StoreDir = "" // it keeps nothing on this machine
@@ -92,7 +92,7 @@ func newClusterWorld(t *testing.T) *clusterWorld {
 		}
 	}})
 	regiontest.Eventually(t, regiontest.Patience, func() string { // the cluster may be slow to start
-		if o := c.books.send(t, c.w, "us", incr("a")); o != done {
+		if o := c.ledger.send(t, c.w, "us", incr("a")); o != done {
 			return fmt.Sprintf("the first write is not acknowledged: %v", o)
 		}
 		return ""
@@ -117,7 +117,7 @@ func (c *clusterWorld) resume() {
 	var clients []func(context.Context)
 	for _, name := range c.w.Names() {
 		clients = append(clients, func(ctx context.Context) {
-			every(ctx, 20*time.Millisecond, func() { c.books.send(c.t, c.w, name, incr("a")) })
+			every(ctx, 20*time.Millisecond, func() { c.ledger.send(c.t, c.w, name, incr("a")) })
 		})
 	}
 	c.stop = background(c.t, clients...)
@@ -139,7 +139,7 @@ func (c *clusterWorld) leader(t *testing.T) (leader string, followers []string) 
 func (c *clusterWorld) write(t *testing.T, n int) {
 	t.Helper()
 	for range n {
-		if o := c.books.send(t, c.w, "us", incr("a")); o != done {
+		if o := c.ledger.send(t, c.w, "us", incr("a")); o != done {
 			t.Errorf("a write was not acknowledged: %v", o)
 		}
 	}
@@ -179,7 +179,7 @@ func (c *clusterWorld) check(t *testing.T) {
 	t.Helper()
 	c.stop()
 	c.w.WaitConverged(t)
-	c.books.check(t, c.w)
+	c.ledger.check(t, c.w)
 	c.waitShipped(t)
 	if first, last := streamRange(t, c.w, "us"); first != 1 || last != c.w.Status(t, "us").Head.Seq {
 		t.Errorf("the stream has %d to %d, the outbox 1 to %d", first, last, c.w.Status(t, "us").Head.Seq)

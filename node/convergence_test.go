@@ -23,7 +23,7 @@ func TestWorld_ConvergesAfterAnyFaults(t *testing.T) {
 	seed := seed(t)
 	chance := rand.New(rand.NewPCG(seed, 0))
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Duration(chance.IntN(2)) * time.Second})
-	b := newBooks()
+	b := newClientLedger()
 	var clients []func(context.Context)
 	for i, name := range append(w.Names(), w.Names()...) {
 		chance := rand.New(rand.NewPCG(seed, uint64(i)+1))

@@ -20,7 +20,7 @@ const cutTime = 25 * time.Second
 func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	b := newBooks()
+	b := newClientLedger()
 	var clients []func(context.Context)
 	for _, name := range w.Names() {
 		clients = append(clients, func(ctx context.Context) {

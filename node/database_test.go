@@ -16,7 +16,7 @@ import (
 func TestDatabase_OutagesLoseNothing(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
-	b := newBooks()
+	b := newClientLedger()
 	var clients []func(context.Context)
 	for _, name := range w.Names() {
 		clients = append(clients, func(ctx context.Context) {
@@ -75,7 +75,7 @@ func unavailable(t *testing.T, w *regiontest.World, method, path, body string) s
 func TestDatabase_ACommitThatNoStandbyHasIsToldToNobody(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
-	b := newBooks()
+	b := newClientLedger()
 	stop := background(t, func(ctx context.Context) { // so the counter is the number of entries
 		every(ctx, 10*time.Millisecond, func() { b.send(t, w, "us", incr("a")) })
 	})

@@ -23,7 +23,7 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, databaseDisk)
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us", OwnDisk: disk.Dir})
-	b := newBooks()
+	b := newClientLedger()
 	stop := background(t, loads(t, w, b)...)
 	large := fmt.Sprintf("%q", strings.Repeat("x", 40_000)) // a small write may yet find room in a page
 	session := w.QueryInt(t, "us", writerSession)
@@ -79,7 +79,7 @@ func TestDisk_AFullLogOfTheDatabaseLosesNothing(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, databaseDisk)
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us", OwnDisk: disk.Dir})
-	b := newBooks()
+	b := newClientLedger()
 	stop := background(t, loads(t, w, b)...)
 	wrote(t, w, "us", 50)
 	disk.fill(t)
@@ -159,7 +159,7 @@ func behind(t *testing.T, w *regiontest.World, name string, entries uint64) stri
 }
 
 // loads are clients of every region.
-func loads(t *testing.T, w *regiontest.World, b *books) (clients []func(context.Context)) {
+func loads(t *testing.T, w *regiontest.World, b *clientLedger) (clients []func(context.Context)) {
 	for _, name := range w.Names() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 30*time.Millisecond, func() {

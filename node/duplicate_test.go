@@ -13,7 +13,7 @@ import (
 func TestApplier_RedeliveredEntriesHaveNoEffect(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
-	b := newBooks()
+	b := newClientLedger()
 	stop := background(t, func(ctx context.Context) {
 		every(ctx, 20*time.Millisecond, func() {
 			b.send(t, w, "us", incr("a"))

@@ -35,7 +35,7 @@ type Store interface {
 	writer.Store
 	api.Reader
 	handles.Reader
-	api.Books
+	api.AuditReader
 	election.Store
 	eraser.Store
 	gc.Store

@@ -29,7 +29,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 		w.WaitReady(t, name)
 	}
 	waitMembers(t, w, "ap", "eu", "us")
-	b := newBooks()
+	b := newClientLedger()
 	stay := background(t, steadily(t, w, b, "us"), steadily(t, w, b, "eu"))
 	leaves := background(t, func(ctx context.Context) {
 		every(ctx, 5*time.Millisecond, func() { b.send(t, w, "ap", incr("ap")) })
@@ -65,7 +65,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 }
 
 // steadily is a client of a region that has to accept each of its writes.
-func steadily(t *testing.T, w *regiontest.World, b *books, name string) func(context.Context) {
+func steadily(t *testing.T, w *regiontest.World, b *clientLedger, name string) func(context.Context) {
 	return func(ctx context.Context) {
 		every(ctx, 10*time.Millisecond, func() {
 			if b.send(t, w, name, incr(name)) != done {

@@ -151,7 +151,7 @@ func (n *Node) openAPI() (err error) {
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Backends{
-		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.readLog, Feed: n.feed,
+		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, CountMatches: n.eraser.Count,
 		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
 		StallReason: func() string { return n.tracker.View().WhyStalled() },

@@ -24,7 +24,7 @@ func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	w.OK(t, "eu", "PATCH", "/prefs/gdpr:a", `{"b":1}`)
 	w.OK(t, "eu", "POST", "/text/gdpr:a/splice", `{"insert":"b"}`)
 	w.WaitConverged(t)
-	estrange(t, w, newBooks())
+	estrange(t, w, newClientLedger())
 	w.HealAll(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if metric(t, w, "eu", `pangea_seed_joins_total{result="joined"}`) == 0 {

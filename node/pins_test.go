@@ -91,7 +91,7 @@ func marks(t *testing.T, w *regiontest.World, name string) (n int) {
 
 // What was written to such keys after a backup is gone with the database, and the ledger says so. An edit of a text that is gone
 // removes nothing from the one that is back.
-func TestPins_ARestoredHomeBooksWhatIsLost(t *testing.T) {
+func TestPins_ARestoredHomeRecordsWhatIsLost(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	add := func(want string) string {

@@ -52,7 +52,7 @@ func TestRestore_NothingThatAPeerHoldsIsLost(t *testing.T) {
 
 func restored(t *testing.T, r restore, cut bool) {
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: r.own})
-	b := newBooks()
+	b := newClientLedger()
 	fill(t, w, b, "us")
 	w.WaitConverged(t)
 	w.Stop(t, "us")
@@ -134,7 +134,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := regiontest.New(t, regiontest.Options{})
-			b := newBooks()
+			b := newClientLedger()
 			fill(t, w, b, "us")
 			w.WaitConverged(t)
 			w.Stop(t, "us")

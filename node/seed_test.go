@@ -18,7 +18,7 @@ import (
 func TestSeed_ALostRegionJoinsUnderLoad(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	b := newBooks()
+	b := newClientLedger()
 	for _, name := range w.Names() {
 		fill(t, w, b, name)
 	}
@@ -59,7 +59,7 @@ func TestSeed_ALostRegionJoinsUnderLoad(t *testing.T) {
 }
 
 // fill writes something of every class at a region, and takes some of it back.
-func fill(t *testing.T, w *regiontest.World, b *books, name string) {
+func fill(t *testing.T, w *regiontest.World, b *clientLedger, name string) {
 	t.Helper()
 	for range 20 {
 		b.send(t, w, name, incr(name))
@@ -77,7 +77,7 @@ func fill(t *testing.T, w *regiontest.World, b *books, name string) {
 }
 
 // incrementing adds to a counter at a region, which must always work.
-func incrementing(t *testing.T, w *regiontest.World, b *books, name string) func(context.Context) {
+func incrementing(t *testing.T, w *regiontest.World, b *clientLedger, name string) func(context.Context) {
 	return func(ctx context.Context) {
 		every(ctx, 20*time.Millisecond, func() {
 			if o := b.send(t, w, name, incr(name)); o != done {
@@ -121,7 +121,7 @@ func balanced(t *testing.T, w *regiontest.World, name string) {
 func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: forgetful})
-	b := newBooks()
+	b := newClientLedger()
 	for _, name := range w.Names() {
 		fill(t, w, b, name)
 	}
@@ -179,7 +179,7 @@ func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 }
 
 // estrange cuts eu off, with writes on both sides, until neither keeps logs for the other.
-func estrange(t *testing.T, w *regiontest.World, b *books) {
+func estrange(t *testing.T, w *regiontest.World, b *clientLedger) {
 	t.Helper()
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)

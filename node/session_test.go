@@ -58,7 +58,7 @@ func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 	}
 	w.WaitConverged(t)
 	for _, name := range w.Names() {
-		newBooks().checkLedger(t, w, name)
+		newClientLedger().checkLedger(t, w, name)
 		if problem := shows(t, w, name, "/profile/p", "value", "us 10"); problem != "" {
 			t.Error(problem)
 		}

@@ -92,7 +92,7 @@ func TestStream_FullWhileAPeerIsAway(t *testing.T) {
 	s.watch(t, 4*time.Second)
 	stop()
 	s.w.WaitConverged(t)
-	s.books.check(t, s.w)
+	s.ledger.check(t, s.w)
 	if n := metric(t, s.w, "ap", `pangea_applier_log_read_entries_total{peer="us"}`); n < bigEntries/2 {
 		t.Errorf("ap has read %v entries of us at /log", n)
 	}
@@ -104,12 +104,12 @@ func TestStream_FullWhileAPeerIsAway(t *testing.T) {
 // streamWorld is one whose us logs to a journal what happens to its stream.
 type streamWorld struct {
 	w       *regiontest.World
-	books   *books
+	ledger  *clientLedger
 	journal *logtest.Log
 }
 
 func newStreamWorld(t *testing.T, streamBytes int64) *streamWorld {
-	s := &streamWorld{journal: &logtest.Log{}, books: newBooks()}
+	s := &streamWorld{journal: &logtest.Log{}, ledger: newClientLedger()}
 	s.w = regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.StreamBytes = streamBytes })
 		if c.Region == "us" {
@@ -127,7 +127,7 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 	var clients []func(context.Context)
 	for _, name := range s.w.Names() {
 		clients = append(clients, func(ctx context.Context) {
-			every(ctx, 50*time.Millisecond, func() { s.books.send(t, s.w, name, incr("a")) })
+			every(ctx, 50*time.Millisecond, func() { s.ledger.send(t, s.w, name, incr("a")) })
 		})
 	}
 	stop = background(t, clients...)
@@ -164,7 +164,7 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 		through(t)
 		stop()
 		s.w.WaitConverged(t)
-		s.books.check(t, s.w)
+		s.ledger.check(t, s.w)
 		if h.cause == "" {
 			return
 		}

@@ -17,7 +17,7 @@ func TestRelay_SurvivorsOfALostRegionCompleteEachOther(t *testing.T) {
 	t.Parallel()
 	const after = 6 * time.Second
 	w := regiontest.New(t, regiontest.Options{RelayAfter: after})
-	b, lost := newBooks(), crdt.Origin{Region: "us", Epoch: 1}
+	b, lost := newClientLedger(), crdt.Origin{Region: "us", Epoch: 1}
 	var clients []func(context.Context)
 	for _, name := range w.Names() {
 		clients = append(clients, func(ctx context.Context) {

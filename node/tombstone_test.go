@@ -78,6 +78,6 @@ func checkFieldIsGone(t *testing.T, w *regiontest.World) {
 		if problem := shows(t, w, name, "/prefs/p", "value", "map[g:1]"); problem != "" {
 			t.Error(problem)
 		}
-		newBooks().checkLedger(t, w, name)
+		newClientLedger().checkLedger(t, w, name)
 	}
 }

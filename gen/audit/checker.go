@@ -29,7 +29,7 @@ type checker struct {
 
 	finalProperties                       []Property // the properties of the final state
 	reads, readYourWrites, monotonicReads Property   // the properties of responses during the run
-	causality, handles, books             Property
+	causality, handles, ledgers           Property
 	conditions, batches                   Property
 }
 
@@ -72,7 +72,7 @@ func newChecker(h *history.History, state *State) (*checker, error) {
 	}
 	j := &checker{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, searchTimeout: linearizationTimeout}
 	if state.Lost == nil {
-		j.lost = j.lostBooks()
+		j.lost = j.inferLostLogs()
 	} else {
 		j.lost = j.lostLogs()
 	}
@@ -94,7 +94,7 @@ func (j *checker) initProperties() {
 		&j.monotonicReads: {"reads go on", "answers", "clients are never shown less than before"},
 		&j.causality:      {"causes", "answers", "no effect is seen before its cause"},
 		&j.handles:        {"handles", "operations", "the operations on a handle are linearizable"},
-		&j.books:          {"books", "writes", "the events committed are those acknowledged, and accounted for"},
+		&j.ledgers:        {"books", "writes", "the events committed are those acknowledged, and accounted for"},
 		&j.conditions:     {"conditions", "writes", "a write with If-Match is refused if its record is gone"},
 		&j.batches:        {"batches", "batches", "all lines of a batch are shown or none, names and their accounts too"},
 	} {
@@ -103,7 +103,7 @@ func (j *checker) initProperties() {
 }
 
 func (j *checker) report() *Report {
-	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.reads, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.books})
+	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.reads, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.ledgers})
 	for _, p := range slices.Concat(j.finalProperties[alwaysReported:], []Property{j.conditions, j.batches}) {
 		if p.Checked > 0 || p.Violated > 0 {
 			all = append(all, p)

@@ -36,15 +36,15 @@ func (j *checker) lostLogs() crdt.Vector {
 // inferLostLogs is like lostLogs, but infers the loss of disks from the ledgers. A region loses its ledger with its
 // disks, so a previous log then contains more increments than the ledger counts. An epoch that ends for any other
 // reason keeps its ledger.
-func (j *checker) lostBooks() crdt.Vector {
+func (j *checker) inferLostLogs() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
 		if o.ok() && o.Class == workload.Counter && o.mayHaveWritten() && o.logHead.seq <= j.state.Vector[o.logHead.origin] {
 			missing[o.logHead.origin]++
 		}
 	}
-	book := func(books history.Ledgers, sign int64) {
-		for name, rows := range books {
+	addLedgers := func(ledgers history.Ledgers, sign int64) {
+		for name, rows := range ledgers {
 			for _, row := range rows {
 				if log, own := logOf(row, name); own && row.Class == workload.Counter.String() {
 					missing[log] += sign * row.Committed
@@ -52,8 +52,8 @@ func (j *checker) lostBooks() crdt.Vector {
 			}
 		}
 	}
-	book(j.header.Ledgers, 1)
-	book(j.state.Ledgers, -1)
+	addLedgers(j.header.Ledgers, 1)
+	addLedgers(j.state.Ledgers, -1)
 	lost := crdt.Vector{}
 	for log, n := range missing {
 		if n > 0 && log.Epoch < j.state.Epochs[log.Region] {

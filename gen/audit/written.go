@@ -92,7 +92,7 @@ func (t testCase) build() (*fixture, error) {
 		case "end":
 			do = sc.addFinalReads
 		case "books":
-			do = sc.book
+			do = sc.setLedger
 		case "reserved":
 			do = func(_ []string, names string) error { sc.state.Reserved = strings.Fields(names); return nil }
 		}
@@ -232,7 +232,7 @@ func (sc *fixture) addFinalReads(words []string, text string) error {
 }
 
 // setLedger replaces the ledger of a region with the rows in text.
-func (sc *fixture) book(words []string, text string) error {
+func (sc *fixture) setLedger(words []string, text string) error {
 	sc.state.Ledgers[words[1]] = nil
 	for rows := json.NewDecoder(strings.NewReader(text)); rows.More(); {
 		var row region.LedgerRow

@@ -55,8 +55,8 @@ type Runner struct {
 	clients []*client.Client // one client per region
 	writers []int            // indexes into cfg.Regions
 
-	initialLedger    Books // ledger counts when Send began
-	initialLedgerErr error // error from reading initialLedger
+	initialLedger    LedgerCounts // ledger counts when Send began
+	initialLedgerErr error        // error from reading initialLedger
 }
 
 // New validates cfg and returns a Runner. It sends no requests.

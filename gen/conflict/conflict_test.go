@@ -57,9 +57,9 @@ func TestConflict_OnlyARegisterLoses(t *testing.T) {
 		if found, err := c.SelfTest(t.Context()); !found || err != nil {
 			t.Errorf("%s: a write that is said to be acknowledged and was never made is not missed: %v", class, err)
 		}
-		books, err := c.Books()
-		if err != nil || int(books.Lost()+books.Superseded) != want {
-			t.Errorf("%s: the ledgers count %+v, %v, want %d lost", class, books, err, want)
+		ledger, err := c.LedgerSinceStart()
+		if err != nil || int(ledger.Lost()+ledger.Superseded) != want {
+			t.Errorf("%s: the ledgers count %+v, %v, want %d lost", class, ledger, err, want)
 		}
 	}
 }

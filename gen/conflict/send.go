@@ -32,7 +32,7 @@ func (s *SentPair) Acknowledged() bool {
 
 // Send sends the pairs at the configured rate, and returns the pairs that were sent. Cancelling ctx ends it early.
 func (c *Runner) Send(ctx context.Context) []SentPair {
-	c.initialLedger, c.initialLedgerErr = c.booked()
+	c.initialLedger, c.initialLedgerErr = c.readLedgers()
 	shots := make([]SentPair, c.cfg.Pairs)
 	var group errgroup.Group
 	group.SetLimit(maxPairsInFlight)

@@ -47,7 +47,7 @@ func WriteRunMarker(regions []Region, prefix, run string) error {
 	if err := writeWithPeerAck(regions[0], request.PutProfile(markerKey(prefix), body)); err != nil {
 		return err
 	}
-	return openBooks(regions, prefix)
+	return primeLedgers(regions, prefix)
 }
 
 // retryTimeout is how long a write is retried after status 503. A starting region may serve reads before it accepts
@@ -71,7 +71,7 @@ func writeWithPeerAck(r Region, write request.Request) (err error) {
 }
 
 // primeLedgers writes once in every region, so that no ledger is empty and the checker can later detect a lost ledger.
-func openBooks(regions []Region, prefix string) error {
+func primeLedgers(regions []Region, prefix string) error {
 	for _, r := range regions {
 		if err := writeWithPeerAck(r, request.Add(markerKey(prefix), 1)); err != nil {
 			return err
@@ -98,9 +98,9 @@ func ReadRunMarker(r Region, prefix string) (run string, err error) {
 
 // ReadLedger returns the ledger of a region (I9).
 func ReadLedger(r Region) ([]region.LedgerRow, error) {
-	var books struct{ Ledger []region.LedgerRow }
-	if err := r.Get("/ledger", &books); err != nil {
+	var ledger struct{ Ledger []region.LedgerRow }
+	if err := r.Get("/ledger", &ledger); err != nil {
 		return nil, fmt.Errorf("read the ledger of %s: %w", r.Name, err)
 	}
-	return books.Ledger, nil
+	return ledger.Ledger, nil
 }

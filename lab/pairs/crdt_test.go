@@ -21,7 +21,7 @@ func kept() *Finding {
 			p.Verdicts = append(p.Verdicts, v)
 			if p.Verdicts[i].Lost() {
 				p.Lost++
-				p.Booked.Concurrent++
+				p.Ledger.Concurrent++
 			}
 		}
 		f.Pairs = append(f.Pairs, p)
@@ -33,7 +33,7 @@ func TestCRDT_Claims(t *testing.T) {
 	reporttest.WantBroken(t, crdtRecord(kept()))
 	for want, spoil := range map[string]func(*Finding){
 		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) },
-		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Booked.Concurrent = 180, 180 },
+		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Ledger.Concurrent = 180, 180 },
 		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].Acknowledged = 197 },
 		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].Lost = 1 },
 		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].Lost = 1 },

@@ -142,7 +142,7 @@ func lwwRecord(scenes []Scenario) *report.Record {
 		o.claim(of)
 		s.claim(of)
 		s.claimOrder(of.Headline())
-		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Booked.Lost())})
+		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.Lost())})
 		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWon)})
 	}
 	r.Tables = []report.Table{t}
@@ -154,7 +154,7 @@ func lwwRecord(scenes []Scenario) *report.Record {
 func (s Scenario) claimOrder(of report.ClaimGroup) {
 	switch o := s.Pairs[0]; {
 	case s.Causal && s.ClockMode == "hlc":
-		of.Claim(o.OlderWon == 0 && o.Booked.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
+		of.Claim(o.OlderWon == 0 && o.Ledger.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
 	case s.Skew != 0:
 		of.ClaimTiming(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)
 	case s.Gap > 0:

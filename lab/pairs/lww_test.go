@@ -12,12 +12,12 @@ import (
 func sound(s Scenario) Scenario {
 	o := Outcome{
 		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, Causal: s.Causal}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
-		Booked:         conflict.Books{Concurrent: 100},
+		Ledger:         conflict.LedgerCounts{Concurrent: 100},
 		SelfTestPassed: true,
 	}
 	switch {
 	case s.Causal && s.ClockMode == "hlc":
-		o.Booked = conflict.Books{Superseded: 100}
+		o.Ledger = conflict.LedgerCounts{Superseded: 100}
 	case s.Skew != 0:
 		o.OlderWon = 45
 	}
@@ -35,7 +35,7 @@ func TestLWW_SoundScenesHold(t *testing.T) {
 
 func TestLWW_Claims(t *testing.T) {
 	atOnce, after, skewed, seen := scenarios()[0], scenarios()[2], scenarios()[5], scenarios()[6]
-	const same, booked = "all regions agree on every pair, and show nothing twice", "the ledgers count each overwritten write once"
+	const same, recorded = "all regions agree on every pair, and show nothing twice", "the ledgers count each overwritten write once"
 	for _, test := range []struct {
 		scene Scenario
 		want  string
@@ -43,15 +43,15 @@ func TestLWW_Claims(t *testing.T) {
 	}{
 		{atOnce, same, func(o *Outcome) { o.Wrong = make([]conflict.Verdict, 1) }},
 		{atOnce, same, func(o *Outcome) { o.Acknowledged = 98 }},
-		{atOnce, booked, func(o *Outcome) { o.Lost-- }},
-		{atOnce, booked, func(o *Outcome) { o.Booked.Superseded++ }},
-		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) { o.Booked = conflict.Books{Superseded: 6, Concurrent: 94} }},
+		{atOnce, recorded, func(o *Outcome) { o.Lost-- }},
+		{atOnce, recorded, func(o *Outcome) { o.Ledger.Superseded++ }},
+		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) { o.Ledger = conflict.LedgerCounts{Superseded: 6, Concurrent: 94} }},
 		{atOnce, "a loss that was planted in each class is found", func(o *Outcome) { o.SelfTestPassed = false }},
 		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWon = 1 }},
 		{after, "no older write beats a newer one", func(o *Outcome) { o.Ordered = 0 }},
 		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWon = 0 }},
 		{seen, "the causally later write wins", func(o *Outcome) { o.OlderWon = 1 }},
-		{seen, "the causally later write wins", func(o *Outcome) { o.Booked = conflict.Books{Superseded: 99, ClockSkew: 1} }},
+		{seen, "the causally later write wins", func(o *Outcome) { o.Ledger = conflict.LedgerCounts{Superseded: 99, ClockSkew: 1} }},
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.Pairs[0])

@@ -34,8 +34,8 @@ type Finding struct {
 // Outcome holds the results of the pairs of one class.
 type Outcome struct {
 	*conflict.Report
-	Booked         conflict.Books `json:"booked"`  // overwritten writes according to the regions' ledgers
-	SelfTestPassed bool           `json:"planted"` // whether the checker detected a deliberately lost write
+	Ledger         conflict.LedgerCounts `json:"booked"`  // overwritten writes according to the regions' ledgers
+	SelfTestPassed bool                  `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
 // runPairs sends the pairs of all classes concurrently and checks the results. during must call send, and may inject a
@@ -76,7 +76,7 @@ func (o *Outcome) check(ctx context.Context, run *conflict.Runner, shots []confl
 	if o.Report, err = run.Check(ctx, shots); err != nil {
 		return err
 	}
-	if o.Booked, err = run.Books(); err != nil {
+	if o.Ledger, err = run.LedgerSinceStart(); err != nil {
 		return err
 	}
 	o.SelfTestPassed, err = run.SelfTest(ctx)
@@ -99,7 +99,7 @@ func outcomeTable(caption string, columns ...string) report.Table {
 
 // cells returns the outcome as cells for an outcomeTable.
 func (o Outcome) cells() []any {
-	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Booked.Lost(), o.Booked.ClockSkew, o.UnknownOutcome, len(o.Wrong)}
+	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Ledger.Lost(), o.Ledger.ClockSkew, o.UnknownOutcome, len(o.Wrong)}
 }
 
 // claim adds the claims about which writes the outcome's class must preserve.
@@ -113,9 +113,9 @@ func (o Outcome) claim(of report.ClaimGroup) {
 		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.Lost, o.Pairs, o.UnknownOutcome)
 		return
 	}
-	lost, gone := o.Booked.Lost(), int64(o.Lost)
-	booked := lost + o.Booked.Superseded
-	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.UnknownOutcome), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
+	lost, gone := o.Ledger.Lost(), int64(o.Lost)
+	recorded := lost + o.Ledger.Superseded
+	of.Claim(o.Pairs > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcome), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
 	if !o.Config.Causal {
 		of.ClaimTiming(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
 	}

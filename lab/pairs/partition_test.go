@@ -35,7 +35,7 @@ func TestPartition_Claims(t *testing.T) {
 		spoil func(*PartitionResult)
 	}{
 		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Booked.Concurrent-- }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Ledger.Concurrent-- }},
 		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.Pairs[1].Lost = 1 }},
 		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
 		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.Pairs[3].Acknowledged-- }},

@@ -89,15 +89,15 @@ func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) er
 // checkLedgers checks that each region's ledger accounts for every committed event.
 func (f *Finding) checkLedgers(w *experiment.World) error {
 	for name, c := range w.Regions {
-		var books struct {
+		var ledger struct {
 			Ledger []region.LedgerRow `json:"ledger"`
 		}
-		if err := c.Get("/ledger", &books); err != nil {
+		if err := c.Get("/ledger", &ledger); err != nil {
 			return err
 		}
-		for _, row := range books.Ledger {
+		for _, row := range ledger.Ledger {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
-			if f.Booked += row.Committed; row.Committed != ended {
+			if f.LedgerEvents += row.Committed; row.Committed != ended {
 				f.Unbalanced = append(f.Unbalanced, fmt.Sprintf("%s: %d events of %s in %s, and %d accounted for", name, row.Committed, row.Class, row.Origin, ended))
 			}
 		}

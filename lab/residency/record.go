@@ -45,7 +45,7 @@ func (f *Finding) claim(r *report.Record) {
 	r.Claim(min(at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
 		"%d, %d, %d and %d", at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated)
 	r.Claim(min(at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose)
-	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.Booked, formatExamples(f.Unbalanced))
+	r.Claim(f.LedgerEvents > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.LedgerEvents, formatExamples(f.Unbalanced))
 	r.Group("").ClaimConverged(f.Difference)
 }
 

@@ -8,7 +8,7 @@ import (
 
 // sound is a world in which everything is as it should be: 0 is pinned, 1 has no home, 2 was not withheld.
 func sound() (*Finding, []Marker, map[location]map[int]bool) {
-	f := &Finding{Stages: []*Stage{{Name: "no fault", Acknowledged: 1}}, Compared: 1, Booked: 3, Donors: []string{home}}
+	f := &Finding{Stages: []*Stage{{Name: "no fault", Acknowledged: 1}}, Compared: 1, LedgerEvents: 3, Donors: []string{home}}
 	found := map[location]map[int]bool{{home, tables}: {0: true, 1: true, 2: true}, {"us_eu_http", link}: {1: true, 2: true}}
 	for _, what := range []string{tables, database, stream} {
 		found[location{"us", what}] = map[int]bool{1: true, 2: true}

@@ -67,16 +67,16 @@ func run(ctx context.Context, l *experiment.Lab) error {
 
 // Finding holds the results of all searches for markers.
 type Finding struct {
-	Stages     []*Stage         `json:"stages"`
-	Locations  []LocationCounts `json:"places"`
-	Leaks      []string         `json:"leaks"`      // pinned markers found outside their home region
-	Compared   int              `json:"compared"`   // markers expected in the home region, summed over all stages
-	Missing    []string         `json:"missing"`    // expected markers that were not found in the home region
-	Miscounted []string         `json:"miscounted"` // counters whose value differs from the acknowledged increments
-	Donors     []string         `json:"donors"`     // regions whose snapshots ap installed
-	Difference string           `json:"difference"` // how the regions differed before the self-test; empty if they were equal
-	Booked     int64            `json:"booked"`     // committed events in the ledgers of all regions
-	Unbalanced []string         `json:"unbalanced"`
+	Stages       []*Stage         `json:"stages"`
+	Locations    []LocationCounts `json:"places"`
+	Leaks        []string         `json:"leaks"`      // pinned markers found outside their home region
+	Compared     int              `json:"compared"`   // markers expected in the home region, summed over all stages
+	Missing      []string         `json:"missing"`    // expected markers that were not found in the home region
+	Miscounted   []string         `json:"miscounted"` // counters whose value differs from the acknowledged increments
+	Donors       []string         `json:"donors"`     // regions whose snapshots ap installed
+	Difference   string           `json:"difference"` // how the regions differed before the self-test; empty if they were equal
+	LedgerEvents int64            `json:"booked"`     // committed events in the ledgers of all regions
+	Unbalanced   []string         `json:"unbalanced"`
 }
 
 // Stage holds the statistics of one kind of fault and of the writes during and after it.

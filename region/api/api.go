@@ -50,7 +50,7 @@ type Positions interface {
 
 // AuditReader reads the region's digests, ledger and conflicts. In Digest, class 0 selects all classes, and bucket -1
 // selects no bucket.
-type Books interface {
+type AuditReader interface {
 	Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error)
 	Ledger(ctx context.Context) ([]region.LedgerRow, error)
 	// Conflicts returns up to limit conflicts whose number is less than before, newest first.
@@ -115,7 +115,7 @@ type Backends struct {
 	Positions Positions
 	Handles   *handles.Handles
 	Rights    *escrow.Rights
-	Books     Books
+	Audit     AuditReader
 	Feed      *feed.Feed
 	// Log reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if
 	// that entry is no longer retained.
@@ -172,11 +172,11 @@ func New(cfg Config, parts Backends) *API {
 }
 
 // auditTimeout bounds /digest, /ledger and /conflicts, which may read whole tables.
-const accountsTimeout = time.Minute
+const auditTimeout = time.Minute
 
 func (a *API) timeout(op *operation) time.Duration {
-	if op.kind == accounts {
-		return accountsTimeout
+	if op.kind == kindAudit {
+		return auditTimeout
 	}
 	return a.cfg.Timeout
 }

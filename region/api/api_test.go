@@ -50,7 +50,7 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 		cfg.Topology = world
 	}
 	parts := api.Backends{
-		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
+		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
 		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}
 	change(&parts)

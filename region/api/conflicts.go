@@ -25,7 +25,7 @@ func (c *call) getConflicts() error {
 		return err
 	}
 	c.setVersion(c.api.Positions.Vector())
-	conflicts, err := c.api.Books.Conflicts(c.ctx, before, limit)
+	conflicts, err := c.api.Audit.Conflicts(c.ctx, before, limit)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (c *call) lookupConflict() (region.Conflict, error) {
 	if id.Region != c.api.cfg.Region {
 		return region.Conflict{}, problemAbsent.withDetail("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
 	}
-	found, err := c.api.Books.Conflicts(c.ctx, id.Number+1, 1)
+	found, err := c.api.Audit.Conflicts(c.ctx, id.Number+1, 1)
 	if err != nil {
 		return region.Conflict{}, err
 	}

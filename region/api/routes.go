@@ -46,7 +46,7 @@ type opKind uint8
 
 const (
 	kindUnchecked    opKind = iota // served in any state of the region
-	accounts                       // waits for X-Min-Version-Vector
+	kindAudit                      // waits for X-Min-Version-Vector
 	kindRead                       // needs a ready region
 	kindList                       // timed separately from single-record reads
 	kindFeed                       // streams indefinitely, and is not timed
@@ -74,9 +74,9 @@ func (a *API) otherRoutes() []route {
 		{"GET", "/changes", kindFeed, (*call).getChanges},
 		{"GET", "/ticket", kindUnchecked, (*call).getTicket},
 		{"POST", "/batch", kindBatch, (*call).postBatch},
-		{"GET", "/digest", accounts, (*call).getDigest},
-		{"GET", "/ledger", accounts, (*call).getLedger},
-		{"GET", "/conflicts", accounts, (*call).getConflicts},
+		{"GET", "/digest", kindAudit, (*call).getDigest},
+		{"GET", "/ledger", kindAudit, (*call).getLedger},
+		{"GET", "/conflicts", kindAudit, (*call).getConflicts},
 		{"POST", "/conflicts/{id}/restore", kindWrite, (*call).restoreConflict},
 		{"POST", "/erasures", kindWrite, (*call).orderErasure},
 		{"POST", "/erasures/preview", kindReadWithBody, (*call).previewErasure},

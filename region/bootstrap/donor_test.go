@@ -29,7 +29,7 @@ func serve(t *testing.T, l net.Listener, topo *topology.Topology, name string, g
 	m := fakeregion.New(name)
 	h := handles.New(handles.Config{Region: name, Topology: func() *topology.Topology { return topo }}, handles.Parts{Writer: m, Reader: m, Positions: m})
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }, ChunkTimeout: 5 * time.Second}, api.Backends{
-		Writer: m, Reader: m, Positions: m, Handles: h, Books: m, Log: m.Log, Status: m.Status,
+		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, Log: m.Log, Status: m.Status,
 		Snapshot: func(ctx context.Context, _ string, w io.Writer) error { return give(ctx, w) },
 	})
 	ctx, cancel := context.WithCancel(context.Background())

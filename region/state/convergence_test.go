@@ -57,7 +57,7 @@ func converge(t *rapid.T, careless bool) {
 		if diff := cmp.Diff(replicas[0].text(), r.text()); diff != "" {
 			t.Errorf("%s differs from us:\n%s", r.origin, diff)
 		}
-		checkBooks(t, r, mode)
+		checkLedger(t, r, mode)
 	}
 }
 
@@ -69,29 +69,29 @@ func deliver(r, from *replica) bool {
 	return r.receive(from.log[r.applied[from.origin]])
 }
 
-func checkBooks(t *rapid.T, r *replica, mode state.ClockMode) {
-	live, books := r.live(), map[state.Book]bool{}
-	for book := range live {
-		books[book] = true
+func checkLedger(t *rapid.T, r *replica, mode state.ClockMode) {
+	live, ledger := r.live(), map[state.LedgerKey]bool{}
+	for key := range live {
+		ledger[key] = true
 	}
-	for book := range r.ledger {
-		books[book] = true
+	for key := range r.ledger {
+		ledger[key] = true
 	}
-	for book := range books {
-		sum := r.ledger[book]
-		if book.Origin.Region != r.origin.Region {
-			t.Errorf("%s records events of %s", r.origin, book.Origin)
+	for key := range ledger {
+		sum := r.ledger[key]
+		if key.Origin.Region != r.origin.Region {
+			t.Errorf("%s records events of %s", r.origin, key.Origin)
 		}
-		ended := sum.Merged + live[book] + r.owed[book]
+		ended := sum.Merged + live[key] + r.owed[key]
 		for _, v := range crdt.Verdicts() {
 			ended += sum.Count(v)
 		}
 		if sum.Committed != ended {
 			t.Errorf("%s %s of %s: committed %d, accounted for %d (%+v, live %d, dropped by joins %d)",
-				r.origin, book.Class, book.Origin, sum.Committed, ended, sum, live[book], r.owed[book])
+				r.origin, key.Class, key.Origin, sum.Committed, ended, sum, live[key], r.owed[key])
 		}
 		if mode == state.HLC && sum.ClockSkew != 0 {
-			t.Errorf("%s %s: %d writes lost to skew in spite of the HLC", r.origin, book.Class, sum.ClockSkew)
+			t.Errorf("%s %s: %d writes lost to skew in spite of the HLC", r.origin, key.Class, sum.ClockSkew)
 		}
 	}
 	conflicts := int64(0)

@@ -9,8 +9,8 @@ import (
 // Tx applies events to the in-memory rows of one database transaction, and accumulates the matching ledger changes. The
 // store must commit Rows and Ledger together, so that the ledger always agrees with the rows (I9).
 type Cycle struct {
-	Rows    *Rows
-	Account Account
+	Rows   *Rows
+	Ledger LedgerDelta
 
 	// Pins selects the keys that are pinned to this region. Events on these keys are never replicated, and events from
 	// other regions never change them (I11).
@@ -27,7 +27,7 @@ type Cycle struct {
 
 // NewTx returns a transaction on rows for the region named self.
 func NewCycle(self string, rows *Rows) *Cycle {
-	return &Cycle{Rows: rows, Account: Account{Tallies: map[Book]*Tally{}}, localRegion: self}
+	return &Cycle{Rows: rows, Ledger: LedgerDelta{Tallies: map[LedgerKey]*Tally{}}, localRegion: self}
 }
 
 // ApplyEntry applies the events of e, in order.
@@ -50,7 +50,7 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	if !own {
 		return
 	}
-	tally := c.Account.tally(at.Origin, class)
+	tally := c.Ledger.tally(at.Origin, class)
 	tally.Committed++
 	switch {
 	case ev.Kind == region.Withheld: // a restored database receives only the placeholder; no other region has the data
@@ -107,9 +107,9 @@ func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 	if class == region.Handle {
 		loss = stripReservations(loss)
 	}
-	c.Account.tally(loss.Loser.Origin, class).Add(loss.Verdict, 1)
+	c.Ledger.tally(loss.Loser.Origin, class).Add(loss.Verdict, 1)
 	if loss.Verdict != crdt.Superseded && !c.Pins.Keep(class, m.Key) {
-		c.Account.Conflicts = append(c.Account.Conflicts, Conflict{Class: class, Member: m, Loss: loss})
+		c.Ledger.Conflicts = append(c.Ledger.Conflicts, Conflict{Class: class, Member: m, Loss: loss})
 	}
 }
 
@@ -117,6 +117,6 @@ func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 // that is being garbage-collected.
 func (c *Cycle) RecordRemoval(class region.Class, tombstone crdt.Register) {
 	if tombstone.Origin.Region == c.localRegion {
-		c.Account.tally(tombstone.Origin, class).Add(crdt.Removed, 1)
+		c.Ledger.tally(tombstone.Origin, class).Add(crdt.Removed, 1)
 	}
 }

@@ -101,7 +101,7 @@ func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Registe
 		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.life.Begun, d.lateWriteThreshold(c.localRegion))
 	}
 	if back := cell.New.Origin; back.Region == c.localRegion { // a revived shadow was already counted as lost, so it counts as a new event
-		c.Account.tally(back, d.Class).Committed++
+		c.Ledger.tally(back, d.Class).Committed++
 	}
 }
 
@@ -118,7 +118,7 @@ func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register,
 // loseToDeletion counts and lists a write of this region that lost to the concurrent deletion by.
 func (c *Cycle) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if write.Origin.Region == c.localRegion {
-		c.Account.tally(write.Origin, class).Add(crdt.Concurrent, 1)
+		c.Ledger.tally(write.Origin, class).Add(crdt.Concurrent, 1)
 		c.addDeletionConflict(class, m, write, by)
 	}
 }
@@ -141,19 +141,19 @@ func (c *Cycle) addDeletionConflict(class region.Class, m Member, write crdt.Reg
 	}
 	if class == region.Prefs {
 		entry, member := entryAndKey{m.Key, region.Position{Origin: write.Origin, Seq: write.Seq}}, jsonMember(m.Name, write)
-		if at, listed := c.conflictIndex[entry]; listed && len(c.Account.Conflicts[at].Loser.Value) < maxConflictBytes {
-			object := &c.Account.Conflicts[at].Loser.Value
+		if at, listed := c.conflictIndex[entry]; listed && len(c.Ledger.Conflicts[at].Loser.Value) < maxConflictBytes {
+			object := &c.Ledger.Conflicts[at].Loser.Value
 			*object = (*object)[:len(*object)-1] + "," + member + "}"
 			return
 		}
 		if c.conflictIndex == nil {
 			c.conflictIndex = map[entryAndKey]int{}
 		}
-		c.conflictIndex[entry] = len(c.Account.Conflicts)
+		c.conflictIndex[entry] = len(c.Ledger.Conflicts)
 		write.Value, write.Null = "{"+member+"}", false
 	}
 	loss := crdt.Loss{Loser: write, Winner: crdt.Register{Meta: by, Null: true}, Verdict: crdt.Concurrent}
-	c.Account.Conflicts = append(c.Account.Conflicts, Conflict{Class: class, Member: Member{Key: m.Key}, Loss: loss})
+	c.Ledger.Conflicts = append(c.Ledger.Conflicts, Conflict{Class: class, Member: Member{Key: m.Key}, Loss: loss})
 }
 
 func jsonMember(name string, r crdt.Register) string {

@@ -26,7 +26,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 			w.do(eu, region.Write{Op: region.DeleteRecord, RecordClass: write.Class(), Key: "k"})
 			w.catchUp(eu)
 			var lost []state.Conflict
-			err := state.Join("ap", ap.side(), eu.side(), 100, func(_ *state.Rows, account *state.Account) error {
+			err := state.Join("ap", ap.side(), eu.side(), 100, func(_ *state.Rows, account *state.LedgerDelta) error {
 				lost = append(lost, account.Conflicts...)
 				return nil
 			})

@@ -69,7 +69,7 @@ func (c *Cycle) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasur
 	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
 	cell.New = was.Join(&heard)
 	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.localRegion)) {
-		c.Account.DropConflicts = true
+		c.Ledger.DropConflicts = true
 	}
 }
 
@@ -91,7 +91,7 @@ func (p *Plan) checkErasures(w *region.Write) error {
 
 // DropErasedConflicts removes the conflicts on keys that are being erased, because conflicts contain values. The ledger
 // still counts them.
-func (a *Account) DropErasedConflicts(erasing *region.ErasureIndex) {
+func (a *LedgerDelta) DropErasedConflicts(erasing *region.ErasureIndex) {
 	if erasing.Len() == 0 {
 		return
 	}

@@ -107,7 +107,7 @@ func (h *history) collect(r *replica) {
 			left[row.Key]--
 		}
 	}
-	r.keep(rows, &cycle.Account)
+	r.keep(rows, &cycle.Ledger)
 }
 
 // stable is what every replica had applied before it wrote anything that r has not

@@ -31,7 +31,7 @@ type JoinInput struct {
 // The ledger changes are incomplete (I9). They count each write that certainly lost to a concurrent write once. They
 // omit this region's events that one side had applied and the join drops, and events of its previous logs that only
 // the other side has. The caller must reconcile the ledger with the rows afterwards.
-func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Account) error) error {
+func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
 	j := &joiner{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.Format, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
@@ -44,7 +44,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Acco
 		if j.pendingSize() < size {
 			continue
 		}
-		if err := write(j.Rows, &j.Account); err != nil {
+		if err := write(j.Rows, &j.Ledger); err != nil {
 			return err
 		}
 		j.Cycle, j.letters = NewCycle(self, NewRows()), 0
@@ -52,7 +52,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Acco
 	if j.finishRecord(); j.pendingSize() == 0 && j.Rows.Format == 0 {
 		return nil
 	}
-	return write(j.Rows, &j.Account)
+	return write(j.Rows, &j.Ledger)
 }
 
 // joiner is a transaction that merges two states instead of applying events.
@@ -67,7 +67,7 @@ type joiner struct {
 
 // pendingSize estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
 // not always change a row.
-func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Account.Conflicts) + j.letters/10 }
+func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Ledger.Conflicts) + j.letters/10 }
 
 func (j *joiner) join(p *rowPair) error {
 	rules := rulesOf(p.ours.Class)

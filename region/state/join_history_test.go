@@ -31,7 +31,7 @@ func TestJoin_EqualsTheLogs(t *testing.T) {
 			if diff := cmp.Diff(logs.visible(), r.visible()); diff != "" {
 				t.Errorf("%s differs from what the logs say:\n%s", r.origin, diff)
 			}
-			checkBooks(t, r, h.mode)
+			checkLedger(t, r, h.mode)
 			h.checkConflicts(t, r)
 		}
 	})

@@ -83,7 +83,7 @@ func TestJoin_Rows(t *testing.T) {
 			}
 			writes := 0
 			ours, theirs := state.JoinInput{Vector: tt.ov, Rows: sequence(tt.ours)}, state.JoinInput{Vector: tt.tv, Rows: sequence(tt.theirs)}
-			err := state.Join("ap", ours, theirs, 10, func(rows *state.Rows, _ *state.Account) error {
+			err := state.Join("ap", ours, theirs, 10, func(rows *state.Rows, _ *state.LedgerDelta) error {
 				got = rows
 				writes++
 				return nil
@@ -100,7 +100,7 @@ func TestJoin_Rows(t *testing.T) {
 
 // Of events of its own region, a join records those that it alone can know to have lost
 // to a write that had not seen them.
-func TestJoin_OwnConcurrentLossIsBookedOnce(t *testing.T) {
+func TestJoin_OwnConcurrentLossIsRecordedOnce(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	put := func(v string) region.Write { return region.Write{Op: region.PutProfile, Key: "p", Value: v} }
 	here, there := newReplica("us", state.HLC), newReplica("eu", state.HLC)
@@ -108,25 +108,25 @@ func TestJoin_OwnConcurrentLossIsBookedOnce(t *testing.T) {
 	there.write(now.Add(time.Second), put(`"eu"`))
 
 	here.join(t, there, 10)
-	book := state.Book{Origin: us, Class: region.Profile}
+	key := state.LedgerKey{Origin: us, Class: region.Profile}
 	want := state.Tally{Committed: 1, Concurrent: 1}
-	if got := here.ledger[book]; got != want || len(here.lost) != 1 || here.lost[0].Key != "p" || here.lost[0].Loser.Value != `"us"` {
+	if got := here.ledger[key]; got != want || len(here.lost) != 1 || here.lost[0].Key != "p" || here.lost[0].Loser.Value != `"us"` {
 		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
 	here.join(t, there, 10)
 	deliver(there, here)
 	here.join(t, there, 10)
-	if got := here.ledger[book]; got != want || len(here.lost) != 1 {
+	if got := here.ledger[key]; got != want || len(here.lost) != 1 {
 		t.Errorf("again, us records %+v and %+v", got, here.lost)
 	}
-	if got := there.ledger[state.Book{Origin: eu, Class: region.Profile}]; got != (state.Tally{Committed: 1}) {
+	if got := there.ledger[state.LedgerKey{Origin: eu, Class: region.Profile}]; got != (state.Tally{Committed: 1}) {
 		t.Errorf("eu records %+v", got)
 	}
 }
 
 // A write of a former log that this database has lost, and the donor still shows, may
 // have lost to one that is here.
-func TestJoin_OwnFormerLossIsBooked(t *testing.T) {
+func TestJoin_LossInOwnPreviousLogIsRecorded(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	put := func(v string) region.Write { return region.Write{Op: region.PutProfile, Key: "p", Value: v} }
 	old, donor, third := newReplica("us", state.HLC), newReplica("eu", state.HLC), newReplica("ap", state.HLC)
@@ -138,7 +138,7 @@ func TestJoin_OwnFormerLossIsBooked(t *testing.T) {
 	here.reborn(2)
 	deliver(here, third)
 	here.join(t, donor, 10)
-	if got := here.ledger[state.Book{Origin: us, Class: region.Profile}]; got != (state.Tally{Concurrent: 1}) || len(here.lost) != 1 {
+	if got := here.ledger[state.LedgerKey{Origin: us, Class: region.Profile}]; got != (state.Tally{Concurrent: 1}) || len(here.lost) != 1 {
 		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
 	if got := here.rows.Profile["p"].New.Value; got != `"ap"` {
@@ -147,7 +147,7 @@ func TestJoin_OwnFormerLossIsBooked(t *testing.T) {
 }
 
 // What the donor has applied may have been superseded there: the sums show that later.
-func TestJoin_ALossTheDonorHasAppliedIsNotBooked(t *testing.T) {
+func TestJoin_ALossTheDonorHasAppliedIsNotRecorded(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	put := func(v string) region.Write { return region.Write{Op: region.PutProfile, Key: "p", Value: v} }
 	here, there := newReplica("us", state.HLC), newReplica("eu", state.HLC)
@@ -156,9 +156,9 @@ func TestJoin_ALossTheDonorHasAppliedIsNotBooked(t *testing.T) {
 	there.write(now, put(`"eu"`))
 
 	here.join(t, there, 10)
-	book := state.Book{Origin: us, Class: region.Profile}
-	if got := here.ledger[book]; got != (state.Tally{Committed: 1}) || len(here.lost) != 0 || here.owed[book] != 1 {
-		t.Errorf("us records %+v and %+v, owes %d", got, here.lost, here.owed[book])
+	key := state.LedgerKey{Origin: us, Class: region.Profile}
+	if got := here.ledger[key]; got != (state.Tally{Committed: 1}) || len(here.lost) != 0 || here.owed[key] != 1 {
+		t.Errorf("us records %+v and %+v, owes %d", got, here.lost, here.owed[key])
 	}
 }
 
@@ -218,7 +218,7 @@ func TestJoin_WritesAboutSizeRowsAtATime(t *testing.T) {
 	}
 	var wrote []int
 	ours, theirs := state.JoinInput{Rows: sequence(nil)}, state.JoinInput{Rows: sequence(rows)}
-	err := state.Join("us", ours, theirs, 3, func(rows *state.Rows, _ *state.Account) error {
+	err := state.Join("us", ours, theirs, 3, func(rows *state.Rows, _ *state.LedgerDelta) error {
 		wrote = append(wrote, rows.Len())
 		return nil
 	})
@@ -251,7 +251,7 @@ func TestJoin_EndsWithTheFirstError(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			failed := false
 			ours, theirs := state.JoinInput{Rows: tt.ours}, state.JoinInput{Vector: crdt.Vector{eu: 1}, Rows: tt.theirs}
-			err := state.Join("us", ours, theirs, 1, func(*state.Rows, *state.Account) error {
+			err := state.Join("us", ours, theirs, 1, func(*state.Rows, *state.LedgerDelta) error {
 				if failed {
 					t.Error("it goes on after an error")
 				}

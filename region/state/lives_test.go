@@ -60,7 +60,7 @@ type keeper struct {
 	applied crdt.Vector
 	floor   crdt.Stamp
 	deletes format.Version
-	open    map[state.Book]int64 // own events without a verdict
+	open    map[state.LedgerKey]int64 // own events without a verdict
 	skew    time.Duration
 	meets   crdt.Vector // what an unsynced region has to apply
 	claim   struct{ applied, heads crdt.Vector }
@@ -89,7 +89,7 @@ func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 	w.tell("seed %d, %s", seed, w.class)
 	for _, name := range []string{"ap", "eu", "us"} {
 		w.keepers = append(w.keepers, &keeper{
-			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.Book]int64{},
+			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.LedgerKey]int64{},
 			format: format.Newest, skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
 		})
 	}
@@ -121,13 +121,13 @@ func (k *keeper) newRows() *state.Rows {
 	return rows
 }
 
-func (k *keeper) commit(rows *state.Rows, account *state.Account) {
+func (k *keeper) commit(rows *state.Rows, account *state.LedgerDelta) {
 	for _, c := range memrows.Changes(rows) {
 		k.rows.Apply(c)
 	}
 	k.deletes = max(k.deletes, rows.Format)
-	for book, t := range account.Tallies {
-		k.open[book] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
+	for key, t := range account.Tallies {
+		k.open[key] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
 	}
 }
 
@@ -186,7 +186,7 @@ func (w *livesWorld) do(k *keeper, writes ...region.Write) {
 	if len(p.Entry.Events) == 0 {
 		return
 	}
-	k.commit(rows, &p.Account)
+	k.commit(rows, &p.Ledger)
 	p.Entry.Encode(nil, region.Checksum{})
 	sent, err := region.Decode(p.Entry.Payload)
 	if err != nil {
@@ -214,7 +214,7 @@ func (w *livesWorld) receive(k *keeper) {
 			k.rows.Fill(rows)
 			c := state.NewCycle(k.origin.Region, rows)
 			c.ApplyEntry(e)
-			k.commit(rows, &c.Account)
+			k.commit(rows, &c.Ledger)
 			k.applied[e.Origin] = e.Seq
 			w.tell("%s applies %d of %s", k.origin, e.Seq, e.Origin)
 			return
@@ -270,7 +270,7 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	for _, doc := range rows.Text {
 		doc.Collect(h.Stable, 100)
 	}
-	k.commit(rows, &c.Account)
+	k.commit(rows, &c.Ledger)
 }
 
 // sweep drops all hidden rows of the record.
@@ -286,7 +286,7 @@ func (w *livesWorld) sweep(k *keeper) {
 	c := state.NewCycle(k.origin.Region, rows)
 	c.Sweep()
 	c.FinishSweep(ref, k.applied)
-	k.commit(rows, &c.Account)
+	k.commit(rows, &c.Ledger)
 }
 
 func (k *keeper) side() state.JoinInput {
@@ -296,7 +296,7 @@ func (k *keeper) side() state.JoinInput {
 func (w *livesWorld) join(k *keeper) {
 	donor := w.keepers[w.IntN(3)]
 	w.tell("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
-	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.Account) error {
+	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
 		k.commit(rows, account)
 		return nil
 	})
@@ -333,9 +333,9 @@ func (w *livesWorld) check(k *keeper) {
 	}
 	w.shown[at] = is
 	live := k.rows.Live()
-	for book, open := range k.open {
-		if book.Origin.Region == k.origin.Region && open != live[book] {
-			w.fail("%s has %d rows of %v, and %d events without a verdict", k.origin, live[book], book, open)
+	for key, open := range k.open {
+		if key.Origin.Region == k.origin.Region && open != live[key] {
+			w.fail("%s has %d rows of %v, and %d events without a verdict", k.origin, live[key], key, open)
 		}
 	}
 }

@@ -107,7 +107,7 @@ func TestPlan_LaterWriteBeatsAFastClock(t *testing.T) {
 			t.Errorf("%s shows %s", r.origin, got)
 		}
 	}
-	if sum := eu.ledger[state.Book{Origin: eu.origin, Class: region.Profile}]; sum.Superseded != 1 {
+	if sum := eu.ledger[state.LedgerKey{Origin: eu.origin, Class: region.Profile}]; sum.Superseded != 1 {
 		t.Errorf("eu's write ended as %+v, want superseded", sum)
 	}
 }
@@ -124,7 +124,7 @@ func TestPlan_RemovingNothingIsNoEvent(t *testing.T) {
 
 // A database restored from before some events gets them back from a peer, and records
 // them as it did when it wrote them.
-func TestCycle_FormerLogIsBookedAsItWas(t *testing.T) {
+func TestTx_PreviousLogIsRecordedAsItWas(t *testing.T) {
 	r := newReplica("us", state.HLC)
 	writes := []region.Write{
 		{Op: region.PutProfile, Key: "p", Value: "1"},
@@ -143,7 +143,7 @@ func TestCycle_FormerLogIsBookedAsItWas(t *testing.T) {
 	if diff := cmp.Diff(r.ledger, restored.ledger); diff != "" {
 		t.Errorf("the ledgers differ:\n%s", diff)
 	}
-	if got := r.ledger[state.Book{Origin: r.origin, Class: region.Tags}]; got != (state.Tally{Committed: 3, Merged: 1, Superseded: 1, Removed: 1}) {
+	if got := r.ledger[state.LedgerKey{Origin: r.origin, Class: region.Tags}]; got != (state.Tally{Committed: 3, Merged: 1, Superseded: 1, Removed: 1}) {
 		t.Errorf("tags are recorded as %+v", got)
 	}
 }

@@ -18,9 +18,9 @@ type replica struct {
 	origin  crdt.Origin
 	mode    state.ClockMode
 	rows    *state.Rows
-	ledger  map[state.Book]state.Tally
+	ledger  map[state.LedgerKey]state.Tally
 	lost    []state.Conflict
-	owed    map[state.Book]int64 // own events that joins dropped and did not record, less those that they brought
+	owed    map[state.LedgerKey]int64 // own events that joins dropped and did not record, less those that they brought
 	applied crdt.Vector
 	log     []*region.Entry
 	ordinal uint64
@@ -33,7 +33,7 @@ type replica struct {
 func newReplica(name string, mode state.ClockMode) *replica {
 	return &replica{
 		origin: crdt.Origin{Region: name, Epoch: 1}, mode: mode, rows: state.NewRows(),
-		ledger: map[state.Book]state.Tally{}, owed: map[state.Book]int64{}, applied: crdt.Vector{},
+		ledger: map[state.LedgerKey]state.Tally{}, owed: map[state.LedgerKey]int64{}, applied: crdt.Vector{},
 	}
 }
 
@@ -63,7 +63,7 @@ func fill[K comparable, T any](wanted, kept map[K]*state.Cell[T], clone func(T) 
 	}
 }
 
-func (r *replica) keep(rows *state.Rows, account *state.Account) {
+func (r *replica) keep(rows *state.Rows, account *state.LedgerDelta) {
 	maps.Copy(r.rows.Profile, rows.Profile)
 	maps.Copy(r.rows.Handle, rows.Handle)
 	maps.Copy(r.rows.Prefs, rows.Prefs)
@@ -75,14 +75,14 @@ func (r *replica) keep(rows *state.Rows, account *state.Account) {
 			r.rows.Text[key] = text.New(runs)
 		}
 	}
-	for book, t := range account.Tallies {
-		sum := r.ledger[book]
+	for key, t := range account.Tallies {
+		sum := r.ledger[key]
 		sum.Committed += t.Committed
 		sum.Merged += t.Merged
 		for _, v := range crdt.Verdicts() {
 			sum.Add(v, t.Count(v))
 		}
-		r.ledger[book] = sum
+		r.ledger[key] = sum
 	}
 	r.lost = append(r.lost, account.Conflicts...)
 }
@@ -101,7 +101,7 @@ func (r *replica) write(now time.Time, writes ...region.Write) ([]region.Result,
 	for i := range writes {
 		results[i], errs[i] = p.Do(&writes[i])
 	}
-	r.keep(p.Rows, &p.Account)
+	r.keep(p.Rows, &p.Ledger)
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, r.sum)
 		r.sum = p.Entry.Checksum
@@ -131,7 +131,7 @@ func (r *replica) receive(e *region.Entry) bool {
 	r.fill(rows)
 	c := state.NewCycle(r.origin.Region, rows)
 	c.ApplyEntry(e)
-	r.keep(c.Rows, &c.Account)
+	r.keep(c.Rows, &c.Ledger)
 	r.applied[e.Origin] = e.Seq
 	return true
 }
@@ -173,11 +173,11 @@ func (r *replica) text() map[string]string {
 func prefsText(m state.Member) string { return fmt.Sprint("prefs ", m) }
 
 // live counts the stored events of the replica's own logs.
-func (r *replica) live() map[state.Book]int64 {
-	n := map[state.Book]int64{}
+func (r *replica) live() map[state.LedgerKey]int64 {
+	n := map[state.LedgerKey]int64{}
 	count := func(class region.Class, o crdt.Origin) {
 		if o.Region == r.origin.Region {
-			n[state.Book{Origin: o, Class: class}]++
+			n[state.LedgerKey{Origin: o, Class: class}]++
 		}
 	}
 	for _, c := range r.rows.Profile {

@@ -66,16 +66,16 @@ func (r *replica) snapshot() []state.Row {
 // time.
 func (r *replica) join(t rapid.TB, donor *replica, size int) {
 	t.Helper()
-	before, ended := r.live(), map[state.Book]int64{}
-	err := state.Join(r.origin.Region, r.side(), donor.side(), size, func(rows *state.Rows, account *state.Account) error {
+	before, ended := r.live(), map[state.LedgerKey]int64{}
+	err := state.Join(r.origin.Region, r.side(), donor.side(), size, func(rows *state.Rows, account *state.LedgerDelta) error {
 		if n := rows.Len(); n > size {
 			t.Errorf("%d rows at once, not %d", n, size)
 		}
 		r.checkChanged(t, rows)
 		r.keep(rows, account)
-		for book, sum := range account.Tallies {
+		for key, sum := range account.Tallies {
 			for _, v := range crdt.Verdicts() {
-				ended[book] += sum.Count(v)
+				ended[key] += sum.Count(v)
 			}
 		}
 		return nil
@@ -86,10 +86,10 @@ func (r *replica) join(t rapid.TB, donor *replica, size int) {
 	r.applied.Join(donor.applied)
 	r.floor = max(r.floor, donor.floor)
 	after := r.live()
-	for _, sums := range []map[state.Book]int64{before, after, ended} {
-		for book := range sums {
-			r.owed[book] += before[book] - after[book] - ended[book]
-			before[book], after[book], ended[book] = 0, 0, 0
+	for _, sums := range []map[state.LedgerKey]int64{before, after, ended} {
+		for key := range sums {
+			r.owed[key] += before[key] - after[key] - ended[key]
+			before[key], after[key], ended[key] = 0, 0, 0
 		}
 	}
 }

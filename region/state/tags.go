@@ -44,7 +44,7 @@ func (tagRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector
 func (c *Cycle) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.localRegion {
-			c.Account.tally(d.Origin, region.Tags).Add(verdict, 1)
+			c.Ledger.tally(d.Origin, region.Tags).Add(verdict, 1)
 		}
 	}
 }

@@ -99,7 +99,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 	merged := time.Now()
 	took.merge += merged.Sub(read)
 
-	r.commit(b, &store.Commit{Entry: &p.Entry, Rows: rows, Account: &p.Account})
+	r.commit(b, &store.Commit{Entry: &p.Entry, Rows: rows, Account: &p.Ledger})
 	took.commit += time.Since(merged)
 }
 
@@ -121,7 +121,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 
 	last := run[len(run)-1]
 	r.commit(b, &store.Commit{
-		Inbox: run, Rows: rows, Account: &cycle.Account,
+		Inbox: run, Rows: rows, Account: &cycle.Ledger,
 		Positions: map[crdt.Origin]region.Progress{last.Origin: {
 			Stored: last.Seq, Checksum: last.Checksum, Applied: last.Seq, Ordinal: last.LastOrdinal(),
 		}},

@@ -18,7 +18,7 @@ type Commit struct {
 	Inbox     []*region.Entry                 // entries of other logs to store, whether or not they are applied
 	Positions map[crdt.Origin]region.Progress // new positions of the logs that advanced
 	Rows      *state.Rows
-	Account   *state.Account
+	Account   *state.LedgerDelta
 	Floor     crdt.Stamp // highest stamp of a garbage-collected tombstone; 0 if there is none
 	NoWait    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
 }
@@ -54,7 +54,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	batch := &pgx.Batch{}
 	w.queueHead(batch, next)
 	version := w.queueRows(batch, c.Rows)
-	queueAccount(batch, c.Account)
+	queueLedgerDelta(batch, c.Account)
 	queueEntries(batch, c.entries())
 	queuePositions(batch, c.Positions)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {

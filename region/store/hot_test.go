@@ -116,7 +116,7 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 	for _, doc := range rows.Text {
 		doc.Collect(crdt.Vector{head.Origin: head.Seq / 2}, 3)
 	}
-	c := &store.Commit{Rows: rows, Account: &p.Account}
+	c := &store.Commit{Rows: rows, Account: &p.Ledger}
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
 		c.Entry = &p.Entry
@@ -201,7 +201,7 @@ func TestSession_WhatWasReadDuringAJoinIsForgotten(t *testing.T) {
 	rows := state.NewRows()
 	joined := crdt.Register{Value: "joined", Meta: crdt.Meta{Stamp: 1 << 62, Origin: eu, Seq: 1, Ordinal: 1}}
 	rows.Profile["k"] = &state.Cell[crdt.Register]{New: joined}
-	if err := j.WriteRows(t.Context(), rows, new(state.Account)); err != nil {
+	if err := j.WriteRows(t.Context(), rows, new(state.LedgerDelta)); err != nil {
 		t.Fatal(err)
 	}
 	wantProfile(t, s, "in the database")
@@ -223,7 +223,7 @@ func TestSession_AnUnknownOutcomeLeavesNothingToReaders(t *testing.T) {
 	rows := remembered(t, dsn, s, session, "1")
 	exec(t, dsn, `select pg_terminate_backend(pid) from pg_locks where locktype = 'advisory' and granted
 		and database = (select oid from pg_database where datname = current_database())`)
-	c := &store.Commit{Rows: rows, Account: new(state.Account)}
+	c := &store.Commit{Rows: rows, Account: new(state.LedgerDelta)}
 	if err := session.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknownOutcome) {
 		t.Fatalf("the commit on a dead session: %v", err)
 	}

@@ -50,11 +50,11 @@ func (j *Join) Rollback(ctx context.Context) {
 }
 
 // WriteRows writes merged rows and the corresponding ledger changes.
-func (j *Join) WriteRows(ctx context.Context, rows *state.Rows, account *state.Account) error {
+func (j *Join) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
 	j.format = max(j.format, rows.Format)
-	queueAccount(batch, account)
+	queueLedgerDelta(batch, account)
 	return j.send(ctx, batch)
 }
 

@@ -89,7 +89,7 @@ func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, 
 // interrupted may exist on this server only. An empty commit suffices, because it becomes durable only after all
 // earlier commits (I1). ConfirmDurable returns the same errors as Commit.
 func (w *Session) ConfirmDurable(ctx context.Context) error {
-	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), Account: &state.Account{}}); err != nil {
+	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}); err != nil {
 		return err
 	}
 	_, err := w.conn.Exec(ctx, "reset default_transaction_read_only")

@@ -28,7 +28,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	}
 	w.noteErasures(c)
 	w.noteWriteSucceeded()
-	w.metrics.book(c.Account)
+	w.metrics.countLedger(c.Account)
 	w.cfg.OnCommit(c.Rows)
 	w.collectedTexts.Add(c.Rows)
 	w.noteOffer(c.Entry)

@@ -52,7 +52,7 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 		return nil
 	}
 	cycle, c, err := w.readAndApply(ctx, a)
-	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.mayAppend() {
+	if err == nil && len(cycle.Ledger.Conflicts) > 0 && !w.mayAppend() {
 		// Conflict IDs belong to the current epoch, so they need a verified log too: another copy of this region may
 		// have used them.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
@@ -125,7 +125,7 @@ func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Cycle, *store.Com
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
-	return cycle, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &cycle.Account}
+	return cycle, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &cycle.Ledger}
 }
 
 // noteMerged logs and measures the committed merge a, and schedules the next one.

@@ -96,9 +96,9 @@ func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Durat
 }
 
 // countLedger adds the ledger delta of a committed transaction to the counters.
-func (m *metrics) book(a *state.Account) {
-	for book, t := range a.Tallies {
-		class := book.Class.String()
+func (m *metrics) countLedger(a *state.LedgerDelta) {
+	for key, t := range a.Tallies {
+		class := key.Class.String()
 		m.committed.WithLabelValues(class).Add(float64(t.Committed))
 		for _, v := range crdt.Verdicts() {
 			if n := t.Count(v); n > 0 {

@@ -70,7 +70,7 @@ type Session interface {
 
 // Install is the transaction that installs a snapshot. See store.Install for its methods.
 type Join interface {
-	WriteRows(ctx context.Context, rows *state.Rows, account *state.Account) error
+	WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error
 	StoreEntries(ctx context.Context, entries []*region.Entry) error
 	Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error
 	Rollback(ctx context.Context)

@@ -45,7 +45,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
 	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(diskProbeInterval)
-		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
+		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
 		if err != nil && !store.IsDiskFull(err) {
 			return err
 		}

@@ -26,7 +26,7 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 		}
 		cycle := state.NewCycle(w.cfg.Region, rows)
 		if floor, commit := change(cycle); commit {
-			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, NoWait: true})
+			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Ledger, Floor: floor, NoWait: true})
 		}
 		return nil
 	}}

@@ -135,14 +135,14 @@ func isTombstone(row state.Row) bool {
 func compare(a, b state.Row) int { return a.Compare(&b) }
 
 // Live counts the events whose effects the rows still hold, by log and class.
-func (r Rows) Live() map[state.Book]int64 {
-	n := map[state.Book]int64{}
+func (r Rows) Live() map[state.LedgerKey]int64 {
+	n := map[state.LedgerKey]int64{}
 	for _, row := range r {
 		if row.Part != "" {
 			continue
 		}
 		for _, log := range classOf(row.Class).liveOrigins(row) {
-			n[state.Book{Origin: log, Class: row.Class}]++
+			n[state.LedgerKey{Origin: log, Class: row.Class}]++
 		}
 	}
 	return n

@@ -86,7 +86,7 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 
 // ConfirmDurable implements writer.Session.
 func (s *session) ConfirmDurable(ctx context.Context) error {
-	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
+	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
 }
 
 // BeginEpoch implements writer.Session.

@@ -30,7 +30,7 @@ func (s *session) BeginJoin(context.Context) (writer.Join, error) {
 }
 
 // WriteRows implements writer.Join.
-func (j *join) WriteRows(_ context.Context, rows *state.Rows, account *state.Account) error {
+func (j *join) WriteRows(_ context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	j.changes = append(j.changes, captureChanges(rows, account))
 	return nil
 }

@@ -55,7 +55,7 @@ func (w *pair) merge(p, other *party) {
 	for _, e := range run {
 		cycle.ApplyEntry(e)
 	}
-	c.Account = &cycle.Account
+	c.Account = &cycle.Ledger
 	w.commit(p, c)
 }
 
@@ -102,7 +102,7 @@ func (w *pair) join(p, other *party) {
 			defer tx.Rollback(ctx)
 			must(w.t, state.Join(p.name, state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
 				state.JoinInput{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
-				func(rows *state.Rows, account *state.Account) error { return tx.WriteRows(ctx, rows, account) }))
+				func(rows *state.Rows, account *state.LedgerDelta) error { return tx.WriteRows(ctx, rows, account) }))
 			var waiting []region.EncodedEntry
 			for r, err := range theirs.Waiting {
 				must(w.t, err)
@@ -139,7 +139,7 @@ func (w *pair) collectFields(p, other *party) {
 			c.Floor = max(c.Floor, dead.Stamp)
 		}
 	}
-	c.Rows, c.Account = rows, &cycle.Account
+	c.Rows, c.Account = rows, &cycle.Ledger
 	w.commit(p, c)
 }
 
@@ -166,7 +166,7 @@ func (w *pair) forgetLives(p, other *party) {
 	rows.WantSweep(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
 	cycle := state.NewCycle(p.name, rows)
-	c := &store.Commit{Rows: rows, Account: &cycle.Account}
+	c := &store.Commit{Rows: rows, Account: &cycle.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
 			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
@@ -179,7 +179,7 @@ func (w *pair) forgetLives(p, other *party) {
 func (w *pair) collectTexts(p, other *party) {
 	keys, err := p.store.CollectableTexts(context.Background(), "", 100)
 	w.tell("%q, %v", keys, failure(err))
-	c := &store.Commit{Rows: state.NewRows(), Account: &state.Account{}}
+	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
 	for _, key := range keys {
 		c.Rows.WantText(key)
 	}

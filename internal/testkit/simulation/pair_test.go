@@ -203,7 +203,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 			cell.New.Result.Vector = plan.Vector()
 		}
 	}
-	c := &store.Commit{Rows: rows, Account: &plan.Account}
+	c := &store.Commit{Rows: rows, Account: &plan.Ledger}
 	if len(plan.Entry.Events) > 0 {
 		plan.Entry.Encode(nil, head.Checksum)
 		c.Entry = &plan.Entry

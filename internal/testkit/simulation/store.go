@@ -72,7 +72,7 @@ func (d *simStore) readCached(ctx context.Context) (*tables, error) {
 	return d.readDurable(ctx)
 }
 
-// Digest, Ledger and Conflicts implement api.Books.
+// Digest, Ledger and Conflicts implement api.AuditReader.
 
 func (d *simStore) Digest(ctx context.Context, _ region.Class, _ int) (region.Digest, error) {
 	t, err := d.readDurable(ctx)
@@ -89,9 +89,9 @@ func (d *simStore) Ledger(ctx context.Context) (rows []region.LedgerRow, err err
 		return nil, err
 	}
 	live := t.rows.Live()
-	for book, sum := range t.ledger {
+	for ledgerKey, sum := range t.ledger {
 		rows = append(rows, region.LedgerRow{
-			Class: book.Class.String(), Origin: book.Origin.String(), Committed: sum.Committed, Live: live[book], Merged: sum.Merged,
+			Class: ledgerKey.Class.String(), Origin: ledgerKey.Origin.String(), Committed: sum.Committed, Live: live[ledgerKey], Merged: sum.Merged,
 			Superseded: sum.Superseded, Concurrent: sum.Concurrent, ClockSkew: sum.ClockSkew, Removed: sum.Removed,
 		})
 	}

@@ -38,7 +38,7 @@ type tables struct {
 	rows            memrows.Rows
 	edited          map[string]crdt.Vector // the applied vector at the last change of each text
 	idempotency     map[string]state.StoredResult
-	ledger          map[state.Book]state.Tally
+	ledger          map[state.LedgerKey]state.Tally
 	conflicts       []state.Conflict
 	peers           map[string]store.Peer
 	vote            region.Vote
@@ -120,7 +120,7 @@ func (t *tables) fill(rows *state.Rows) {
 
 // captureChanges returns a function that applies a commit's changes to tables whose positions are already updated. It
 // copies the changes at once, because the writer reuses rows while a slow commit is in progress.
-func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
+func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.StoredResult{}
 	for key, cell := range rows.Idempotency {
@@ -128,9 +128,9 @@ func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 			once[key] = cell.New
 		}
 	}
-	tallies := map[state.Book]state.Tally{}
-	for book, tally := range account.Tallies {
-		tallies[book] = *tally
+	tallies := map[state.LedgerKey]state.Tally{}
+	for ledgerKey, tally := range account.Tallies {
+		tallies[ledgerKey] = *tally
 	}
 	conflicts, drop := slices.Clone(account.Conflicts), account.DropConflicts
 	return func(t *tables) {
@@ -146,36 +146,36 @@ func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 		for key, response := range once {
 			t.idempotency[key], t.keyStoredAt[key] = response, cmp.Or(t.keyStoredAt[key], time.Now())
 		}
-		for book, tally := range tallies {
-			t.book(book, tally)
+		for ledgerKey, tally := range tallies {
+			t.addToLedger(ledgerKey, tally)
 		}
 	}
 }
 
-func (t *tables) book(book state.Book, tally state.Tally) {
-	sum := t.ledger[book]
+func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.Tally) {
+	sum := t.ledger[ledgerKey]
 	sum.Committed, sum.Merged = sum.Committed+tally.Committed, sum.Merged+tally.Merged
 	for _, v := range crdt.Verdicts() {
 		sum.Add(v, tally.Count(v))
 	}
-	t.ledger[book] = sum
+	t.ledger[ledgerKey] = sum
 }
 
 // balanceLedger makes the ledger of the named region's logs agree with the rows after a snapshot is installed, as
 // store.Join does.
 func (t *tables) balanceLedger(name string) {
 	live := t.rows.Live()
-	for book := range t.ledger {
-		live[book] += 0
+	for ledgerKey := range t.ledger {
+		live[ledgerKey] += 0
 	}
-	for book, n := range live {
-		if book.Origin.Region != name {
+	for ledgerKey, n := range live {
+		if ledgerKey.Origin.Region != name {
 			continue
 		}
-		sum := t.ledger[book]
+		sum := t.ledger[ledgerKey]
 		gone := sum.Committed - sum.Merged - sum.Superseded - sum.Concurrent - sum.ClockSkew - sum.Removed - n
 		sum.Committed, sum.Superseded = sum.Committed+max(-gone, 0), sum.Superseded+max(gone, 0)
-		t.ledger[book] = sum
+		t.ledger[ledgerKey] = sum
 	}
 }
 

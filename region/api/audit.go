@@ -21,14 +21,14 @@ func (c *call) getDigest() error {
 	if err != nil {
 		return err
 	}
-	digest, err := c.api.Books.Digest(c.ctx, class, bucket)
+	digest, err := c.api.Audit.Digest(c.ctx, class, bucket)
 	if err != nil {
 		return err
 	}
 	if class == 0 {
 		c.api.metrics.digests.last.Store(&digest)
 	}
-	c.accounts(digest.Vector)
+	c.setVersionFromText(digest.Vector)
 	return c.respondJSON(digest)
 }
 
@@ -50,7 +50,7 @@ func parseDigestScope(query url.Values) (class region.Class, bucket int, err err
 
 func (c *call) getLedger() error {
 	c.setVersion(c.api.Positions.Vector())
-	rows, err := c.api.Books.Ledger(c.ctx)
+	rows, err := c.api.Audit.Ledger(c.ctx)
 	if err != nil {
 		return err
 	}
@@ -67,12 +67,12 @@ func (c *call) getStatus() error {
 	if err != nil {
 		return err
 	}
-	c.accounts(status.Vector)
+	c.setVersionFromText(status.Vector)
 	return c.respondJSON(status)
 }
 
 // setVersionFromText sets the response's X-Version-Vector from the text form of a vector.
-func (c *call) accounts(vector string) {
+func (c *call) setVersionFromText(vector string) {
 	if v, err := crdt.ParseVector(vector); err == nil {
 		c.setVersion(v)
 	}

@@ -38,8 +38,8 @@ func (t *Tally) counterFor(v crdt.Verdict) *int64 {
 
 // LedgerDelta holds the counts and conflicts that one transaction adds to the ledger. Each region counts only the
 // events of its own logs, so every event is counted exactly once (I9).
-type Account struct {
-	Tallies   map[Book]*Tally
+type LedgerDelta struct {
+	Tallies   map[LedgerKey]*Tally
 	Conflicts []Conflict
 	// DropConflicts makes the commit delete all recorded conflicts, including those in Conflicts. It is set if the
 	// database has missed an erasure, and can no longer determine which conflicts contain erased data.
@@ -47,7 +47,7 @@ type Account struct {
 }
 
 // LedgerKey identifies a row of the ledger.
-type Book struct {
+type LedgerKey struct {
 	Origin crdt.Origin
 	Class  region.Class
 }
@@ -60,10 +60,10 @@ type Conflict struct {
 	crdt.Loss
 }
 
-func (a *Account) tally(o crdt.Origin, c region.Class) *Tally {
-	book := Book{o, c}
-	if a.Tallies[book] == nil {
-		a.Tallies[book] = new(Tally)
+func (a *LedgerDelta) tally(o crdt.Origin, c region.Class) *Tally {
+	key := LedgerKey{o, c}
+	if a.Tallies[key] == nil {
+		a.Tallies[key] = new(Tally)
 	}
-	return a.Tallies[book]
+	return a.Tallies[key]
 }

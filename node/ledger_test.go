@@ -46,7 +46,7 @@ func outcomeOf(a regiontest.Response, err error) outcome {
 
 // clientLedger records the responses that clients got to their writes, to be compared with what
 // the regions show in the end (I9).
-type books struct {
+type clientLedger struct {
 	mu       sync.Mutex
 	counters map[string]*bounds
 	events   map[string]*bounds // by region and class
@@ -69,12 +69,12 @@ func (b *bounds) add(by int64, o outcome) {
 
 func (b *bounds) hold(n int64) bool { return b.low <= n && n <= b.high }
 
-func newBooks() *books {
-	return &books{counters: map[string]*bounds{}, events: map[string]*bounds{}}
+func newClientLedger() *clientLedger {
+	return &clientLedger{counters: map[string]*bounds{}, events: map[string]*bounds{}}
 }
 
 // send sends a write to a region and records its outcome, which it returns.
-func (b *books) send(t testing.TB, w *regiontest.World, name string, x write) outcome {
+func (b *clientLedger) send(t testing.TB, w *regiontest.World, name string, x write) outcome {
 	a, err := w.Try(t, name, x.method, x.path, x.body)
 	if err == nil {
 		switch a.Status {
@@ -111,7 +111,7 @@ func incr(key string) write {
 }
 
 // check compares the ledger with every region, once all of them have converged.
-func (b *books) check(t testing.TB, w *regiontest.World) {
+func (b *clientLedger) check(t testing.TB, w *regiontest.World) {
 	t.Helper()
 	t.Logf("writes acknowledged %d, refused %d, without a response %d", b.told[done], b.told[refused], b.told[unknown])
 	for _, name := range w.Names() {
@@ -125,7 +125,7 @@ func (b *books) check(t testing.TB, w *regiontest.World) {
 	}
 }
 
-func (b *books) checkLedger(t testing.TB, w *regiontest.World, name string) {
+func (b *clientLedger) checkLedger(t testing.TB, w *regiontest.World, name string) {
 	t.Helper()
 	lost, committed := int64(0), map[string]int64{} // over the region's epochs
 	for _, row := range w.Ledger(t, name) {

@@ -18,7 +18,7 @@ func (j *checker) checkLedgers() {
 		for _, row := range j.state.Ledgers[name] {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
 			if _, own := logOf(row, name); own && row.Committed != ended {
-				j.books.addViolation(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
+				j.ledgers.addViolation(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
 			}
 		}
 	}
@@ -30,10 +30,10 @@ func (j *checker) checkLedgers() {
 		high += j.maxExtraEvents(class)
 		got := j.committedEvents(j.state.Ledgers, class) - j.committedEvents(j.header.Ledgers, class)
 		if got < low {
-			j.books.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
+			j.ledgers.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
 		if got > high && !j.state.Shared {
-			j.books.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
+			j.ledgers.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (j *checker) checkLedgers() {
 // eventBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
 func (j *checker) eventBounds(class workload.Class) (low, high int64) {
-	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.bookless)
+	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.ledgerLost)
 	for _, o := range j.ops {
 		if o.Class != class {
 			continue
@@ -52,8 +52,8 @@ func (j *checker) eventBounds(class workload.Class) (low, high int64) {
 			}
 			continue
 		}
-		j.books.count(o)
-		if o.ok() && class != workload.Handle && j.bookless(o.logHead.origin) {
+		j.ledgers.count(o)
+		if o.ok() && class != workload.Handle && j.ledgerLost(o.logHead.origin) {
 			continue
 		}
 		high++
@@ -89,17 +89,17 @@ func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
 }
 
 // ledgerLost reports whether the ledger of log is unavailable, because its region lost its disks or left the world.
-func (j *checker) bookless(log crdt.Origin) bool {
+func (j *checker) ledgerLost(log crdt.Origin) bool {
 	_, lost := j.lost[log]
 	return lost || !slices.Contains(j.state.Regions, log.Region)
 }
 
 // committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *checker) committedEvents(books history.Ledgers, class workload.Class) (sum int64) {
-	for name, rows := range books {
+func (j *checker) committedEvents(ledgers history.Ledgers, class workload.Class) (sum int64) {
+	for name, rows := range ledgers {
 		for _, row := range rows {
 			log, own := logOf(row, name)
-			if own && !j.bookless(log) && row.Class == class.String() {
+			if own && !j.ledgerLost(log) && row.Class == class.String() {
 				sum += row.Committed
 			}
 		}

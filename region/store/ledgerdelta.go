@@ -20,7 +20,7 @@ var (
 
 // queueLedgerDelta queues the statements that add a transaction's event counts to the ledger and record its conflicts
 // (I9).
-func queueAccount(b *pgx.Batch, a *state.Account) {
+func queueLedgerDelta(b *pgx.Batch, a *state.LedgerDelta) {
 	queueTallies(b, a.Tallies)
 	queueConflicts(b, a.Conflicts)
 	if a.DropConflicts {
@@ -28,7 +28,7 @@ func queueAccount(b *pgx.Batch, a *state.Account) {
 	}
 }
 
-func queueTallies(b *pgx.Batch, tallies map[state.Book]*state.Tally) {
+func queueTallies(b *pgx.Batch, tallies map[state.LedgerKey]*state.Tally) {
 	if len(tallies) == 0 {
 		return
 	}
@@ -36,8 +36,8 @@ func queueTallies(b *pgx.Batch, tallies map[state.Book]*state.Tally) {
 		origins, classes                                                    []string
 		committed, merged, superseded, concurrent, clockSkew, removed, lost []int64
 	}
-	for book, t := range tallies {
-		c.origins, c.classes = append(c.origins, book.Origin.String()), append(c.classes, book.Class.String())
+	for key, t := range tallies {
+		c.origins, c.classes = append(c.origins, key.Origin.String()), append(c.classes, key.Class.String())
 		c.committed, c.merged = append(c.committed, t.Committed), append(c.merged, t.Merged)
 		c.superseded, c.concurrent = append(c.superseded, t.Superseded), append(c.concurrent, t.Concurrent)
 		c.clockSkew, c.removed = append(c.clockSkew, t.ClockSkew), append(c.removed, t.Removed)
