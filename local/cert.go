@@ -70,8 +70,8 @@ func certCommand() *cli.Command {
 }
 
 func daysFlag() cli.Flag {
-	return &cli.IntFlag{Name: "days", Usage: "validity period, in days", Value: int(trust.CertificateLife / day), Validator: func(days int) error {
-		if limit := int(trust.AuthorityLife / day); days < 1 || days > limit {
+	return &cli.IntFlag{Name: "days", Usage: "validity period, in days", Value: int(trust.CertificateValidity / day), Validator: func(days int) error {
+		if limit := int(trust.AuthorityValidity / day); days < 1 || days > limit {
 			return fmt.Errorf("want 1 to %d", limit)
 		}
 		return nil
@@ -80,7 +80,7 @@ func daysFlag() cli.Flag {
 
 const day = 24 * time.Hour
 
-func life(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
+func requestedValidity(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
 
 // withCerts returns a CLI action that opens the certificate directory named in topology.yaml and calls do.
 func withCerts(do func(*cli.Command, *topology.Topology, cert.Directory) error) cli.ActionFunc {
@@ -129,7 +129,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	}
 	out := c.Root().Writer
 	for _, former := range chosen {
-		next, err := d.Renew(former, c.StringSlice("host"), life(c))
+		next, err := d.Renew(former, c.StringSlice("host"), requestedValidity(c))
 		if err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 	if c.NArg() != 2 {
 		return errors.New("name a role and a person: pangea cert issue writer ada")
 	}
-	made, err := d.Issue(c.Args().Get(0), c.Args().Get(1), life(c))
+	made, err := d.Issue(c.Args().Get(0), c.Args().Get(1), requestedValidity(c))
 	if err != nil {
 		return err
 	}

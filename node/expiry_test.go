@@ -204,8 +204,8 @@ func TestExpiry_AnExtensionAcrossACutIsNotLost(t *testing.T) {
 
 // extendAcrossACut returns records that expire at us after ttl. If the machine is too slow to extend them by then, it gives others
 // more time.
-func extendAcrossACut(t *testing.T, w *regiontest.World, life time.Duration, later string) []record {
-	end, records := time.Now().Add(life), recordsOf(t, w, "us", "for-"+life.String())
+func extendAcrossACut(t *testing.T, w *regiontest.World, ttl time.Duration, later string) []record {
+	end, records := time.Now().Add(ttl), recordsOf(t, w, "us", "for-"+ttl.String())
 	for _, r := range records {
 		r.write(1, "X-Expires", end.Format(time.RFC3339Nano))
 	}
@@ -218,5 +218,5 @@ func extendAcrossACut(t *testing.T, w *regiontest.World, life time.Duration, lat
 		return records
 	}
 	w.HealAll(t)
-	return extendAcrossACut(t, w, 2*life, later)
+	return extendAcrossACut(t, w, 2*ttl, later)
 }

@@ -171,7 +171,7 @@ func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
-		if n.tracker.View().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Life
+		if n.tracker.View().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Lifecycle
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)

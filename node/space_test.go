@@ -200,26 +200,26 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 // A key is known for as long as was said, then its row goes.
 func TestSpace_IdempotencyKeysAreForgotten(t *testing.T) {
 	t.Parallel()
-	const life = 4 * time.Second
+	const ttl = 4 * time.Second
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
-		limit(c, func(r *topology.Retention) { r.Idempotency = life })
+		limit(c, func(r *topology.Retention) { r.Idempotency = ttl })
 	}})
 	begin := time.Now()
 	w.OK(t, "us", "POST", "/counter/a/incr", "", "Idempotency-Key", "once")
-	regiontest.Eventually(t, life, func() string {
+	regiontest.Eventually(t, ttl, func() string {
 		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 1 || s.Unit != "rows" {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "idempotency", "", false)
 	})
-	regiontest.Eventually(t, 3*life, func() string {
+	regiontest.Eventually(t, 3*ttl, func() string {
 		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 0 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return ""
 	})
-	if lived := time.Since(begin); lived < life {
+	if lived := time.Since(begin); lived < ttl {
 		t.Errorf("the key was purged after %s", lived)
 	}
 }

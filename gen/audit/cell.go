@@ -52,14 +52,14 @@ func (w *write) outcomeUnknown() bool { return w.operation.outcomeUnknown() || w
 
 // cells indexes all cells that the history wrote.
 type cells struct {
-	byID    map[cellID]*cell
-	members map[cellID][]*cell // the cells of each record
-	mortals map[cellID]*mortal // the records that are deleted or expire during the history
+	byID      map[cellID]*cell
+	members   map[cellID][]*cell          // the cells of each record
+	deletable map[cellID]*deletableRecord // the records that are deleted or expire during the history
 }
 
 // newCells groups the writes in ops by cell. The parameter skew is State.Skew.
 func newCells(ops []*operation, skew time.Duration) *cells {
-	all := &cells{byID: map[cellID]*cell{}, members: map[cellID][]*cell{}, mortals: newMortals(ops, skew)}
+	all := &cells{byID: map[cellID]*cell{}, members: map[cellID][]*cell{}, deletable: newDeletableRecords(ops, skew)}
 	for _, o := range ops {
 		if o.mayHaveWritten() && o.Class != workload.Handle && o.Kind != workload.Delete {
 			rulesOf(o.Class).split(all, o)

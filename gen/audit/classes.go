@@ -23,7 +23,7 @@ type rules struct {
 	mayBeNoOp        func(*operation) bool                   // reports whether an acknowledged write may have made no event
 	checkAcrossCells func(j *checker, wrong map[cellID]bool) // checks rules that span cells, skipping the records in wrong
 	opaqueBody       bool                                    // whether the body of a write is the client's own JSON value rather than arguments
-	lives            bool                                    // whether a deletion also removes concurrent writes, so that only later writes survive
+	deletionWins     bool                                    // whether a deletion also removes concurrent writes, so that only later writes survive
 	mayShowLater     bool                                    // whether the response to a write may show entries later than the write's own
 }
 
@@ -32,20 +32,20 @@ func rulesOf(class workload.Class) rules {
 	case workload.Counter:
 		return rules{property: "counters", split: splitIncrement, views: counterViews, check: (*cell).checkCounter, format: showValue}
 	case workload.Profile:
-		return rules{property: "registers", split: splitPut, views: profileViews, check: (*cell).checkRegister, format: showValue, opaqueBody: true, lives: true}
+		return rules{property: "registers", split: splitPut, views: profileViews, check: (*cell).checkRegister, format: showValue, opaqueBody: true, deletionWins: true}
 	case workload.Tags:
 		return rules{property: "tags", split: splitTag, views: memberViews, check: (*cell).checkTag, format: showTags, mayBeNoOp: removesTag}
 	case workload.Prefs:
 		return rules{
 			property: "registers", split: splitPatch, views: fieldViews, check: (*cell).checkRegister, format: showValue,
-			mayBeNoOp: removesField, opaqueBody: true, lives: true,
+			mayBeNoOp: removesField, opaqueBody: true, deletionWins: true,
 		}
 	case workload.Handle:
 		return rules{property: "handles", format: (*responseBody).holder}
 	case workload.Text:
 		return rules{
 			property: "texts", split: splitEdit, views: memberViews, check: (*cell).checkTag, format: showText,
-			checkAcrossCells: (*checker).checkTextVersions, mayShowLater: true, lives: true,
+			checkAcrossCells: (*checker).checkTextVersions, mayShowLater: true, deletionWins: true,
 		}
 	}
 	panic("audit: no rules for class " + class.String())

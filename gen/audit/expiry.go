@@ -52,7 +52,7 @@ func markDelayed(ops []*operation, skew time.Duration) {
 }
 
 // possiblyExpired returns the writes whose expiry may have hidden or deleted the record by the time of observation s.
-func (m *mortal) ends(s observation) (some []*operation) {
+func (m *deletableRecord) ends(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if setter.Start < s.sentBefore && setter.ends <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
 			some = append(some, setter)
@@ -64,7 +64,7 @@ func (m *mortal) ends(s observation) (some []*operation) {
 // wasReplacedInTime reports whether the expiry written by setter was replaced before it passed, and no region that
 // lacked the replacement wrote after the expiry time. Regions wait for such a replacement, wherever it was written,
 // before they delete the record.
-func (m *mortal) wasReplacedInTime(setter *operation, s observation) bool {
+func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
 	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
 		return false
@@ -76,29 +76,29 @@ func (m *mortal) wasReplacedInTime(setter *operation, s observation) bool {
 
 // expiryReplacements returns the writes that replace or remove the expiry written by setter. For a counter or a set, a
 // deletion keeps the expiry, and the write that recreates the record removes it.
-func (m *mortal) expiryReplacements(setter *operation) []*operation {
+func (m *deletableRecord) expiryReplacements(setter *operation) []*operation {
 	others := m.deletions
-	if !m.rules.lives {
+	if !m.rules.deletionWins {
 		others = m.recreations
 	}
 	return slices.DeleteFunc(slices.Concat(m.expirySetters, others), func(x *operation) bool { return !x.happenedAfter(setter) })
 }
 
 // recreates reports whether a write certainly found the record deleted.
-func (m *mortal) recreates(w *operation) bool {
+func (m *deletableRecord) recreates(w *operation) bool {
 	return slices.ContainsFunc(m.deletions, func(d *operation) bool {
 		return w.happenedAfter(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayHaveObserved(x) && !d.observed(x) })
 	})
 }
 
 // mayBeLate reports whether w may have been executed after the expiry written by setter, allowing for clock skew.
-func (m *mortal) mayBeLate(w, setter *operation) bool {
+func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
 	return w.outcomeUnknown() || w.End+m.skew >= setter.ends
 }
 
 // earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
 // begins the next generation, unless it carries that expiry or an earlier one, and so ends the writes that are concurrent with it.
-func (m *mortal) earlyRecreations() []*operation {
+func (m *deletableRecord) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.ends
@@ -110,13 +110,13 @@ func (m *mortal) earlyRecreations() []*operation {
 
 // mayBeVoid reports whether w may have found its record expired at a time when w's own expiry had passed too. Such a
 // write sets no expiry.
-func (m *mortal) mayBeVoid(w *operation) bool {
+func (m *deletableRecord) mayBeVoid(w *operation) bool {
 	return m.mayBeLate(w, w) && slices.ContainsFunc(m.expirySetters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayHaveObserved(other) })
 }
 
 // mustHaveExpired reports whether, in scenario f, the expiry written by setter is the effective one and passed before
 // observation s.
-func (m *mortal) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
+func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
 	if !s.mustInclude(setter) || setter.ends >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
 		return false
 	}
@@ -126,7 +126,7 @@ func (m *mortal) mustHaveExpired(setter *operation, s observation, f deletionSce
 }
 
 // checkExpiry checks the expiry that response a shows: an absent record has none, and a recreated record inherits none.
-func (m *mortal) checkExpiry(f deletionScenario, a *responseBody, s observation) *mismatch {
+func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s observation) *mismatch {
 	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (m *mortal) checkExpiry(f deletionScenario, a *responseBody, s observation)
 }
 
 // mayExpireDuring reports whether the record may have expired during observation s. The receiver may be nil.
-func (m *mortal) endsDuring(s observation) bool {
+func (m *deletableRecord) endsDuring(s observation) bool {
 	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.ends >= s.from-m.skew && setter.ends <= s.to+m.skew
 	})

@@ -31,7 +31,7 @@ func memoize(compute relation) relation {
 // generations holds the memoized forms of the methods below.
 type generations struct{ foundExpired, beganAfter, mayEnd, inLaterGeneration, expiresWith relation }
 
-func (m *mortal) memoize() {
+func (m *deletableRecord) memoize() {
 	m.generations = generations{
 		memoize(m.didFindExpired), memoize(m.didBeginAfter), memoize(m.mayHaveEnded), memoize(m.isInLaterGeneration), memoize(m.doesExpireWith),
 	}
@@ -39,7 +39,7 @@ func (m *mortal) memoize() {
 
 // latestExpiry returns the latest time at which the generation of setter may expire, counting extensions by the writes
 // for which visible returns true. A write that found the record already expired does not extend it.
-func (m *mortal) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
+func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
 	horizon := setter.ends
 	for grown := true; grown && horizon != never; {
 		grown = false
@@ -55,37 +55,37 @@ func (m *mortal) latestExpiry(setter *operation, visible func(*operation) bool) 
 
 // didFindExpired reports whether w certainly found the generation of setter expired: w's region had applied setter, and
 // every expiry of that generation that the region could have known had passed.
-func (m *mortal) didFindExpired(w, setter *operation) bool {
+func (m *deletableRecord) didFindExpired(w, setter *operation) bool {
 	return w.Start-m.skew > setter.ends && w.happenedAfter(setter) && !unmet(setter) &&
 		w.Start-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
 // didBeginAfter reports whether w is in a later generation than setter as the result of an expiry, not of a deletion.
-func (m *mortal) didBeginAfter(w, setter *operation) bool {
+func (m *deletableRecord) didBeginAfter(w, setter *operation) bool {
 	return m.foundExpired(w, setter) && m.followsOnlySynced(w) &&
 		!slices.ContainsFunc(m.removals, func(d *operation) bool { return !setter.observed(d) && !d.happenedAfter(w) })
 }
 
 // followsOnlySynced reports whether every write that may precede w, or be concurrent with w, is from a synced epoch.
 // Deletions in an unsynced epoch begin no generation.
-func (m *mortal) followsOnlySynced(w *operation) bool {
+func (m *deletableRecord) followsOnlySynced(w *operation) bool {
 	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.outcomeUnknown() || unmet(x)) && !x.happenedAfter(w) })
 }
 
 // mayFollow reports whether w may be in a later generation than setter because setter's expiry had passed.
-func (m *mortal) mayFollow(w, setter *operation) bool {
+func (m *deletableRecord) mayFollow(w, setter *operation) bool {
 	return w != setter && setter.ends != never && m.mayBeLate(w, setter) && w.mayHaveObserved(setter)
 }
 
 // mayHaveDeleted reports whether w may be the write that found setter's expiry passed and deleted the record.
-func (m *mortal) mayHaveEnded(w, setter *operation) bool {
+func (m *deletableRecord) mayHaveEnded(w, setter *operation) bool {
 	return !w.IfMatch && m.mayFollow(w, setter) &&
 		!slices.ContainsFunc(m.writes, func(x *operation) bool { return w.happenedAfter(x) && m.beganAfter(x, setter) })
 }
 
 // mayHaveDiverged reports whether w's region may have been cut off from another region for more than one generation.
 // The record of either region may then be lost.
-func (m *mortal) mayHaveDiverged(w *operation) bool {
+func (m *deletableRecord) mayHaveDiverged(w *operation) bool {
 	return slices.ContainsFunc(m.expirySetters, func(first *operation) bool {
 		return slices.ContainsFunc(m.expirySetters, func(second *operation) bool { return m.mayFollow(second, first) && m.mayFollow(w, second) }) &&
 			slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && !w.observed(x) && !x.happenedAfter(w) && m.mayEnd(x, first) })
@@ -93,40 +93,40 @@ func (m *mortal) mayHaveDiverged(w *operation) bool {
 }
 
 // isNotAfter reports whether w is in the same generation as setter or in an earlier one.
-func (m *mortal) isNotAfter(w, setter *operation) bool {
+func (m *deletableRecord) isNotAfter(w, setter *operation) bool {
 	if w == setter || setter.happenedAfter(w) {
 		return true
 	}
 	return !slices.ContainsFunc(m.expirySetters, func(earlier *operation) bool { return m.mayFollow(w, earlier) && !m.beganAfter(setter, earlier) }) &&
-		!(m.rules.lives && slices.ContainsFunc(m.deletions, func(d *operation) bool { return w.mayHaveObserved(d) && !setter.happenedAfter(d) })) &&
+		!(m.rules.deletionWins && slices.ContainsFunc(m.deletions, func(d *operation) bool { return w.mayHaveObserved(d) && !setter.happenedAfter(d) })) &&
 		m.followsOnlySynced(setter) && !m.mayHaveDiverged(setter)
 }
 
 // isInLaterGeneration reports whether w is in a later generation than setter, even if w's region had not applied
 // setter.
-func (m *mortal) isInLaterGeneration(w, setter *operation) bool {
+func (m *deletableRecord) isInLaterGeneration(w, setter *operation) bool {
 	return m.beganAfter(w, setter) ||
 		slices.ContainsFunc(m.expirySetters, func(known *operation) bool { return m.beganAfter(w, known) && m.isNotAfter(setter, known) })
 }
 
 // survives reports whether w certainly outlasts the expiries of all given setters. The expiry of an old generation does
 // not delete a newer one.
-func (m *mortal) survives(w *operation, ends []*operation) bool {
+func (m *deletableRecord) survives(w *operation, ends []*operation) bool {
 	return len(m.writes) <= maxWrites && !slices.ContainsFunc(ends, func(setter *operation) bool { return !m.inLaterGeneration(w, setter) }) && !m.mayHaveDiverged(w)
 }
 
 // doesExpireWith reports whether w is gone once the generation of a setter has expired. The deletion of a counter or a set leaves the expiry
 // for what survives, but a write that finds the record absent removes it.
-func (m *mortal) doesExpireWith(w, setter *operation) bool {
+func (m *deletableRecord) doesExpireWith(w, setter *operation) bool {
 	removesExpiry := func(x *operation) bool {
 		findsAbsent := x.Expires == "" && slices.ContainsFunc(m.removals, func(d *operation) bool { return d != x && x.mayHaveObserved(d) })
 		return (findsAbsent || x.outcomeUnknown() || unmet(x)) && !x.happenedAfter(w) && !m.foundExpired(x, setter)
 	}
-	return !w.outcomeUnknown() && !unmet(w) && m.isNotAfter(w, setter) && (m.rules.lives || !slices.ContainsFunc(m.writes, removesExpiry))
+	return !w.outcomeUnknown() && !unmet(w) && m.isNotAfter(w, setter) && (m.rules.deletionWins || !slices.ContainsFunc(m.writes, removesExpiry))
 }
 
 // certainlyExpired returns the setters whose generation had certainly expired at observation s.
-func (m *mortal) certainlyExpired(s observation) (some []*operation) {
+func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if len(m.writes) > maxWrites || setter.ends >= s.from-m.skew || !s.mustInclude(setter) || unmet(setter) {
 			continue
@@ -141,7 +141,7 @@ func (m *mortal) certainlyExpired(s observation) (some []*operation) {
 
 // withoutExpired returns a scenario like f in which the writes that expire with one of the setters in expired are
 // deleted. Expired data must not reappear.
-func (m *mortal) withoutExpired(f deletionScenario, expired []*operation) deletionScenario {
+func (m *deletableRecord) withoutExpired(f deletionScenario, expired []*operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		if w.Kind != workload.Remove && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWith(w, setter) }) {
 			return writeDeleted

@@ -75,7 +75,7 @@ const maxReservations = 32
 // write.
 func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
-	for key, m := range j.cells.mortals {
+	for key, m := range j.cells.deletable {
 		if key.class == class {
 			n += m.maxExtraEvents(logs)
 		}

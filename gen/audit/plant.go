@@ -56,8 +56,8 @@ func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State
 		records := writes[cellID{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.ServedBy) })
 		unknown := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unknown })
-		mortal := slices.ContainsFunc(records, deletesOrExpires)
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || mortal || p.arg(&shown.body) == "" || violates(records, s) {
+		deletable := slices.ContainsFunc(records, deletesOrExpires)
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || deletable || p.arg(&shown.body) == "" || violates(records, s) {
 			continue
 		}
 		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {

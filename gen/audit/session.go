@@ -32,12 +32,12 @@ func (j *checker) checkSessions() {
 			bySession[o.Session] = append(bySession[o.Session], sessionEvent{o.Start, true, o}, sessionEvent{o.End, false, o})
 		}
 	}
-	for _, life := range bySession {
-		slices.SortStableFunc(life, func(a, b sessionEvent) int { // at equal times starts sort first, so the operations count as concurrent
+	for _, events := range bySession {
+		slices.SortStableFunc(events, func(a, b sessionEvent) int { // at equal times starts sort first, so the operations count as concurrent
 			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank(), b.rank()))
 		})
 		s := &session{shown: map[string]crdt.Vector{}, wrote: map[cellID]map[string]crdt.Vector{}, logs: map[string]entryID{}}
-		for _, m := range life {
+		for _, m := range events {
 			if m.start {
 				j.bar.Step()
 				j.forget(s, m.operation)

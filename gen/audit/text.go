@@ -47,7 +47,7 @@ func (j *checker) checkTextVersions(wrong map[cellID]bool) {
 // showsVersion reports whether the response to o contains exactly the text at its version vector, with nothing rolled
 // back or hidden by an expiry.
 func (j *checker) showsVersion(o *operation) bool {
-	m := j.cells.mortals[o.recordID()]
+	m := j.cells.deletable[o.recordID()]
 	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.body.Vector && (m == nil || len(m.expirySetters) == 0)
 }
 

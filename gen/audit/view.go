@@ -33,7 +33,7 @@ type mismatch struct {
 
 // check checks response a for the record key.
 func (all *cells) check(key cellID, a *responseBody, s observation) *mismatch {
-	if m := all.mortals[key]; m != nil {
+	if m := all.deletable[key]; m != nil {
 		return m.check(all.members[key], a, s)
 	}
 	return checkCells(rulesOf(key.class), all.members[key], a, s)

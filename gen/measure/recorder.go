@@ -98,7 +98,7 @@ func (r *Recorder) row(op workload.Op) *row {
 func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
 	by := op.Amount
 	switch {
-	case op.Mortal: // a sum cannot predict a counter that may be deleted
+	case op.Deletable: // a sum cannot predict a counter that may be deleted
 		return
 	case op.Kind == workload.Decr:
 		by = -by

@@ -19,7 +19,7 @@ func TestAt_KeepsDeletionsAndEndsToKeysOfTheirOwn(t *testing.T) {
 		op.SetExpiryAndCondition(time.Now())
 		keys[op.Key] = true
 		for what, is := range map[string]bool{"deleted": op.Kind == Delete, "ends": op.Request.Expires != "", "conditional": op.Request.IfMatch} {
-			if is && (!op.Mortal || !strings.Contains(op.Key, "-")) {
+			if is && (!op.Deletable || !strings.Contains(op.Key, "-")) {
 				t.Fatalf("%v %s is %s", op.Class, op.Key, what)
 			}
 			if is {

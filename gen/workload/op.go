@@ -20,7 +20,7 @@ type Op struct {
 	DeletedText  string // words that a Splice deletes; see Revise
 	editPosition uint64 // random number from which Revise derives the position; 0 for a plain insertion
 
-	Mortal       bool          // whether the record may be deleted or expire during the run
+	Deletable    bool          // whether the record may be deleted or expire during the run
 	ifMatch      bool          // whether to send If-Match: *
 	expiryWindow time.Duration // if not 0, the record expires at the next multiple of this duration
 	lasts        time.Duration // if not 0, the record expires this long after the request is sent

@@ -91,7 +91,7 @@ func (w *Workload) At(i uint64) Op {
 		return op
 	}
 	family := w.drawFamily(class)
-	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.keyInfix(family, i), rank), Mortal: family != neverDeleted}
+	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.keyInfix(family, i), rank), Deletable: family != neverDeleted}
 	if read {
 		op.Kind, op.Request = Read, request.Read(class.String(), op.Key)
 		return op

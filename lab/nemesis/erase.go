@@ -53,13 +53,13 @@ func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p pl
 		t.names, t.regions = append(t.names, r.Name), append(t.regions, c)
 	}
 	living, stop := context.WithCancel(ctx)
-	var lives sync.WaitGroup
+	var workers sync.WaitGroup
 	for person := range t.orders {
-		lives.Go(func() { t.live(living, person) })
+		workers.Go(func() { t.writeAndErase(living, person) })
 	}
 	err := play()
 	stop()
-	lives.Wait()
+	workers.Wait()
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func (t *erasureLoad) logf(format string, args ...any) {
 
 // writeAndErase writes the data of person at a random time. Later it requests the erasure from random regions until one
 // accepts it.
-func (t *erasureLoad) live(ctx context.Context, person int) {
+func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.period)
 	written := over * r.Float64() * r.Float64()
 	ordered := written + (over-written)*r.Float64()*r.Float64()

@@ -57,7 +57,7 @@ var (
 )
 
 // Issue creates a client certificate for a person or application. It fails if one exists already.
-func (d Directory) Issue(role, name string, life time.Duration) (Certificate, error) {
+func (d Directory) Issue(role, name string, validity time.Duration) (Certificate, error) {
 	h := trust.Identity{Kind: trust.Kind(role), Name: name}
 	if h.IsServer() || h.Role() == trust.RoleNone {
 		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
@@ -68,12 +68,12 @@ func (d Directory) Issue(role, name string, life time.Duration) (Certificate, er
 	if _, err := os.Stat(trust.CertificateFile(d.path, h)); err == nil {
 		return Certificate{}, fmt.Errorf("%s has a certificate: `pangea cert renew %[1]s` makes a new one", h)
 	}
-	return d.Renew(Certificate{Holder: h}, nil, life)
+	return d.Renew(Certificate{Holder: h}, nil, validity)
 }
 
 // Renew replaces previous with a new certificate and key. The new certificate covers the hosts of previous, the
 // holder's hosts in topology.yaml, and extraHosts.
-func (d Directory) Renew(previous Certificate, extraHosts []string, life time.Duration) (Certificate, error) {
+func (d Directory) Renew(previous Certificate, extraHosts []string, validity time.Duration) (Certificate, error) {
 	for _, host := range extraHosts {
 		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
 			return previous, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
@@ -86,7 +86,7 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, life time.Du
 	if !d.CanSign() {
 		return previous, fmt.Errorf("there is no %s: run this where it is, or ask your authority for %s", trust.AuthorityKeyFile(d.path), d.DescribeSigningRequest(previous.Holder, hosts))
 	}
-	if err := trust.Issue(d.path, previous.Holder, hosts, life); err != nil {
+	if err := trust.Issue(d.path, previous.Holder, hosts, validity); err != nil {
 		return previous, err
 	}
 	next, err := d.Find(previous.Holder.String())

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-const day, year = 24 * time.Hour, trust.CertificateLife
+const day, year = 24 * time.Hour, trust.CertificateValidity
 
 func open(t *testing.T) (cert.Directory, string) {
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "us.example:2"}}})
@@ -44,14 +44,14 @@ func TestList_ChecksChainKeyAndHost(t *testing.T) {
 }
 
 func TestRenew_DoesNotOutliveTheAuthority(t *testing.T) {
-	for _, life := range []time.Duration{60 * day, -time.Minute} {
+	for _, validity := range []time.Duration{60 * day, -time.Minute} {
 		d, dir := open(t)
-		root := trusttest.Issued{}.Issue(t, trust.Identity{Name: "root"}, 1, life)
+		root := trusttest.Issued{}.Issue(t, trust.Identity{Name: "root"}, 1, validity)
 		trusttest.Write(t, trust.AuthorityFile(dir), root.Chain)
 		trusttest.Write(t, trust.AuthorityKeyFile(dir), root.Key)
 		got, err := d.Renew(cert.Certificate{Holder: trust.PeerIdentity("us")}, nil, year)
-		if (err != nil) != (life < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.Reason == "") {
-			t.Errorf("under an authority with %s left: %+v, %v", life, got, err)
+		if (err != nil) != (validity < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.Reason == "") {
+			t.Errorf("under an authority with %s left: %+v, %v", validity, got, err)
 		}
 	}
 }

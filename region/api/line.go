@@ -32,7 +32,7 @@ func (b *batch) parseLine(raw []byte) (l batchLine) {
 	if err == nil {
 		expires, match := in.take(lineExpires), in.take(lineIfMatch)
 		if l.write, err = lineWrite(in); err == nil {
-			err = b.lineLife(&l.write, expires, match)
+			err = b.parseLineLifecycle(&l.write, expires, match)
 		}
 	}
 	switch l.err = err; {

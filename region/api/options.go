@@ -82,7 +82,7 @@ func (c *call) parseOptions(write bool) (err error) {
 			return problemMalformed.withDetail("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 		}
 	}
-	return c.parseLife()
+	return c.parseLifecycleHeaders()
 }
 
 // joinValues joins the values of a repeated header or parameter with commas.

@@ -100,7 +100,7 @@ func (a *API) otherRoutes() []route {
 
 func (a *API) buildRoutes() map[routeKey]*resource {
 	routes := map[routeKey]*resource{}
-	for _, o := range slices.Concat(classRoutes(), lifeRoutes(), listRoutes(), a.otherRoutes()) {
+	for _, o := range slices.Concat(classRoutes(), deleteRoutes(), listRoutes(), a.otherRoutes()) {
 		s, _ := splitPath(o.path)
 		if routes[s] == nil {
 			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responses: a.metrics.responseCounters(strings.TrimSuffix(s.root+"."+s.action, "."))}

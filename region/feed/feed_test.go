@@ -156,7 +156,7 @@ func TestFeed_WatchersShareWhatIsReadAndKeepNothing(t *testing.T) {
 			t.Errorf("the log was read %d times, want once for each 3 entries", s.reads)
 		}
 		s.logs = nil
-		time.Sleep(pageLife + time.Millisecond)
+		time.Sleep(pageTTL + time.Millisecond)
 		if _, err := s.try("us=0"); !errors.Is(err, region.ErrTrimmed) {
 			t.Errorf("entries that the log has lost are still sent: %v", err)
 		}

@@ -17,7 +17,7 @@ const (
 	pageTimeout = 10 * time.Second // timeout for reading a page, including the wait for readSlot
 	// The cache holds up to maxPages pages, each for pageTTL. When a region fails, thousands of watchers resume at once
 	// and need the same entries.
-	maxPages, pageLife = 32, 2 * time.Second
+	maxPages, pageTTL = 32, 2 * time.Second
 	// smallPageChanges is the number of changes below which a cached page is merged with the following page.
 	smallPageChanges = 2048
 )
@@ -99,7 +99,7 @@ func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entri
 // new page.
 func (h *history) cachePage(entries []*region.Entry) *page {
 	first, last := entries[0], entries[len(entries)-1]
-	p := &page{log: first.Origin, from: first.Seq, to: last.Seq, expires: time.Now().Add(pageLife)}
+	p := &page{log: first.Origin, from: first.Seq, to: last.Seq, expires: time.Now().Add(pageTTL)}
 	if before := h.findCached(p.log, p.from-1); before != nil && len(before.changes) < smallPageChanges {
 		p.from, p.changes, p.expires = before.from, before.changes, before.expires
 		h.drop(before)

@@ -107,8 +107,8 @@ func (c *Collector) Committed(rows *state.Rows) {
 		return
 	}
 	c.edited.add(rows)
-	for class, lives := range rows.Lives {
-		for key, cell := range lives {
+	for class, lifecycles := range rows.Lifecycles {
+		for key, cell := range lifecycles {
 			if !cell.Old.HiddenUpTo.Covers(cell.New.HiddenUpTo) {
 				c.hasHiddenRows.Store(true)
 			}

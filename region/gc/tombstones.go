@@ -98,9 +98,9 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
 			floor = max(floor, cycle.Forget(ref, horizon))
-			life := rows.Lives[ref.Class][ref.Key].New
-			for _, kept := range slices.Concat(life.Begun, life.Expired) {
-				if ref.Class == region.Prefs && len(life.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
+			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
+			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
+				if ref.Class == region.Prefs && len(lifecycle.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
 					j.watermark.upTo = j.watermark.upTo.Clone()
 					j.watermark.upTo[kept.Origin] = min(j.watermark.upTo[kept.Origin], kept.Seq-1)
 				}

@@ -23,7 +23,7 @@ import (
 //	erasure           its state as JSON, from version 5 on
 //
 // From version 3 on, a share also has its deleted P and N, its first entry, and the vector of the entries that deleted
-// it. A part of a state.Life is encoded as
+// it. A part of a state.Lifecycle is encoded as
 //
 //	class + 128 · key · its name · register
 //
@@ -38,8 +38,8 @@ type encoder struct {
 	format  format.Version
 }
 
-// lifecycleFlag is added to the class byte of a row that holds a part of a state.Life.
-const ofLife = 128
+// lifecycleFlag is added to the class byte of a row that holds a part of a state.Lifecycle.
+const lifecycleFlag = 128
 
 func newEncoder(table []crdt.Origin, version format.Version) *encoder {
 	e := &encoder{index: make(map[crdt.Origin]uint64, len(table)), format: version}
@@ -52,7 +52,7 @@ func newEncoder(table []crdt.Origin, version format.Version) *encoder {
 // add appends row to the body. An error means that the row is invalid, so that no region should have stored it (I7).
 func (e *encoder) add(row *state.Row) error {
 	if e.body = append(e.body, byte(row.Class)); row.Part != "" {
-		e.body[len(e.body)-1] += ofLife
+		e.body[len(e.body)-1] += lifecycleFlag
 	}
 	switch row.Key {
 	case "":
@@ -160,8 +160,8 @@ func (d *decoder) row() (row state.Row) {
 	}
 	d.Expect(row.Key != "")
 	d.lastKey = row.Key
-	if row.Class > ofLife {
-		row.Class, row.Part, row.Register = row.Class-ofLife, d.Text(), d.register()
+	if row.Class > lifecycleFlag {
+		row.Class, row.Part, row.Register = row.Class-lifecycleFlag, d.Text(), d.register()
 		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= format.Deletion)
 		return row
 	}

@@ -62,8 +62,8 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	rows := NewRows()
 	rows.Context, rows.scanLimit = p.Rows.Context, p.Rows.scanLimit
 	rows.Want(w)
-	for class, lives := range rows.Lives {
-		copyCells(lives, p.Rows.Lives[class], Life.Clone)
+	for class, lifecycles := range rows.Lifecycles {
+		copyCells(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
 	}
 	rows.WantEnded(w, p.Now)
 	p.wantListed(rows)

@@ -21,15 +21,15 @@ func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))
 
 // Add records the text tombstones that a transaction has removed from rows.
 func (c *CollectedTexts) Add(rows *Rows) {
-	for key, cell := range rows.Lives[region.Text] {
-		if len(cell.Old.Begun) == 0 || len(cell.New.Begun) > 0 {
+	for key, cell := range rows.Lifecycles[region.Text] {
+		if len(cell.Old.LastDeletion) == 0 || len(cell.New.LastDeletion) > 0 {
 			continue
 		}
 		if c.buckets == nil {
 			c.buckets = map[uint16]crdt.Vector{}
 		}
 		v := c.buckets[bucketOf(key)].Clone()
-		v.Join(crdt.Vector{cell.Old.Begun[0].Origin: cell.Old.Begun[0].Seq})
+		v.Join(crdt.Vector{cell.Old.LastDeletion[0].Origin: cell.Old.LastDeletion[0].Seq})
 		c.buckets[bucketOf(key)] = v
 	}
 }

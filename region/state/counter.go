@@ -72,6 +72,6 @@ func (counterRules) applyDeletion(c *Cycle, d *deletion) {
 	cell.New = survivingShares(cell.New, d.endsGeneration() && d.beginGeneration())
 	cell.New.Take(d.Meta, d.deletedShares, d.Deps)
 	if len(d.deletedShares) > 0 || !d.endsGeneration() {
-		d.life.Begun = d.life.Begun.Join(crdt.Life{{Meta: d.Meta, Expired: d.Expired, Deps: d.Deps}})
+		d.lifecycle.LastDeletion = d.lifecycle.LastDeletion.Join(crdt.Lifecycle{{Meta: d.Meta, Expired: d.Expired, Deps: d.Deps}})
 	}
 }

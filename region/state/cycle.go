@@ -75,7 +75,7 @@ func (c *Cycle) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (t
 		c.applyExpiry(ev, at, deps)
 	default:
 		if ev.Class().Deletable() && ev.Kind != region.TagRemove {
-			c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Emptied = crdt.Meta{}
+			c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).Emptied = crdt.Meta{}
 		}
 		return rulesOf(ev.Class()).apply(c, ev, at, deps)
 	}
@@ -84,16 +84,16 @@ func (c *Cycle) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (t
 
 // putRegister merges a last-writer-wins event into cell, and records the losing write. An event that does not belong to
 // the record's current generation loses to the deletion that began that generation, whatever its stamp.
-func (c *Cycle) putRegister(life *Life, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Cycle) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
-	if !life.Begun.Admits(at, deps) {
-		c.loseToDeletion(ev.Class(), m, arriving, life.Begun[0].Meta)
+	if !lifecycle.LastDeletion.Admits(at, deps) {
+		c.loseToDeletion(ev.Class(), m, arriving, lifecycle.LastDeletion[0].Meta)
 		return
 	}
 	winner, loss, lost := crdt.Put(cell.New, arriving, deps)
 	cell.New = winner
 	if lost {
-		life.shadowLoser(m.Name, loss)
+		lifecycle.shadowLoser(m.Name, loss)
 		c.recordLoss(ev.Class(), m, loss)
 	}
 }

@@ -39,13 +39,13 @@ type deletion struct {
 	crdt.Deletion
 	generational  bool // see region.Event.Generational
 	deletedShares crdt.Counter
-	life          *Life // the record's lifecycle, modified in place
-	previous      Life  // the lifecycle before the deletion; set by beginGeneration
+	lifecycle     *Lifecycle // the record's lifecycle, modified in place
+	previous      Lifecycle  // the lifecycle before the deletion; set by beginGeneration
 }
 
 func (c *Cycle) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, deletedShares: ev.DeletedShares, life: c.Rows.life(ref)}
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
@@ -54,27 +54,27 @@ func (c *Cycle) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) 
 
 // endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.
 func (d *deletion) endsGeneration() bool {
-	return hasLives(d.Class) || d.Expired && d.generational
+	return deletionWins(d.Class) || d.Expired && d.generational
 }
 
 // beginGeneration starts a new generation of the record if d outranks the stored deletion, and reports whether it did.
 // An equivalent deletion is merged into the stored one, and a lower-ranked one is ignored, so all regions reach the
 // same generation in any delivery order (I7).
 func (d *deletion) beginGeneration() bool {
-	present, next := d.life.generation(d.Class), crdt.Life{d.Deletion}
+	present, next := d.lifecycle.generation(d.Class), crdt.Lifecycle{d.Deletion}
 	if next.Compare(*present) <= 0 {
 		*present = present.Join(next)
 		return false
 	}
-	d.previous, *present = *d.life, next
-	d.life.Expiry, d.life.Shadows, d.life.Emptied = d.survivor(expiryField, d.previous.Expiry), nil, crdt.Meta{}
+	d.previous, *present = *d.lifecycle, next
+	d.lifecycle.Expiry, d.lifecycle.Shadows, d.lifecycle.Emptied = d.survivor(expiryField, d.previous.Expiry), nil, crdt.Meta{}
 	return true
 }
 
 // survivor returns the write that field has in the new generation, given that it held r before. A write survives only
 // if the deletion spares it and had not observed it. Otherwise the result is empty.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
-	if kept := d.previous.survivor(field, r, crdt.Life{d.Deletion}); !d.Saw(kept.Meta) {
+	if kept := d.previous.survivor(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
@@ -98,7 +98,7 @@ func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Registe
 		return
 	}
 	if !was.Empty() {
-		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.life.Begun, d.lateWriteThreshold(c.localRegion))
+		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
 	}
 	if back := cell.New.Origin; back.Region == c.localRegion { // a revived shadow was already counted as lost, so it counts as a new event
 		c.Ledger.tally(back, d.Class).Committed++
@@ -107,7 +107,7 @@ func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Registe
 
 // recordDeleted adds a write that the deletion by has removed to the ledger. The write is a conflict if the deletion
 // had not observed it, or if late is set and the write's stamp is above it.
-func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Life, late crdt.Stamp) {
+func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.RecordRemoval(class, write)
 	} else {

@@ -17,7 +17,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 		{Op: region.PutProfile, Value: "1"}, {Op: region.PatchPrefs, Fields: []region.Field{{Name: "a", Value: "1"}, {Name: "b", Value: "2"}}}, {Op: region.SpliceText, Value: "a"},
 	} {
 		for seen, want := range map[bool]int{true: 0, false: 1} {
-			w := newLivesWorld(t, 0)
+			w := newLifecycleWorld(t, 0)
 			ap, eu := w.keepers[0], w.keepers[1]
 			write.Key = "k"
 			if w.do(ap, write); seen {
@@ -39,7 +39,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 
 // Otherwise an extension that is on its way would bring the tag back.
 func TestEnded_IsDeletedByARemoval(t *testing.T) {
-	w := newLivesWorld(t, 0)
+	w := newLifecycleWorld(t, 0)
 	ap := w.keepers[0]
 	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
 	w.now = w.now.Add(time.Second)
@@ -55,7 +55,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 		newer   bool
 		want    error
 	}{{10, false, region.ErrNotFound}, {10, true, nil}, {1200, true, region.ErrUnavailable}} {
-		w := newLivesWorld(t, 0)
+		w := newLifecycleWorld(t, 0)
 		ap := w.keepers[0]
 		var writes []region.Write
 		for i := range c.deleted {

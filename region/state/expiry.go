@@ -26,14 +26,14 @@ const delayedWriteWindow = 2 * time.Second
 // applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
 // record, so that the expiry cannot delete the current generation (expiry property 1).
 func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	life := c.Rows.life(region.Ref{Class: ev.RecordClass, Key: ev.Key})
-	if !life.generation(ev.RecordClass).Admits(at, deps) {
+	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
+	if !lifecycle.generation(ev.RecordClass).Admits(at, deps) {
 		return
 	}
-	winner, loss, lost := crdt.Put(life.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
-	life.Expiry = winner
+	winner, loss, lost := crdt.Put(lifecycle.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
+	lifecycle.Expiry = winner
 	if lost {
-		life.shadowLoser(expiryField, loss)
+		lifecycle.shadowLoser(expiryField, loss)
 	}
 }
 
@@ -41,29 +41,29 @@ func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 // 2). A write from an unsynced epoch always does, because regions that have collected the tombstone could not reject
 // it, and all regions must agree.
 func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	return at.Origin.Unmet() || c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Expired.Admits(at, deps)
+	return at.Origin.Unmet() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
 
 // writeRecord plans a write to a deletable record. It checks the write's precondition, and handles both the stored and
 // the requested expiry.
 func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
-	life := p.Rows.life(ref)
-	expired := life.Expires().Passed(p.Now)
+	lifecycle := p.Rows.lifecycle(ref)
+	expired := lifecycle.Expires().Passed(p.Now)
 	if err := p.checkMustExist(w, expired); err != nil {
 		return result, err
 	}
 	result.Outcome = region.Done
 	switch w.Op {
 	case region.ExpireRecord:
-		if life.Expiry.Value == w.Value && w.Seen[life.Expiry.Origin] >= life.Expiry.Seq {
+		if lifecycle.Expiry.Value == w.Value && w.Seen[lifecycle.Expiry.Origin] >= lifecycle.Expiry.Seq {
 			result = p.deleteRecord(ref, true)
 		}
 		return result, nil
 	case region.ReclaimExpiry:
-		if life.Emptied.Seq > 0 && w.Seen[life.Emptied.Origin] >= life.Emptied.Seq && !life.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
+		if lifecycle.Emptied.Seq > 0 && w.Seen[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
 			p.removeExpiry(ref)
-			life.Emptied = crdt.Meta{}
+			lifecycle.Emptied = crdt.Meta{}
 		}
 		return result, nil
 	case region.DeleteRecord: // The expiry is kept for concurrent writes that survive the deletion (expiry property 3).
@@ -75,8 +75,8 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 		result, err = p.planUpdate(w, ref, expired)
 	}
 	marks := max(p.Rows.Context.Format, p.Rows.Format) >= format.Generation // an older build would never remove Lifecycle.Emptied
-	if err == nil && result.Position.Seq > 0 && life.Expires() != "" && marks && !p.exists(ref, w) {
-		life.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
+	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.exists(ref, w) {
+		lifecycle.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
 }
@@ -87,7 +87,7 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	if p.targetsExpiredGeneration(w, ref) {
 		return p.tryOnEmpty(w)
 	}
-	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
+	plan, stored := rulesOf(ref.Class).plan, p.Rows.lifecycle(ref).Expires()
 	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresBy(w, stored)
 	inherits := !expired && stored != "" && (near || w.Expires == "") && ensuresExistence(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
@@ -129,7 +129,7 @@ func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
 		return false
 	}
 	end, _ := w.Expires.Time()
-	return slices.ContainsFunc(*p.Rows.life(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(end) })
+	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(end) })
 }
 
 // ensuresExistence reports whether the record is certain to exist after w.
@@ -150,8 +150,8 @@ func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
 		return ensuresExistence(last)
 	}
-	err, life := deletionRulesOf(ref.Class).checkExists(p.Cycle, ref.Key), p.Rows.life(ref)
-	return err == nil || !errors.Is(err, region.ErrNotFound) && !life.HidesField(life.Expiry)
+	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Cycle, ref.Key), p.Rows.lifecycle(ref)
+	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.HidesField(lifecycle.Expiry)
 }
 
 func (p *Plan) checkMustExist(w *region.Write, ended bool) error {
@@ -202,22 +202,22 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 // explicit deletion even for an expired record. The region may then lack deletions whose tombstones the other regions
 // have collected, so it cannot know which generation the expiry ends.
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
-	life := p.Rows.life(ref)
+	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
 	ev.Generational = p.Rows.Context.GenerationsEnabled
-	spared := p.prepareDeletion(&ev, life)
-	previous := *life.generation(ref.Class)
-	above := max(previous.Start(), life.Begun.Stamp(), spared)
+	spared := p.prepareDeletion(&ev, lifecycle)
+	previous := *lifecycle.generation(ref.Class)
+	above := max(previous.Start(), lifecycle.LastDeletion.Stamp(), spared)
 	switch {
 	case !ev.Expired:
-		ev.Stamp = max(above, life.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
+		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
 	case !ev.Generational:
-		ev.Stamp = max(above+1, life.nextGenerationStart())
+		ev.Stamp = max(above+1, lifecycle.nextGenerationStart())
 	case spared > 0: // the deletion must be ranked by a stamp, above the stamp of any collected deletion
-		ev.Stamp = max(above+1, life.nextGenerationStart(), p.stampFloor+1)
+		ev.Stamp = max(above+1, lifecycle.nextGenerationStart(), p.stampFloor+1)
 	default:
-		start := min(life.nextGenerationStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
-		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
+		start := min(lifecycle.nextGenerationStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
+		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, lifecycle.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
 		}
@@ -232,15 +232,15 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 // prepareDeletion completes the deletion event ev. It returns the highest stamp among the record's writes from unsynced
 // epochs, or 0. The deletion needs a higher stamp, or these writes would survive it. A generational expiry deletion
 // ignores stable writes, because every concurrent deletion has observed them too.
-func (p *Plan) prepareDeletion(ev *region.Event, life *Life) (spared crdt.Stamp) {
+func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
 		stable := ev.Expired && ev.Generational && p.Rows.Context.Stable[write.Origin] >= write.Seq
 		if write.Origin.Unmet() && !stable {
 			spared = max(spared, write.Stamp)
 		}
 	}
-	spare(life.Expiry)
-	for _, shadow := range life.Shadows {
+	spare(lifecycle.Expiry)
+	for _, shadow := range lifecycle.Shadows {
 		spare(shadow)
 	}
 	deletionRulesOf(ev.RecordClass).prepareDeletion(p, ev, spare)
@@ -249,7 +249,7 @@ func (p *Plan) prepareDeletion(ev *region.Event, life *Life) (spared crdt.Stamp)
 
 // nextGenerationStart returns the stamp at which the next generation starts if the record expires. That is the expiry
 // time, or the time when the expiry was set if that is later.
-func (l *Life) nextGenerationStart() crdt.Stamp {
+func (l *Lifecycle) nextGenerationStart() crdt.Stamp {
 	end, _ := l.Expires().Time()
 	return max(crdt.StampAt(end), l.Expiry.Stamp+1)
 }
@@ -257,17 +257,17 @@ func (l *Life) nextGenerationStart() crdt.Stamp {
 // removeExpiry removes the record's stored expiry, if any. It uses the lowest possible stamp, so that a concurrently
 // written expiry wins.
 func (p *Plan) removeExpiry(ref region.Ref) {
-	if life := p.Rows.life(ref); life.Expires() != "" {
-		p.emit(region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
+	if lifecycle := p.Rows.lifecycle(ref); lifecycle.Expires() != "" {
+		p.emit(region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: true, Stamp: lifecycle.Expiry.Stamp + 1})
 	}
 }
 
 // emitExpiry sets the expiry of a record. It writes region.Never even if no expiry is stored, because a concurrent
 // expiry may be in flight.
 func (p *Plan) emitExpiry(ref region.Ref, end region.Expiry) region.Result {
-	life := p.Rows.life(ref)
+	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Context.GenerationsEnabled}
-	ev.Stamp = max(life.generation(ref.Class).Start(), life.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
+	ev.Stamp = max(lifecycle.generation(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(end)
 	}

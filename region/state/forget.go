@@ -51,23 +51,23 @@ func (r *Rows) WantForget(ref region.Ref) {
 // shadows, and a removed expiry. It returns their highest stamp. Peers may keep these tombstones for longer, so the
 // caller must raise the region's stamp floor to that value, or a new local write could lose to a tombstone at a peer.
 func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
-	life := c.Rows.life(ref)
+	lifecycle := c.Rows.lifecycle(ref)
 	gone := func(m crdt.Meta) bool {
 		if h.Covers(m) {
 			floor = max(floor, m.Stamp)
 		}
 		return h.Covers(m)
 	}
-	maps.DeleteFunc(life.Shadows, func(_ string, r crdt.Register) bool { return gone(r.Meta) })
-	if _, shaded := life.Shadows[expiryField]; life.Expiry.Null && !shaded && gone(life.Expiry.Meta) {
-		life.Expiry = crdt.Register{}
+	maps.DeleteFunc(lifecycle.Shadows, func(_ string, r crdt.Register) bool { return gone(r.Meta) })
+	if _, shaded := lifecycle.Shadows[expiryField]; lifecycle.Expiry.Null && !shaded && gone(lifecycle.Expiry.Meta) {
+		lifecycle.Expiry = crdt.Register{}
 	}
-	if life.Expires() == "" && h.Covers(life.Emptied) {
-		life.Emptied = crdt.Meta{}
+	if lifecycle.Expires() == "" && h.Covers(lifecycle.Emptied) {
+		lifecycle.Emptied = crdt.Meta{}
 	}
 	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].New.Collect(h.Stable)
-	for _, deletions := range []*crdt.Life{&life.Begun, &life.Expired} {
-		needed := shares || life.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.AwaitsLateWrites)
+	for _, deletions := range []*crdt.Lifecycle{&lifecycle.LastDeletion, &lifecycle.LastExpiryDeletion} {
+		needed := shares || lifecycle.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.AwaitsLateWrites)
 		if !needed && !slices.ContainsFunc(*deletions, func(d crdt.Deletion) bool { d.Stamp = d.Start(); return !gone(d.Meta) }) {
 			*deletions = nil
 		}
@@ -78,7 +78,7 @@ func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 // needsTombstone reports whether deletions must be kept although they are stable. There are two reasons. Hidden prefs
 // fields need the deletion to determine their ledger verdicts. And the next generation must start after the current
 // one, which the expiry alone does not ensure if it was set without knowledge of all the deletions.
-func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
+func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle) bool {
 	if deletions != l.generation(class) {
 		return false
 	}
@@ -90,7 +90,7 @@ func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
 func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
 	c.purgeHidden(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
-	if _, shaded := c.Rows.life(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.New.Meta != tombstone {
+	if _, shaded := c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.New.Meta != tombstone {
 		return false
 	}
 	c.RecordRemoval(region.Prefs, cell.New)

@@ -35,7 +35,7 @@ func (handleRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vec
 	if was := cell.New; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
 		c.ForgetName(ev.Key, was.Meta)
 	}
-	c.putRegister(&Life{}, cell, ev, at, deps)
+	c.putRegister(&Lifecycle{}, cell, ev, at, deps)
 	return true
 }
 

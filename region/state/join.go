@@ -81,13 +81,13 @@ func (j *joiner) join(p *rowPair) error {
 	}
 	r.theirsHasData = r.theirsHasData || p.theirsHasData
 	if p.ours.Part == "" {
-		j.mergeLives()
+		j.mergeLifecycles()
 		rules.join(j, &p.ours, &p.theirs)
 		return nil
 	}
-	for life, row := range map[*Life]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
+	for lifecycle, row := range map[*Lifecycle]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
 		if !row.Register.Empty() {
-			life.AddPart(row.Part, row.Register)
+			lifecycle.AddPart(row.Part, row.Register)
 		}
 	}
 	return nil

@@ -148,7 +148,7 @@ func (c *Cycle) checkAnyMember(ref region.Ref, row func(Member) (stored, left bo
 			rows++
 		}
 	}
-	if rows >= cmp.Or(c.Rows.scanLimit, maxScanPerRecord) && !c.Rows.fullyLoaded[ref] && len(c.Rows.life(ref).HiddenUpTo) > 0 {
+	if rows >= cmp.Or(c.Rows.scanLimit, maxScanPerRecord) && !c.Rows.fullyLoaded[ref] && len(c.Rows.lifecycle(ref).HiddenUpTo) > 0 {
 		return &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
 	}
 	return region.ErrNotFound
@@ -157,14 +157,14 @@ func (c *Cycle) checkAnyMember(ref region.Ref, row func(Member) (stored, left bo
 // purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the
 // ledger. It must run before m is used, so that a deleted write never takes part in a merge.
 func (c *Cycle) purgeHidden(class region.Class, m Member) {
-	life := c.Rows.life(region.Ref{Class: class, Key: m.Key})
+	lifecycle := c.Rows.lifecycle(region.Ref{Class: class, Key: m.Key})
 	switch {
-	case len(life.HiddenUpTo) == 0:
+	case len(lifecycle.HiddenUpTo) == 0:
 	case class == region.Tags:
-		c.dropAdds(c.Rows.Tags[m], life.Hides)
-	case life.HidesField(c.Rows.Prefs[m].New):
+		c.dropAdds(c.Rows.Tags[m], lifecycle.Hides)
+	case lifecycle.HidesField(c.Rows.Prefs[m].New):
 		cell := c.Rows.Prefs[m]
-		c.recordDeleted(region.Prefs, m, cell.New, life.Begun, life.LateWriteThreshold)
+		c.recordDeleted(region.Prefs, m, cell.New, lifecycle.LastDeletion, lifecycle.LateWriteThreshold)
 		cell.New = crdt.Register{}
 	}
 }

@@ -42,14 +42,14 @@ func TestExpiry_TheModelFindsTheRulesOfFormat6(t *testing.T) {
 
 // modelRun plays the same writes on regions and on the model. Its clocks are exact, and no region is restored.
 type modelRun struct {
-	*livesWorld
+	*lifecycleWorld
 	writes     []*modelWrite
 	away       *keeper // it exchanges nothing with the others
 	difference string
 }
 
 func newModelRun(t *testing.T, seed uint64, format format.Version) *modelRun {
-	h := &modelRun{livesWorld: newLivesWorld(t, seed)}
+	h := &modelRun{lifecycleWorld: newLifecycleWorld(t, seed)}
 	for _, k := range h.keepers {
 		k.skew, k.format = 0, format
 	}

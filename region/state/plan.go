@@ -65,8 +65,8 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	if result.Replayed {
 		made = nil
 	}
-	if p.Rows.life(ref).Expires() != "" && p.exists(ref, made) {
-		result.Expires = p.Rows.life(ref).Expires()
+	if p.Rows.lifecycle(ref).Expires() != "" && p.exists(ref, made) {
+		result.Expires = p.Rows.lifecycle(ref).Expires()
 	}
 	return result, err
 }

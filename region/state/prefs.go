@@ -41,7 +41,7 @@ func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (prefsRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	c.purgeHidden(region.Prefs, Member{ev.Key, ev.Member})
-	c.putRegister(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
+	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
 
@@ -108,7 +108,7 @@ func (prefsRules) applyDeletion(c *Cycle, d *deletion) {
 		c.clearRegister(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
 	if !c.Rows.fullyLoaded[d.Ref] {
-		d.life.hideUpTo(c.Rows.Context.hideable(d.Deletion))
-		d.life.LateWriteThreshold = d.lateWriteThreshold(c.localRegion)
+		d.lifecycle.hideUpTo(c.Rows.Context.hideable(d.Deletion))
+		d.lifecycle.LateWriteThreshold = d.lateWriteThreshold(c.localRegion)
 	}
 }

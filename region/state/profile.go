@@ -16,7 +16,7 @@ func (profileRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (profileRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.putRegister(c.Rows.life(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
+	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
 	return true
 }
 

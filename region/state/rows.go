@@ -93,7 +93,7 @@ type Rows struct {
 	Text        map[string]*text.Document    // documents track their own changes, so they need no Cell
 	Stock       map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
 	Idempotency map[string]*Cell[StoredResult]
-	Lives       map[region.Class]map[string]*Cell[Life]
+	Lifecycles  map[region.Class]map[string]*Cell[Lifecycle]
 	Erasures    map[string]*Cell[*region.Erasure]
 
 	// Sweep lists the ranges whose hidden rows the transaction drops. The transaction must not change any other rows of
@@ -132,8 +132,8 @@ func NewRows() *Rows {
 
 // Len returns the number of rows. A whole text counts as one row.
 func (r *Rows) Len() (n int) {
-	for _, lives := range r.Lives {
-		n += len(lives)
+	for _, lifecycles := range r.Lifecycles {
+		n += len(lifecycles)
 	}
 	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Idempotency) + len(r.Erasures)
 }
@@ -174,6 +174,6 @@ func (r *Row) keyOnly() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Nam
 
 // deletionWins reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
 // deletion removes only the writes that it had observed.
-func hasLives(class region.Class) bool {
+func deletionWins(class region.Class) bool {
 	return class == region.Profile || class == region.Prefs || class == region.Text
 }

@@ -26,7 +26,7 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 		}
 		rows := NewRows()
 		rows.Want(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
-		if rows.Lives = nil; rows.Len() == 0 {
+		if rows.Lifecycles = nil; rows.Len() == 0 {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}
 	}
@@ -52,7 +52,7 @@ func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 		for i := range records {
 			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
 			rows.Want(w)
-			rows.life(region.Ref{Class: region.Prefs, Key: w.Key}).hideUpTo(crdt.Vector{{Region: "us"}: 1})
+			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).hideUpTo(crdt.Vector{{Region: "us"}: 1})
 			rows.WantEnded(w, time.Now())
 		}
 		if err := rows.ResolveMembers(endless{}); err != nil || len(rows.Prefs) != want {

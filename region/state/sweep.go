@@ -33,7 +33,7 @@ func (r *Rows) WantSweep(class region.Class, members []Member) {
 
 // HiddenUpTo returns the vector that covered the hidden rows of the range's record at the start of the transaction.
 func (r *Rows) HiddenUpTo(of MemberRange) crdt.Vector {
-	return r.Lives[r.Sweep.Class][of.Key].Old.HiddenUpTo
+	return r.Lifecycles[r.Sweep.Class][of.Key].Old.HiddenUpTo
 }
 
 // Sweep records in the ledger the hidden tags and fields that the store is about to drop. The ledger does not track
@@ -49,9 +49,9 @@ func (c *Cycle) Sweep() {
 // FinishSweep records that all hidden rows of the record that cleared covers have been dropped. Rows that a later
 // deletion hid remain hidden.
 func (c *Cycle) FinishSweep(ref region.Ref, cleared crdt.Vector) {
-	life := c.Rows.life(ref)
-	maps.DeleteFunc(life.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
-	if len(life.HiddenUpTo) == 0 {
-		life.LateWriteThreshold = 0
+	lifecycle := c.Rows.lifecycle(ref)
+	maps.DeleteFunc(lifecycle.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
+	if len(lifecycle.HiddenUpTo) == 0 {
+		lifecycle.LateWriteThreshold = 0
 	}
 }

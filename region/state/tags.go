@@ -96,7 +96,7 @@ func (tagRules) applyDeletion(c *Cycle, d *deletion) {
 			taken[log] = seq
 		}
 	}
-	d.life.hideUpTo(taken)
+	d.lifecycle.hideUpTo(taken)
 	for _, tag := range c.membersOf(region.Tags, d.Key) {
 		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool {
 			return begins && !add.Origin.Unmet() || d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq})

@@ -30,9 +30,9 @@ func (r *Rows) WantText(key string) {
 }
 
 func (textRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	if life := c.Rows.life(region.Ref{Class: region.Text, Key: ev.Key}); !life.Begun.Admits(at, deps) {
+	if lifecycle := c.Rows.lifecycle(region.Ref{Class: region.Text, Key: ev.Key}); !lifecycle.LastDeletion.Admits(at, deps) {
 		if at.Origin.Region == c.localRegion && ev.Splice.Insert != "" {
-			c.addDeletionConflict(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, life.Begun[0].Meta)
+			c.addDeletionConflict(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, lifecycle.LastDeletion[0].Meta)
 		}
 		return false
 	}
@@ -67,7 +67,7 @@ func (textRules) applyDeletion(c *Cycle, d *deletion) {
 	if !c.Rows.fullyLoaded[d.Ref] && c.exceedsDropBudget(doc) {
 		doc = text.New(nil) // only the text's start row is dropped now; the other rows are hidden
 		c.Rows.Text[d.Key] = doc
-		d.life.hideUpTo(c.Rows.Context.Applied)
+		d.lifecycle.hideUpTo(c.Rows.Context.Applied)
 	}
 	doc.Replace(text.New(nil))
 }
@@ -103,7 +103,7 @@ func (textRules) join(j *joiner, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
 	switch we, they := j.staleSides(); {
 	case we:
-		j.addTextConflict(ours.Key, now, j.record.joined.Begun.Saw, j.record.joined.Begun[0].Meta)
+		j.addTextConflict(ours.Key, now, j.record.joined.LastDeletion.Saw, j.record.joined.LastDeletion[0].Meta)
 		now.Replace(other)
 	case they || j.hasDeletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
 	case j.hasDeletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):
@@ -150,7 +150,7 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 // tombstone is collected this is known only approximately, but a version at which the current text has characters is
 // certainly newer.
 func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
-	if !p.Rows.life(region.Ref{Class: region.Text, Key: key}).Begun.BegunIn(seen) {
+	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(seen) {
 		return true
 	}
 	return p.Rows.Text[key].LenAt(seen) == 0 && p.Collected.MayLack(seen, key)

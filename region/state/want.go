@@ -103,24 +103,24 @@ func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 
 func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
-	life, rules := r.life(ref), deletionRulesOf(ref.Class)
+	lifecycle, rules := r.lifecycle(ref), deletionRulesOf(ref.Class)
 	if w.Op == region.ReclaimExpiry {
 		return
 	}
 	soon := now.Add(nearExpiryWindow)
-	near := life.Expires().Passed(soon) || r.ends[ref].Passed(soon)
+	near := lifecycle.Expires().Passed(soon) || r.ends[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
 		r.wantOwnDeletion(ref)
 	}
 	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.Used()
-	expires := life.Expires() != "" || r.ends[ref] != ""
+	expires := lifecycle.Expires() != "" || r.ends[ref] != ""
 	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && ensuresExistence(w) && !near)) {
 		return
 	}
 	if !w.MustExist {
 		rules.wantExistence(r, w.Key)
 	}
-	if len(life.HiddenUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
+	if len(lifecycle.HiddenUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
 		r.wantMembers(ref, 0)
 		addToSet(&r.existenceScans, ref)
 	}
@@ -141,16 +141,16 @@ func (r *Rows) WantLife(ref region.Ref) {
 	if !ref.Class.Deletable() {
 		return
 	}
-	if r.Lives == nil {
-		r.Lives = map[region.Class]map[string]*Cell[Life]{}
+	if r.Lifecycles == nil {
+		r.Lifecycles = map[region.Class]map[string]*Cell[Lifecycle]{}
 	}
-	if r.Lives[ref.Class] == nil {
-		r.Lives[ref.Class] = map[string]*Cell[Life]{}
+	if r.Lifecycles[ref.Class] == nil {
+		r.Lifecycles[ref.Class] = map[string]*Cell[Lifecycle]{}
 	}
-	want(r.Lives[ref.Class], ref.Key)
+	want(r.Lifecycles[ref.Class], ref.Key)
 }
 
-func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].New }
+func (r *Rows) lifecycle(ref region.Ref) *Lifecycle { return &r.Lifecycles[ref.Class][ref.Key].New }
 
 // AddMemberRead adds the tag or field m, and the Lifecycle of its record, to the read set.
 func (r *Rows) WantMember(class region.Class, m Member) {

@@ -24,14 +24,14 @@ type classStores struct {
 	text    *textStore
 	stock   *table[string, crdt.Stock]
 
-	lives map[region.Class]*lives // tombstones and expiries, for each deletable class
+	lifecycles map[region.Class]*lifecycleTable // tombstones and expiries, for each deletable class
 }
 
 func newClassStores(s *Store) classStores {
-	c := classStores{newProfiles(s), newCounters(s), newTags(s), newPrefs(s), newHandles(s), newTexts(s), newStocks(s), map[region.Class]*lives{}}
+	c := classStores{newProfiles(s), newCounters(s), newTags(s), newPrefs(s), newHandles(s), newTexts(s), newStocks(s), map[region.Class]*lifecycleTable{}}
 	for _, class := range region.Classes() {
 		if class.Deletable() {
-			c.lives[class] = newLives(s, class)
+			c.lifecycles[class] = newLifecycleTable(s, class)
 		}
 	}
 	return c

@@ -88,8 +88,8 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins r
 		}
 	}
 	err := c.digest(ctx, tx, visit)
-	if lives := s.classes.lives[c.describe().class]; lives != nil && err == nil {
-		err = lives.digest(ctx, tx, visit)
+	if lifecycles := s.classes.lifecycles[c.describe().class]; lifecycles != nil && err == nil {
+		err = lifecycles.digest(ctx, tx, visit)
 	}
 	out.Digest = total.String()
 	if detail {

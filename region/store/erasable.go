@@ -63,11 +63,11 @@ func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Sp
 // erasableSQL returns the query of Store.FindErasable. It marks a record as needing deletion if the record exists, has
 // an expiry, or has rows but no tombstone with which they would be garbage-collected.
 func (l *tableLayout) erasableSQL() string {
-	life := fmt.Sprintf("life where class = '%s'", l.class)
+	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
 			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.selectKeys, life, ends, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(life, "key", "$1", "$2"))
+		l.selectKeys, lifecycle, ends, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(lifecycle, "key", "$1", "$2"))
 }
 
 func erasableHandlesSQL() string {

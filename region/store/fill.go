@@ -17,8 +17,8 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 		return err
 	}
 	batch := &pgx.Batch{}
-	for class := range rows.Lives {
-		w.store.classes.lives[class].fill(batch, rows)
+	for class := range rows.Lifecycles {
+		w.store.classes.lifecycles[class].fill(batch, rows)
 	}
 	for _, class := range w.store.classes.all() {
 		class.fill(batch, rows)
@@ -84,8 +84,8 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 		s.mayHaveDeletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
 		version = max(version, schemaVersionFor(rows.Format))
 	}
-	for class := range rows.Lives {
-		s.classes.lives[class].write(b, rows)
+	for class := range rows.Lifecycles {
+		s.classes.lifecycles[class].write(b, rows)
 	}
 	for _, class := range s.classes.all() {
 		if class.describe().class == rows.Sweep.Class {

@@ -35,10 +35,10 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 
 // Prefs reads the fields of an object, sorted by name. ok is false if it does not exist.
 func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
-	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Prefs, Key: key}, func(life *state.Life) error {
+	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Prefs, Key: key}, func(lifecycle *state.Lifecycle) error {
 		fields, ok = fields[:0], false
 		return s.classes.prefs.forEachRow(ctx, key, func(name string, r crdt.Register) {
-			if life.HidesField(r) {
+			if lifecycle.HidesField(r) {
 				return
 			}
 			ok = true

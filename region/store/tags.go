@@ -36,10 +36,10 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 
 // Tags reads a set, sorted bytewise.
 func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error) {
-	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(life *state.Life) error {
+	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(lifecycle *state.Lifecycle) error {
 		tags = tags[:0]
 		return s.classes.tags.forEachRow(ctx, key, func(tag string, adds crdt.Dots) {
-			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !life.Hides(add) }) {
+			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !lifecycle.Hides(add) }) {
 				tags = append(tags, tag)
 			}
 		})

@@ -22,7 +22,7 @@ insert into world (digest, regions) select 'none', '{}' where not exists (select
 // because it recognizes a new database by the empty log_head.
 func (w *Session) loadWorld(ctx context.Context) error {
 	create := w.store.classes.joinSQL(";", func(l *tableLayout) string { return l.createSQL })
-	if _, err := w.conn.Exec(ctx, createWorldTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+lifeTable+";"+createHidingIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := w.conn.Exec(ctx, createWorldTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createHidingIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return wrapUnavailable("create the tables that no version of the schema has", err)
 	}
 	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.world.Digest, &w.world.Regions)

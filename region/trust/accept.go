@@ -44,7 +44,7 @@ type serverConn struct {
 
 // maxConnectionAge limits the age of a connection with a client certificate, so that a renewed certificate comes into
 // use.
-const connectionLife = 10 * time.Minute
+const maxConnectionAge = 10 * time.Minute
 
 // ShouldClose reports whether a connection returned by Accept should be closed after the current request. That is the
 // case if it has a client certificate and is too old or no longer trusted. It is also the case once this process has a
@@ -58,7 +58,7 @@ func ShouldClose(accepted net.Conn) bool {
 	if r := c.request.Load(); r != nil {
 		t = r.trust // A router creates a new Trust at each reload of topology.yaml.
 	}
-	return t.renewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > connectionLife || t.Check(c.clientChain) != nil)
+	return t.renewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > maxConnectionAge || t.Check(c.clientChain) != nil)
 }
 
 // Read implements net.Conn.

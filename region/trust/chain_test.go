@@ -17,7 +17,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-const day, year = 24 * time.Hour, trust.CertificateLife
+const day, year = 24 * time.Hour, trust.CertificateValidity
 
 func (r rig) visitAs(c trusttest.Issued) net.Conn {
 	config := trusttest.TLS(r, r.world)

@@ -22,8 +22,8 @@ import (
 
 // Default validity periods of the certificates that Pangea issues.
 const (
-	AuthorityLife   = 10 * 365 * 24 * time.Hour
-	CertificateLife = 365 * 24 * time.Hour
+	AuthorityValidity   = 10 * 365 * 24 * time.Hour
+	CertificateValidity = 365 * 24 * time.Hour
 )
 
 // clockSlack is how far a new certificate is backdated, for machines whose clocks are behind.
@@ -35,7 +35,7 @@ func AuthorityKeyFile(dir string) string { return filepath.Join(dir, "ca.key") }
 // MakeAuthority creates a certificate authority in dir, replacing any existing one.
 func MakeAuthority(dir string) error {
 	certificate, key, err := newCertificate(&x509.Certificate{
-		Subject: pkix.Name{CommonName: "Pangea " + rand.Text()[:8]}, NotAfter: time.Now().Add(AuthorityLife),
+		Subject: pkix.Name{CommonName: "Pangea " + rand.Text()[:8]}, NotAfter: time.Now().Add(AuthorityValidity),
 		IsCA: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
 	if err != nil {
@@ -49,13 +49,13 @@ func MakeAuthority(dir string) error {
 
 // Issue writes a new certificate and key for h, signed by the CA in dir. hosts become the subject alternative names,
 // which external clients verify. The certificate expires no later than the CA.
-func Issue(dir string, h Identity, hosts []string, life time.Duration) error {
+func Issue(dir string, h Identity, hosts []string, validity time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {
 		return fmt.Errorf("read the authority in %s: %w", dir, err)
 	}
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{orgUnitPrefix + string(h.Kind)}}, NotAfter: time.Now().Add(life),
+		Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{orgUnitPrefix + string(h.Kind)}}, NotAfter: time.Now().Add(validity),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	if end := authority.Leaf.NotAfter; time.Now().After(end) {
@@ -150,7 +150,7 @@ func CreateMissing(world *topology.Topology) (made []string, err error) {
 	}
 	unless(AuthorityFile(dir), func() error { return MakeAuthority(dir) })
 	for h, hosts := range ServerHosts(world) {
-		unless(CertificateFile(dir, h), func() error { return Issue(dir, h, hosts, CertificateLife) })
+		unless(CertificateFile(dir, h), func() error { return Issue(dir, h, hosts, CertificateValidity) })
 	}
 	for _, role := range Roles() {
 		unless(TokenFile(dir, role), func() error { return writeAtomically(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })

@@ -37,8 +37,8 @@ type CertStatus struct {
 
 func newCertStatus(path []*x509.Certificate, revoked bool) CertStatus {
 	leaf, limit := path[0], firstToExpire(path)
-	life := max(leaf.NotAfter.Sub(leaf.NotBefore), limit.NotAfter.Sub(limit.NotBefore))
-	return CertStatus{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, life/3)), revoked}
+	validity := max(leaf.NotAfter.Sub(leaf.NotBefore), limit.NotAfter.Sub(limit.NotBefore))
+	return CertStatus{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, validity/3)), revoked}
 }
 
 // CheckHost returns an error if the certificate is not valid for host.

@@ -73,6 +73,6 @@ func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.R
 }
 
 func (r Rows) needsDeletion(ref region.Ref) bool {
-	life := r.Life(ref)
-	return life.Empty() || life.Expires() != "" || r.Read([]region.Ref{ref}, 1<<30, nil).Items[0].Exists
+	lifecycle := r.Lifecycle(ref)
+	return lifecycle.Empty() || lifecycle.Expires() != "" || r.Read([]region.Ref{ref}, 1<<30, nil).Items[0].Exists
 }

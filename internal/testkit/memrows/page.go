@@ -70,8 +70,8 @@ func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page 
 }
 
 func (r Rows) item(ref region.Ref) (item region.Item, size int) {
-	life := r.Life(ref)
-	item.Ref, item.Expires = ref, life.Expires()
+	lifecycle := r.Lifecycle(ref)
+	item.Ref, item.Expires = ref, lifecycle.Expires()
 	for _, row := range r.ForKey(ref.Class, ref.Key) {
 		if row.Part != "" {
 			continue

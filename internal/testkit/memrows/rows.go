@@ -54,7 +54,7 @@ type (
 
 // Fill loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
 func (r Rows) Fill(rows *state.Rows) {
-	r.fillLives(rows)
+	r.fillLifecycles(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).fill(rows, func(key, name string) state.Row {
 			row := r[ID{Class: c, Key: key, Name: name}]
@@ -73,7 +73,7 @@ func Changes(rows *state.Rows) (changes []Change) {
 			changes = append(changes, Change{ID{Class: c, Key: key, Name: name}, e})
 		})
 	}
-	return append(changes, lifeChanges(rows)...)
+	return append(changes, lifecycleChanges(rows)...)
 }
 
 // Apply applies c, and deletes the row if nothing is left of it.

@@ -13,7 +13,7 @@ import (
 // stall meanwhile, and must still collect the garbage that does not depend on it. After it returns, all expired records
 // must be deleted.
 func LongOutage(seed uint64) []Step {
-	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
+	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
 	g.startRegions(withPins)
@@ -39,7 +39,7 @@ func LongOutage(seed uint64) []Step {
 }
 
 // startRegions starts all regions. The words in more are appended to the description of topology.yaml.
-func (g *living) startRegions(more ...string) {
+func (g *deletionGenerator) startRegions(more ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {
 		g.add("configure %s %s %s 6 %s %s", name, all, all, longPeerAge, strings.Join(more, " "))
@@ -48,7 +48,7 @@ func (g *living) startRegions(more ...string) {
 }
 
 // interrupt may restart or stall the regions, or their databases, and waits until they serve again.
-func (g *living) interrupt() {
+func (g *deletionGenerator) interrupt() {
 	how := g.IntN(5)
 	for _, name := range g.regions {
 		switch how {
@@ -66,7 +66,7 @@ func (g *living) interrupt() {
 }
 
 // createGarbage creates deleted records, expired records and idempotency keys, under both replicated and pinned keys.
-func (g *living) createGarbage() {
+func (g *deletionGenerator) createGarbage() {
 	at := g.randomRegion()
 	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {
 		g.widen(at)
@@ -84,7 +84,7 @@ func (g *living) createGarbage() {
 // SingleRegion returns a schedule for a world of one region, which accepts writes during an erasure and is restored
 // from backups.
 func SingleRegion(seed uint64) []Step {
-	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
+	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
 	g.startRegions()
 	g.key = "m"
 	g.tell("person")

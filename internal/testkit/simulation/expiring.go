@@ -8,7 +8,7 @@ import (
 
 // raceWithExpiry adds writes and deletions within a round trip of a record's expiry. Some writes repeat that expiry,
 // and some set another.
-func (g *living) raceWithExpiry() {
+func (g *deletionGenerator) raceWithExpiry() {
 	end := g.now + 2*time.Second
 	same := fmt.Sprint("until=", end)
 	g.write(g.randomRegion(), same)
@@ -36,7 +36,7 @@ func (g *living) raceWithExpiry() {
 }
 
 // rateLimit uses the records as a rate limiter does: each write sets the expiry to the end of the current time window.
-func (g *living) rateLimit() {
+func (g *deletionGenerator) rateLimit() {
 	length := time.Duration(1+g.IntN(2)) * time.Second
 	g.removal = ""
 	for range 3 + g.IntN(3) {
@@ -61,7 +61,7 @@ func (g *living) rateLimit() {
 }
 
 // raceWithExpiringDeletion makes a write race with the deletion of records that have an expiry.
-func (g *living) raceWithExpiringDeletion() {
+func (g *deletionGenerator) raceWithExpiringDeletion() {
 	end := g.now + 3*time.Second
 	g.write(g.randomRegion(), fmt.Sprint("until=", end))
 	g.now += 500 * time.Millisecond
@@ -73,7 +73,7 @@ func (g *living) raceWithExpiringDeletion() {
 }
 
 // widen gives the records more rows than one transaction drops.
-func (g *living) widen(at string) {
+func (g *deletionGenerator) widen(at string) {
 	fields := make([]string, 2*maxDropped+g.IntN(4*maxDropped))
 	for i := range fields {
 		fields[i] = fmt.Sprint("w", i)

@@ -144,7 +144,7 @@ func (w *pair) collectFields(p, other *party) {
 }
 
 // purgeTombstones purges some tags of deleted sets, and the tombstones that both regions have.
-func (w *pair) forgetLives(p, other *party) {
+func (w *pair) purgeTombstones(p, other *party) {
 	ctx, rows, sets := context.Background(), state.NewRows(), []string{"B", "a", "a b", "é"}
 	page, err := p.store.RecordTombstones(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
 	slices.SortFunc(page, func(a, b store.LifecyclePart) int {

@@ -57,7 +57,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 		{"join", w.join, 3},
 		{"collect fields", w.collectFields, 3},
 		{"collect texts", w.collectTexts, 3},
-		{"purge tombstones", w.forgetLives, 4},
+		{"purge tombstones", w.purgeTombstones, 4},
 		{"trim", w.trim, 3},
 		{"erase", w.erase, 5},
 		{"keep", w.keep, 3},

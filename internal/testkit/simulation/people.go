@@ -215,7 +215,7 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 // hasFutureTombstone reports whether a tombstone of p was stamped by a clock that was far ahead. Such a tombstone is
 // kept until that time.
 func (w *World) hasFutureTombstone(rows memrows.Rows, p *person) bool {
-	return slices.ContainsFunc(rows.Parts(), func(part state.Row) bool {
+	return slices.ContainsFunc(rows.LifecycleRows(), func(part state.Row) bool {
 		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
 	})
 }

@@ -76,7 +76,7 @@ func (w *World) checkPins(name string, t *tables) {
 
 // writeWithStalePins gives the named region a topology.yaml without pins for a while, and sends it a write to a key
 // that is pinned to home.
-func (g *living) writeWithStalePins(name, home string) {
+func (g *deletionGenerator) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
 	g.add("%s %s", g.pick("partition", "heal"), name)
 	g.add("%s %s %s %s 6 %s", g.pick("configure", "change"), name, all, all, longPeerAge)

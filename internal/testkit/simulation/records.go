@@ -6,10 +6,10 @@ import (
 )
 
 // randomRegion returns a random region.
-func (g *living) randomRegion() string { return g.pick(g.regions...) }
+func (g *deletionGenerator) randomRegion() string { return g.pick(g.regions...) }
 
 // mixedRequests adds a few deletions, writes and reads of the current records in random regions.
-func (g *living) mixedRequests() {
+func (g *deletionGenerator) mixedRequests() {
 	for range 2 + g.IntN(3) {
 		switch at := g.randomRegion(); g.IntN(7) {
 		case 0, 1, 2:
@@ -24,7 +24,7 @@ func (g *living) mixedRequests() {
 }
 
 // deleteRecords deletes the current records at region at, and in half of the cases writes them again.
-func (g *living) deleteRecords(at string) {
+func (g *deletionGenerator) deleteRecords(at string) {
 	for _, class := range g.classes {
 		g.addRequest(at, class, fmt.Sprintf("delete %s %s", class, g.key))
 	}
@@ -34,14 +34,14 @@ func (g *living) deleteRecords(at string) {
 }
 
 // readRecords reads the current records at region at.
-func (g *living) readRecords(at string) {
+func (g *deletionGenerator) readRecords(at string) {
 	for _, class := range g.classes {
 		g.addRequest(at, class, fmt.Sprintf("read %s %s", class, g.key))
 	}
 }
 
 // write writes the current records at region at. It appends options to each request.
-func (g *living) write(at, options string) {
+func (g *deletionGenerator) write(at, options string) {
 	for _, class := range g.classes {
 		g.nextID++
 		g.addRequest(at, class, g.randomWrite(class)+" "+options)
@@ -50,7 +50,7 @@ func (g *living) write(at, options string) {
 
 // addRequest adds a request from the client dedicated to region at and class. Consecutive requests may be close enough
 // to share a log entry.
-func (g *living) addRequest(at, class, words string) {
+func (g *deletionGenerator) addRequest(at, class, words string) {
 	g.add("ask %s-%s %s %s", at, class, at, words)
 	g.now += time.Duration(g.IntN(3)) * time.Millisecond
 }

@@ -140,7 +140,7 @@ func (g *generator) randomRequest() string {
 }
 
 // randomWrite returns the schedule text of a random write to the current record of class.
-func (g *living) randomWrite(class string) string {
+func (g *deletionGenerator) randomWrite(class string) string {
 	switch class {
 	case "counter":
 		return fmt.Sprintf("%s %s %d", g.pick("incr", "incr", "incr", "decr"), g.key, 1+g.IntN(99))

@@ -45,7 +45,7 @@ func (w *World) checkNoTombstones(before time.Time) error {
 		if t == nil {
 			continue
 		}
-		parts := t.rows.Parts()
+		parts := t.rows.LifecycleRows()
 		for _, part := range parts {
 			ahead := func(p state.Row) bool {
 				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.Part, p.Register).Stamp > crdt.StampAt(before)

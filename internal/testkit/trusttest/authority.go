@@ -25,12 +25,12 @@ type Issued struct {
 }
 
 // Issue signs a certificate for holder h and 127.0.0.1. If h has no Kind, the result is a CA certificate.
-func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, life time.Duration) Issued {
+func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration) Issued {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{"pangea-" + string(h.Kind)}},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life), IsCA: h.Kind == "", BasicConstraintsValid: true,
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(validity), IsCA: h.Kind == "", BasicConstraintsValid: true,
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 	}
 	if by.Leaf == nil {
@@ -64,7 +64,7 @@ func Write(t testing.TB, file, content string) string {
 // AddRoot adds a new root CA to the trusted authorities in dir. It returns the CA and a function that removes it.
 func AddRoot(t testing.TB, dir string) (root Issued, remove func()) {
 	t.Helper()
-	root, file := Issued{}.Issue(t, trust.Identity{Name: "root"}, 1<<60, trust.AuthorityLife), trust.AuthorityFile(dir)
+	root, file := Issued{}.Issue(t, trust.Identity{Name: "root"}, 1<<60, trust.AuthorityValidity), trust.AuthorityFile(dir)
 	former := Write(t, file, string(read(t, file))+root.Chain)
 	return root, func() { Write(t, file, former) }
 }

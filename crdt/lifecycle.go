@@ -88,10 +88,10 @@ func (d Deletion) Saw(write Meta) bool { return write.SeenBy(d.Origin, d.Deps) }
 // the writes that had seen this deletion. The slice has several elements only if they are equivalent expiry deletions,
 // sorted by stamp and origin. It is empty if the record was never deleted, or if the tombstone was collected because no
 // concurrent write can still arrive.
-type Life []Deletion
+type Lifecycle []Deletion
 
 // Stamp returns the stamp of the latest deletion, or 0 if there is none.
-func (l Life) Stamp() Stamp {
+func (l Lifecycle) Stamp() Stamp {
 	if len(l) == 0 {
 		return 0
 	}
@@ -99,7 +99,7 @@ func (l Life) Stamp() Stamp {
 }
 
 // Latest returns the deletion of l that has the latest Start. It returns the zero Deletion if there is none.
-func (l Life) Latest() (latest Deletion) {
+func (l Lifecycle) Latest() (latest Deletion) {
 	for i, d := range l {
 		if i == 0 || d.Start() > latest.Start() {
 			latest = d
@@ -109,11 +109,11 @@ func (l Life) Latest() (latest Deletion) {
 }
 
 // Start returns the stamp at which the current generation starts. Every later generation starts at a higher stamp.
-func (l Life) Start() Stamp { return l.Latest().Start() }
+func (l Lifecycle) Start() Stamp { return l.Latest().Start() }
 
 // Compare orders generations by the rank of the deletions that began them. It returns 0 if l and m are the same
 // generation.
-func (l Life) Compare(m Life) int {
+func (l Lifecycle) Compare(m Lifecycle) int {
 	if len(l) == 0 || len(m) == 0 {
 		return cmp.Compare(len(l), len(m))
 	}
@@ -122,7 +122,7 @@ func (l Life) Compare(m Life) int {
 
 // Join returns the later of the two generations, or the union of their deletions if they are the same. It modifies
 // neither l nor m.
-func (l Life) Join(m Life) Life {
+func (l Lifecycle) Join(m Lifecycle) Lifecycle {
 	switch order := l.Compare(m); {
 	case order > 0:
 		return l
@@ -136,7 +136,7 @@ func (l Life) Join(m Life) Life {
 
 // Admits reports whether write belongs to the current generation. deps is the version vector that the writing region
 // had applied.
-func (l Life) Admits(write Meta, deps Vector) bool {
+func (l Lifecycle) Admits(write Meta, deps Vector) bool {
 	return len(l) == 0 || l.Spares(write) || slices.ContainsFunc(l, func(d Deletion) bool { return d.SeenBy(write.Origin, deps) })
 }
 
@@ -144,14 +144,14 @@ func (l Life) Admits(write Meta, deps Vector) bool {
 // stamp and comes from an unsynced epoch. The writing region may have been restored from a backup older than the
 // deletion. Regions that have collected the tombstone cannot reject such a write, so all regions must accept it in
 // order to converge.
-func (l Life) Spares(write Meta) bool { return write.Origin.Unmet() && write.Stamp > l.Stamp() }
+func (l Lifecycle) Spares(write Meta) bool { return write.Origin.Unmet() && write.Stamp > l.Stamp() }
 
 // Saw reports whether write causally precedes any of the deletions in l.
-func (l Life) Saw(write Meta) bool {
+func (l Lifecycle) Saw(write Meta) bool {
 	return slices.ContainsFunc(l, func(d Deletion) bool { return d.Saw(write) })
 }
 
 // CoveredBy reports whether v covers the record's latest deletion. It returns true if there is no deletion.
-func (l Life) BegunIn(v Vector) bool {
+func (l Lifecycle) CoveredBy(v Vector) bool {
 	return len(l) == 0 || slices.ContainsFunc(l, func(d Deletion) bool { return v[d.Origin] >= d.Seq })
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // deleteRoutes returns a DELETE route for each deletable class.
-func lifeRoutes() (routes []route) {
+func deleteRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		if class.Deletable() {
 			routes = append(routes, route{"DELETE", "/" + class.String() + "/{key}", kindWrite, func(c *call) error { return c.deleteRecord(class) }})
@@ -54,7 +54,7 @@ func parseDeleteOp(op []byte) region.Class {
 }
 
 // parseLifecycleHeaders parses X-Expires and If-Match. It rejects other conditional headers, which are not supported.
-func (c *call) parseLife() (err error) {
+func (c *call) parseLifecycleHeaders() (err error) {
 	head := &c.req.Request.Header
 	for name, value := range head.All() {
 		switch {
@@ -77,7 +77,7 @@ func (c *call) parseLife() (err error) {
 
 // parseLineLifecycle sets the expiry and the If-Match condition of w from a batch line's members. The batch's headers
 // supply the defaults.
-func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
+func (c *call) parseLineLifecycle(w *region.Write, expires, match []byte) (err error) {
 	if !w.Class().Deletable() {
 		if isSet(expires) || isSet(match) {
 			return problemMalformed.withDetail(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)

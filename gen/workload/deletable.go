@@ -64,7 +64,7 @@ func (w *Workload) addDeletionOrExpiry(f keyFamily, rank uint64, op *Op) {
 	}
 	n := w.rand.IntN(20)
 	if n == 0 || n < 4 && f != expiring {
-		*op = Op{Index: op.Index, Class: op.Class, Key: op.Key, Kind: Delete, Mortal: true, Request: request.Delete(op.Class.String(), op.Key)}
+		*op = Op{Index: op.Index, Class: op.Class, Key: op.Key, Kind: Delete, Deletable: true, Request: request.Delete(op.Class.String(), op.Key)}
 		return
 	}
 	if w.cfg.MaxPrefsFields > 0 && op.Class == Prefs && rank == 1 && n >= 17 {

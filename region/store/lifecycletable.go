@@ -9,7 +9,7 @@ import (
 // createLifecycleTable creates the table "life", which stores tombstones and expiries, and adds the deletion columns of
 // crdt.Share to the counter table. The columns p and n then hold what deletions have left of a share. The schema
 // version is unchanged; the first deletion raises it.
-const lifeTable = `do $$ begin if to_regclass('life') is null then
+const createLifecycleTable = `do $$ begin if to_regclass('life') is null then
 create table life (
 	class   text collate "C" not null,
 	key     text collate "C" not null,

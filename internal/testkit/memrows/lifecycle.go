@@ -13,17 +13,17 @@ import (
 )
 
 // Lifecycle returns the deletion and expiry state of the record ref.
-func (r Rows) Life(ref region.Ref) (life state.Life) {
+func (r Rows) Lifecycle(ref region.Ref) (lifecycle state.Lifecycle) {
 	for id, row := range r {
 		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
-			life.AddPart(id.Part, row.Register)
+			lifecycle.AddPart(id.Part, row.Register)
 		}
 	}
-	return life
+	return lifecycle
 }
 
 // LifecycleRows returns the tombstone and expiry rows of all records, sorted by record.
-func (r Rows) Parts() (parts []state.Row) {
+func (r Rows) LifecycleRows() (parts []state.Row) {
 	for id, row := range r {
 		if id.Part != "" {
 			parts = append(parts, row)
@@ -41,20 +41,20 @@ func (r Rows) visible(row state.Row) (state.Row, bool) {
 	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
 		return row, !strings.HasPrefix(row.Part, state.HiddenPart)
 	}
-	life := r.Life(region.Ref{Class: row.Class, Key: row.Key})
+	lifecycle := r.Lifecycle(region.Ref{Class: row.Class, Key: row.Key})
 	switch row.Class {
 	case region.Tags:
-		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), life.Hides)
+		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), lifecycle.Hides)
 		return row, len(row.Dots) > 0
 	case region.Text:
-		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return hidesRun(&life, run) })
+		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return hidesRun(&lifecycle, run) })
 		return row, len(row.Runs) > 0
 	}
-	return row, !life.HidesField(row.Register)
+	return row, !lifecycle.HidesField(row.Register)
 }
 
-func hidesRun(life *state.Life, run text.Run) bool {
-	return run.N > 0 && life.Hides(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
+func hidesRun(lifecycle *state.Lifecycle, run text.Run) bool {
+	return run.N > 0 && lifecycle.Hides(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
 }
 
 func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
@@ -94,7 +94,7 @@ func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, er
 func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
 	for _, key := range keys {
 		ref := region.Ref{Class: region.Prefs, Key: key}
-		for name := range r.Life(ref).Shadows {
+		for name := range r.Lifecycle(ref).Shadows {
 			fields = append(fields, state.Member{Key: key, Name: name})
 		}
 		for _, name := range r.Members(ref) {
@@ -109,7 +109,7 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 
 // fillLifecycles loads the lifecycles in a transaction's read set, and adds the members that can only be found by
 // listing a record.
-func (r Rows) fillLives(rows *state.Rows) {
+func (r Rows) fillLifecycles(rows *state.Rows) {
 	_ = rows.ResolveMembers(r) // List returns only errors of r, which never fails
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
@@ -118,16 +118,16 @@ func (r Rows) fillLives(rows *state.Rows) {
 			}
 		}
 	}
-	for class, cells := range rows.Lives {
+	for class, cells := range rows.Lifecycles {
 		for key, cell := range cells {
-			cell.Old = r.Life(region.Ref{Class: class, Key: key})
+			cell.Old = r.Lifecycle(region.Ref{Class: class, Key: key})
 			cell.New = cell.Old.Clone()
 		}
 	}
 }
 
-func lifeChanges(rows *state.Rows) (changes []Change) {
-	for class, cells := range rows.Lives {
+func lifecycleChanges(rows *state.Rows) (changes []Change) {
+	for class, cells := range rows.Lifecycles {
 		for key, cell := range cells {
 			for part, now := range state.ChangedParts(&cell.Old, &cell.New) {
 				changes = append(changes, Change{ID{Class: class, Key: key, Part: part}, func(r *state.Row) bool {

@@ -21,13 +21,13 @@ import (
 
 // I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, collect tombstones, join each other's
 // snapshots and are restored. In the end nothing is left of deleted records.
-func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
+func TestLifecycles_ConvergeAndLeaveNothing(t *testing.T) {
 	seeds := []uint64{15443} // A snapshot is joined with a tombstone that is older than one which the donor has collected.
 	for seed := range histories(150) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
-		w := newLivesWorld(t, seed)
+		w := newLifecycleWorld(t, seed)
 		for _, k := range w.keepers {
 			if seed%4 == 0 { // the regions learn one after the other that all are upgraded
 				k.format = format.Stock
@@ -69,7 +69,7 @@ type keeper struct {
 	stable  crdt.Vector
 }
 
-type livesWorld struct {
+type lifecycleWorld struct {
 	*rand.Rand
 	t       *testing.T
 	now     time.Time
@@ -82,8 +82,8 @@ type livesWorld struct {
 	reclaim func(*keeper, ...region.Write)
 }
 
-func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
-	w := &livesWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
+func newLifecycleWorld(t *testing.T, seed uint64) *lifecycleWorld {
+	w := &lifecycleWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
 	w.class = []region.Class{region.Profile, region.Prefs, region.Counter, region.Tags, region.Text}[seed%5]
 	w.reclaim, w.applied = w.do, w.check
 	w.tell("seed %d, %s", seed, w.class)
@@ -96,7 +96,7 @@ func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 	return w
 }
 
-func (w *livesWorld) tell(format string, args ...any) {
+func (w *lifecycleWorld) tell(format string, args ...any) {
 	now := w.now
 	for i, arg := range args {
 		if v, ok := arg.(crdt.Vector); ok {
@@ -106,7 +106,7 @@ func (w *livesWorld) tell(format string, args ...any) {
 	w.story = append(w.story, func() string { return now.UTC().Format("04:05.000 ") + fmt.Sprintf(format, args...) })
 }
 
-func (w *livesWorld) fail(format string, args ...any) {
+func (w *lifecycleWorld) fail(format string, args ...any) {
 	var story strings.Builder
 	for _, line := range w.story {
 		story.WriteString(line() + "\n")
@@ -131,7 +131,7 @@ func (k *keeper) commit(rows *state.Rows, account *state.LedgerDelta) {
 	}
 }
 
-func (w *livesWorld) draw(k *keeper) region.Write {
+func (w *lifecycleWorld) draw(k *keeper) region.Write {
 	write := region.Write{Key: "k", Value: fmt.Sprint(len(w.story)), Member: fmt.Sprint(w.IntN(2)), By: int64(w.IntN(5) - 1), MustExist: w.IntN(8) == 0}
 	write.Fields = []region.Field{{Name: write.Member, Value: write.Value}, {Name: "x", Null: w.IntN(2) == 0}}[:1+w.IntN(2)]
 	write.Op = map[region.Class]region.Op{
@@ -139,7 +139,7 @@ func (w *livesWorld) draw(k *keeper) region.Write {
 		region.Tags: []region.Op{region.AddTag, region.AddTag, region.RemoveTag}[w.IntN(3)], region.Text: region.SpliceText,
 	}[w.class]
 	write.By, write.Text.Remove = max(write.By, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
-	life := k.rows.Life(region.Ref{Class: w.class, Key: "k"})
+	lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"})
 	switch n := w.IntN(12); {
 	case n < 3:
 		write.Op, write.RecordClass = region.DeleteRecord, w.class
@@ -147,13 +147,13 @@ func (w *livesWorld) draw(k *keeper) region.Write {
 		write.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.IntN(8)-1) * time.Second))
 	case n == 5:
 		write.Expires = region.Never
-	case n == 6 && life.Expires().Passed(w.now) && k.meets == nil:
-		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: life.Expiry.Value, Seen: k.applied.Clone()}
+	case n == 6 && lifecycle.Expires().Passed(w.now) && k.meets == nil:
+		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: k.applied.Clone()}
 	}
 	return write
 }
 
-func (w *livesWorld) write(k *keeper) {
+func (w *lifecycleWorld) write(k *keeper) {
 	if k.meets != nil && k.applied.Covers(k.meets) {
 		k.meets, k.origin.Epoch = nil, k.origin.Epoch+1
 	}
@@ -163,7 +163,7 @@ func (w *livesWorld) write(k *keeper) {
 }
 
 // do commits a group as the writer does.
-func (w *livesWorld) do(k *keeper, writes ...region.Write) {
+func (w *lifecycleWorld) do(k *keeper, writes ...region.Write) {
 	rows := k.newRows()
 	for i := range writes {
 		rows.Want(&writes[i])
@@ -196,7 +196,7 @@ func (w *livesWorld) do(k *keeper, writes ...region.Write) {
 	w.tell("%s writes %d at %s: %+v", k.origin, sent.Seq, deps, sent.Events)
 }
 
-func (w *livesWorld) heads() crdt.Vector {
+func (w *lifecycleWorld) heads() crdt.Vector {
 	v := crdt.Vector{}
 	for log, entries := range w.logs {
 		v[log] = uint64(len(entries))
@@ -205,7 +205,7 @@ func (w *livesWorld) heads() crdt.Vector {
 }
 
 // receive applies one entry, if there is one whose dependencies are applied.
-func (w *livesWorld) receive(k *keeper) {
+func (w *lifecycleWorld) receive(k *keeper) {
 	logs := w.heads().Origins()
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
@@ -222,7 +222,7 @@ func (w *livesWorld) receive(k *keeper) {
 	}
 }
 
-func (w *livesWorld) catchUp(k *keeper) {
+func (w *lifecycleWorld) catchUp(k *keeper) {
 	for !k.applied.Covers(w.heads()) {
 		w.receive(k)
 		w.applied(k)
@@ -230,7 +230,7 @@ func (w *livesWorld) catchUp(k *keeper) {
 }
 
 // collectStable collects what is stable, as package position finds that out: all had applied it, and what they had written by then is here.
-func (w *livesWorld) forget(k *keeper) {
+func (w *lifecycleWorld) forget(k *keeper) {
 	if k.claim.applied == nil {
 		k.claim.applied, k.claim.heads = w.heads(), w.heads()
 		for _, other := range w.keepers {
@@ -242,7 +242,7 @@ func (w *livesWorld) forget(k *keeper) {
 	if k.meets == nil && k.applied.Covers(k.claim.heads) {
 		w.tell("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
-		if life := k.rows.Life(region.Ref{Class: w.class, Key: "k"}); life.Emptied.Seq > 0 && k.stable[life.Emptied.Origin] >= life.Emptied.Seq {
+		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
 			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
 		}
 		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
@@ -264,7 +264,7 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	c := state.NewCycle(k.origin.Region, rows)
 	k.floor = max(k.floor, c.Forget(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Life(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.ForgetField(x, cell.New.Meta) {
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.ForgetField(x, cell.New.Meta) {
 		k.floor = max(k.floor, cell.Old.Stamp)
 	}
 	for _, doc := range rows.Text {
@@ -274,9 +274,9 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 }
 
 // sweep drops all hidden rows of the record.
-func (w *livesWorld) sweep(k *keeper) {
+func (w *lifecycleWorld) sweep(k *keeper) {
 	ref := region.Ref{Class: w.class, Key: "k"}
-	if len(k.rows.Life(ref).HiddenUpTo) == 0 {
+	if len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 {
 		return
 	}
 	w.tell("%s drops hidden rows", k.origin)
@@ -293,7 +293,7 @@ func (k *keeper) side() state.JoinInput {
 	return state.JoinInput{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
 }
 
-func (w *livesWorld) join(k *keeper) {
+func (w *lifecycleWorld) join(k *keeper) {
 	donor := w.keepers[w.IntN(3)]
 	w.tell("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
 	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
@@ -307,14 +307,14 @@ func (w *livesWorld) join(k *keeper) {
 	k.floor, k.open = max(k.floor, donor.floor), k.rows.Live()
 }
 
-func (w *livesWorld) backUp(k *keeper) {
+func (w *lifecycleWorld) backUp(k *keeper) {
 	if k.backup == nil {
 		k.backup = &keeper{rows: maps.Clone(k.rows), applied: k.applied.Clone(), floor: k.floor, deletes: k.deletes, open: maps.Clone(k.open)}
 	}
 }
 
 // restore puts a backup in place, unless a region that was restored has not caught up. Others have what the backup lacks.
-func (w *livesWorld) restore(k *keeper) {
+func (w *lifecycleWorld) restore(k *keeper) {
 	if k.backup == nil || slices.ContainsFunc(w.keepers, func(k *keeper) bool { return k.meets != nil }) {
 		return
 	}
@@ -326,7 +326,7 @@ func (w *livesWorld) restore(k *keeper) {
 	w.tell("%s is restored to %s", k.origin, k.applied)
 }
 
-func (w *livesWorld) check(k *keeper) {
+func (w *lifecycleWorld) check(k *keeper) {
 	at, is := k.applied.Canonical(), k.rows.Comparable()
 	if was, known := w.shown[at]; known && !slices.Equal(was, is) {
 		w.fail("at %s a region had\n%q, and %s has\n%q\n%+v", at, was, k.origin, is, k.rows.Sorted())
@@ -341,7 +341,7 @@ func (w *livesWorld) check(k *keeper) {
 }
 
 // deleteAll deletes the record when all is applied.
-func (w *livesWorld) deleteAll() {
+func (w *lifecycleWorld) deleteAll() {
 	w.now = w.now.Add(time.Minute)
 	for round := range 7 {
 		for _, k := range w.keepers {
@@ -351,8 +351,8 @@ func (w *livesWorld) deleteAll() {
 				w.forget(k)
 			}
 		}
-		if life := w.keepers[0].rows.Life(region.Ref{Class: w.class, Key: "k"}); round == 1 && life.Expires() != "" {
-			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: life.Expiry.Value, Seen: w.heads()})
+		if lifecycle := w.keepers[0].rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); round == 1 && lifecycle.Expires() != "" {
+			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: w.heads()})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 		if round == 0 {

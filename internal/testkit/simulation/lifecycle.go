@@ -53,7 +53,7 @@ func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.
 	if err != nil {
 		return nil, err
 	}
-	for _, row := range t.rows.Parts() {
+	for _, row := range t.rows.LifecycleRows() {
 		if memrows.IsEnd(row) == ends {
 			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
 		}

@@ -12,7 +12,7 @@ import (
 
 // deletableRecord is a record that is deleted or given an expiry during the history. Its slices hold the operations
 // that may have taken effect, ordered by start time.
-type mortal struct {
+type deletableRecord struct {
 	rules          rules
 	skew           int64        // State.Skew in nanoseconds
 	writes         []*operation // all writes except deletions
@@ -40,11 +40,11 @@ type deletionScenario func(*operation) writeStatus
 // deletesOrExpires reports whether r deletes its record or sets an expiry.
 func deletesOrExpires(r history.Record) bool { return r.Kind == workload.Delete || r.Expires != "" }
 
-func newMortals(ops []*operation, skew time.Duration) map[cellID]*mortal {
-	all := map[cellID]*mortal{}
+func newDeletableRecords(ops []*operation, skew time.Duration) map[cellID]*deletableRecord {
+	all := map[cellID]*deletableRecord{}
 	for _, o := range ops {
 		if o.mayHaveWritten() && deletesOrExpires(*o.Record) && all[o.recordID()] == nil {
-			all[o.recordID()] = &mortal{rules: rulesOf(o.Class), skew: int64(skew)}
+			all[o.recordID()] = &deletableRecord{rules: rulesOf(o.Class), skew: int64(skew)}
 		}
 	}
 	for _, o := range ops {
@@ -54,7 +54,7 @@ func newMortals(ops []*operation, skew time.Duration) map[cellID]*mortal {
 	}
 	for _, m := range all {
 		m.memoize()
-		if !m.rules.lives && len(m.expirySetters) > 0 {
+		if !m.rules.deletionWins && len(m.expirySetters) > 0 {
 			m.recreations = slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool { return !m.recreates(w) })
 			m.recreatedEarly = m.earlyRecreations()
 		}
@@ -62,7 +62,7 @@ func newMortals(ops []*operation, skew time.Duration) map[cellID]*mortal {
 	return all
 }
 
-func (m *mortal) add(o *operation) {
+func (m *deletableRecord) add(o *operation) {
 	if o.Kind == workload.Delete || o.Kind == workload.Remove {
 		m.removals = append(m.removals, o)
 	}
@@ -77,7 +77,7 @@ func (m *mortal) add(o *operation) {
 }
 
 // check returns nil if a single deletion scenario explains everything that response a shows of the record.
-func (m *mortal) check(members []*cell, a *responseBody, s observation) (first *mismatch) {
+func (m *deletableRecord) check(members []*cell, a *responseBody, s observation) (first *mismatch) {
 	for _, f := range m.scenarios(s) {
 		wrong := m.checkScenario(f, members, a, s)
 		if wrong == nil {
@@ -92,24 +92,24 @@ func (m *mortal) check(members []*cell, a *responseBody, s observation) (first *
 	return first
 }
 
-func (m *mortal) checkScenario(f deletionScenario, members []*cell, a *responseBody, s observation) *mismatch {
+func (m *deletableRecord) checkScenario(f deletionScenario, members []*cell, a *responseBody, s observation) *mismatch {
 	left, written := make([]*cell, len(members)), false
 	for i, c := range members {
 		left[i] = c.afterDeletions(f)
 		written = written || len(left[i].writes) > 0
 	}
 	wrong := checkCells(m.rules, left, a, s)
-	if wrong == nil && m.rules.lives && !written && len(a.Value) > 0 {
+	if wrong == nil && m.rules.deletionWins && !written && len(a.Value) > 0 {
 		return &mismatch{text: fmt.Sprintf("shows %s, and nobody wrote it", a.Value)}
 	}
 	return cmp.Or(wrong, m.checkExpiry(f, a, s))
 }
 
 // scenarios returns the deletion scenarios that are consistent with observation s. There is at least one.
-func (m *mortal) scenarios(s observation) []deletionScenario {
+func (m *deletableRecord) scenarios(s observation) []deletionScenario {
 	var fates []deletionScenario
-	if m.rules.lives {
-		fates = m.lives(s)
+	if m.rules.deletionWins {
+		fates = m.generationScenarios(s)
 	} else {
 		fates = []deletionScenario{m.observedRemoveScenario(s)}
 	}
@@ -122,7 +122,7 @@ func (m *mortal) scenarios(s observation) []deletionScenario {
 
 // latestDeletions returns the deletions that may be the latest in observation s. It omits a deletion if s must include
 // a causally later one.
-func (m *mortal) latestDeletions(s observation) (some []*operation) {
+func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 	var sure []*operation
 	overtaken := func(d *operation) bool {
 		return slices.ContainsFunc(sure, func(later *operation) bool { return later.happenedAfter(d) })
@@ -140,7 +140,7 @@ func (m *mortal) latestDeletions(s observation) (some []*operation) {
 
 // observedRemoveScenario returns the scenario for a counter or a set, where a deletion removes exactly the writes that
 // its region had applied.
-func (m *mortal) observedRemoveScenario(s observation) deletionScenario {
+func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario {
 	sure := slices.DeleteFunc(m.latestDeletions(s), func(d *operation) bool { return !s.mustInclude(d) })
 	ends := m.ends(s)
 	return func(w *operation) writeStatus {
@@ -161,14 +161,14 @@ func (m *mortal) observedRemoveScenario(s observation) deletionScenario {
 }
 
 // maxExtraEvents returns how many events the record can have produced beyond one per write, given the number of logs.
-func (m *mortal) maxExtraEvents(logs int64) (n int64) {
+func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
 	// Count each expiry; a deletion and a cleared expiry for each log, and for each write that finds the record
 	// expired; and the expiries that removals leave behind.
 	if len(m.expirySetters) > 0 {
 		n = int64(len(m.expirySetters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.removals))
 	}
 	for _, w := range m.writes {
-		if m.rules.lives && (w.outcomeUnknown() || unmet(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
+		if m.rules.deletionWins && (w.outcomeUnknown() || unmet(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
 			n += int64(len(m.deletions) + len(m.expirySetters))
 		}
 	}
@@ -178,7 +178,7 @@ func (m *mortal) maxExtraEvents(logs int64) (n int64) {
 // checkConditions checks that a write with If-Match was acknowledged only if its record may have existed.
 func (j *checker) checkConditions() {
 	for _, o := range j.ops {
-		m := j.cells.mortals[o.recordID()]
+		m := j.cells.deletable[o.recordID()]
 		if m == nil || !o.IfMatch || !o.isLogged() || o.mayShowLater() {
 			continue
 		}
@@ -192,6 +192,6 @@ func (j *checker) checkConditions() {
 }
 
 // mayExistFor reports whether, in scenario f, a write that o may have observed can have survived.
-func (m *mortal) mayExistFor(f deletionScenario, o *operation) bool {
+func (m *deletableRecord) mayExistFor(f deletionScenario, o *operation) bool {
 	return slices.ContainsFunc(m.writes, func(w *operation) bool { return w != o && o.mayHaveObserved(w) && f(w) != writeDeleted })
 }

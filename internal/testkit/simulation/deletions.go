@@ -11,7 +11,7 @@ import (
 )
 
 // deletionGenerator builds schedules in which records are deleted, are written again, and expire.
-type living struct {
+type deletionGenerator struct {
 	*generator
 	key         string   // the key of the records in the current scenario
 	classes     []string // the classes that have a record under key
@@ -21,8 +21,8 @@ type living struct {
 
 // Deletions returns a schedule in which deletions and expiries race with writes and with each other, and some regions
 // miss them.
-func Lives(seed uint64) []Step {
-	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, removal: "remove"}
+func Deletions(seed uint64) []Step {
+	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, removal: "remove"}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	g.victim, g.partner, g.skewsClocks = g.regions[0], g.regions[1], g.chanceInTen(3)
 	all := strings.Join(g.regions, ",")
@@ -39,7 +39,7 @@ func Lives(seed uint64) []Step {
 }
 
 // scenario writes some records, runs one random fault pattern on them, heals the network, and accesses them again.
-func (g *living) scenario() {
+func (g *deletionGenerator) scenario() {
 	if g.key == "" || g.chanceInTen(6) {
 		g.nextID++
 		g.key, g.classes = fmt.Sprint("m", g.nextID), workload.Names(workload.Mergeable())
@@ -69,7 +69,7 @@ func (g *living) scenario() {
 }
 
 // race adds concurrent deletions and writes during a partition, which may last longer than tombstones are usually kept.
-func (g *living) race() {
+func (g *deletionGenerator) race() {
 	g.separate()
 	g.skewClock()
 	g.mixedRequests()
@@ -87,7 +87,7 @@ func (g *living) race() {
 }
 
 // separate partitions the victim completely, blocks only its incoming data, or calls isolate.
-func (g *living) separate() {
+func (g *deletionGenerator) separate() {
 	switch g.IntN(4) {
 	case 0, 1:
 		g.add("partition %s %s", g.victim, g.pick("", string(blackhole)))
@@ -102,7 +102,7 @@ func (g *living) separate() {
 
 // restoreBeforeDeletion restores the victim from a backup that predates a deletion, which its peers may have
 // garbage-collected. The victim then writes while it is partitioned.
-func (g *living) restoreBeforeDeletion() {
+func (g *deletionGenerator) restoreBeforeDeletion() {
 	if g.skewsClocks {
 		g.race()
 		return
@@ -126,7 +126,7 @@ func (g *living) restoreBeforeDeletion() {
 
 // rejoin partitions the victim until each side must install the other's snapshot. Either side may have tombstones, or
 // have garbage-collected them.
-func (g *living) rejoin() {
+func (g *deletionGenerator) rejoin() {
 	if g.chanceInTen(3) {
 		g.deleteRecords(g.randomRegion())
 		g.pause(300, 15000)
@@ -147,7 +147,7 @@ func (g *living) rejoin() {
 
 // expireWithExtension sets an expiry on the records. The region that set it may not receive an extension before the
 // expiry passes.
-func (g *living) expireWithExtension() {
+func (g *deletionGenerator) expireWithExtension() {
 	end := g.now + time.Duration(4+g.IntN(4))*time.Second
 	setter := g.randomRegion()
 	g.write(setter, fmt.Sprint("until=", end))
@@ -170,7 +170,7 @@ func (g *living) expireWithExtension() {
 }
 
 // afterExpiry adds writes, reads and possibly a crash after the records have expired.
-func (g *living) afterExpiry() {
+func (g *deletionGenerator) afterExpiry() {
 	for range g.IntN(3) {
 		g.write(g.randomRegion(), g.pick("", "", "if"))
 		g.pause(100, 2000)
@@ -183,7 +183,7 @@ func (g *living) afterExpiry() {
 }
 
 // crashVictim restarts the victim, possibly with empty disks.
-func (g *living) crashVictim() {
+func (g *deletionGenerator) crashVictim() {
 	if g.skewsClocks || g.chanceInTen(5) {
 		g.add("kill %s", g.victim)
 	} else {
@@ -195,13 +195,13 @@ func (g *living) crashVictim() {
 }
 
 // skewClock skews the clock of a random region if the schedule allows that. resetClocks undoes it.
-func (g *living) skewClock() {
+func (g *deletionGenerator) skewClock() {
 	if g.skewsClocks {
 		g.add("skew %s %s", g.randomRegion(), g.pick("1h", "-1h", "3s", "-3s", "200ms"))
 	}
 }
 
-func (g *living) resetClocks() {
+func (g *deletionGenerator) resetClocks() {
 	for _, name := range g.regions {
 		if g.skewsClocks {
 			g.add("skew %s 0s", name)

@@ -13,21 +13,21 @@ import (
 
 func logOf(name string) crdt.Origin { return crdt.Origin{Region: name, Epoch: 1} }
 
-// aLife has few stamps, so that deletions tie. Stamp and log name a deletion.
-func aLife(t *rapid.T) (life crdt.Life) {
+// aLifecycle has few stamps, so that deletions tie. Stamp and log name a deletion.
+func aLifecycle(t *rapid.T) (lifecycle crdt.Lifecycle) {
 	for range rapid.IntRange(0, 3).Draw(t, "deletions") {
 		stamp, log := rapid.IntRange(1, 3).Draw(t, "stamp"), rapid.SampledFrom([]string{"ap", "eu", "us"}).Draw(t, "log")
 		d := crdt.Deletion{Meta: crdt.Meta{Stamp: crdt.Stamp(stamp), Origin: logOf(log), Seq: uint64(stamp)}, Expired: rapid.Bool().Draw(t, "expired")}
-		life = life.Join(crdt.Life{d})
+		lifecycle = lifecycle.Join(crdt.Lifecycle{d})
 	}
-	return life
+	return lifecycle
 }
 
 // I8: order, repetition and grouping do not matter.
-func TestLife_JoinLaws(t *testing.T) {
+func TestLifecycle_JoinLaws(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, b, c := aLife(t), aLife(t), aLife(t)
-		for law, sides := range map[string][2]crdt.Life{
+		a, b, c := aLifecycle(t), aLifecycle(t), aLifecycle(t)
+		for law, sides := range map[string][2]crdt.Lifecycle{
 			"order": {a.Join(b), b.Join(a)}, "repetition": {a.Join(a), a}, "grouping": {a.Join(b).Join(c), a.Join(b.Join(c))},
 		} {
 			if !reflect.DeepEqual(sides[0], sides[1]) {
@@ -37,17 +37,17 @@ func TestLife_JoinLaws(t *testing.T) {
 	})
 }
 
-func TestLife_Admits(t *testing.T) {
+func TestLifecycle_Admits(t *testing.T) {
 	us, eu, ap, unmet := logOf("us"), logOf("eu"), logOf("ap"), crdt.Origin{Region: "ap", Epoch: crdt.FirstUnmet}
-	deletion := func(log crdt.Origin, stamp crdt.Stamp, expired bool) crdt.Life {
-		return crdt.Life{{Meta: crdt.Meta{Stamp: stamp, Origin: log, Seq: 5}, Expired: expired}}
+	deletion := func(log crdt.Origin, stamp crdt.Stamp, expired bool) crdt.Lifecycle {
+		return crdt.Lifecycle{{Meta: crdt.Meta{Stamp: stamp, Origin: log, Seq: 5}, Expired: expired}}
 	}
 	one, two := deletion(us, 10, false), deletion(us, 10, false).Join(deletion(eu, 11, false))
 	for name, c := range map[string]struct {
-		life  crdt.Life
-		write crdt.Meta
-		deps  crdt.Vector
-		want  bool
+		lifecycle crdt.Lifecycle
+		write     crdt.Meta
+		deps      crdt.Vector
+		want      bool
 	}{
 		"never deleted":                        {nil, crdt.Meta{Origin: ap}, nil, true},
 		"after the deletion":                   {one, crdt.Meta{Origin: ap}, crdt.Vector{us: 5}, true},
@@ -59,7 +59,7 @@ func TestLife_Admits(t *testing.T) {
 		"after one of two in one moment":       {one.Join(deletion(eu, 10, false)), crdt.Meta{Origin: eu}, nil, false},
 		"after either deletion of the one end": {deletion(us, 10, true).Join(deletion(eu, 10, true)), crdt.Meta{Origin: eu}, nil, true},
 	} {
-		if got := c.life.Admits(c.write, c.deps); got != c.want {
+		if got := c.lifecycle.Admits(c.write, c.deps); got != c.want {
 			t.Errorf("%s: admitted %t, want %t", name, got, c.want)
 		}
 	}

@@ -13,13 +13,13 @@ import (
 
 // Lifecycle is the deletion and expiry metadata of a record. It is zero for most records. Everything in it except a
 // pending expiry is eventually garbage-collected; see Tx.CollectTombstones.
-type Life struct {
+type Lifecycle struct {
 	// LastDeletion is the latest deletion of a profile, prefs record or text, and begins its current generation. For a
 	// counter it only marks that deleted shares await garbage collection.
-	Begun crdt.Life
+	LastDeletion crdt.Lifecycle
 	// LastExpiryDeletion is the latest expiry deletion of a counter or a set, and begins its current generation.
 	// Explicit deletions of these classes begin no generation, because concurrent writes survive them.
-	Expired crdt.Life
+	LastExpiryDeletion crdt.Lifecycle
 	// Expiry is a last-writer-wins register that holds a region.Expiry. Like a field of the record, it belongs to one
 	// generation.
 	Expiry crdt.Register
@@ -54,37 +54,37 @@ const (
 const expiryField = "\t"
 
 // generation returns a pointer to the deletions that begin the current generation of a record of the given class.
-func (l *Life) generation(class region.Class) *crdt.Life {
-	if hasLives(class) {
-		return &l.Begun
+func (l *Lifecycle) generation(class region.Class) *crdt.Lifecycle {
+	if deletionWins(class) {
+		return &l.LastDeletion
 	}
-	return &l.Expired
+	return &l.LastExpiryDeletion
 }
 
 // Expires returns the record's expiry, or "" if it has none.
-func (l *Life) Expires() region.Expiry { return region.Expiry(l.Expiry.Value) }
+func (l *Lifecycle) Expires() region.Expiry { return region.Expiry(l.Expiry.Value) }
 
 // Clone returns an independent copy.
-func (l Life) Clone() Life {
+func (l Lifecycle) Clone() Lifecycle {
 	l.Shadows, l.HiddenUpTo = maps.Clone(l.Shadows), maps.Clone(l.HiddenUpTo)
 	return l
 }
 
 // Empty reports whether l is the zero Lifecycle.
-func (l *Life) Empty() bool {
-	return len(l.Begun)+len(l.Expired)+len(l.Shadows)+len(l.HiddenUpTo) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
+func (l *Lifecycle) Empty() bool {
+	return len(l.LastDeletion)+len(l.LastExpiryDeletion)+len(l.Shadows)+len(l.HiddenUpTo) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
 }
 
 // Parts encodes l as named registers, the form used in the database and in snapshots.
-func (l *Life) Parts() map[string]crdt.Register {
+func (l *Lifecycle) Parts() map[string]crdt.Register {
 	if l.Empty() {
 		return nil
 	}
 	parts := map[string]crdt.Register{}
-	for _, d := range l.Begun {
+	for _, d := range l.LastDeletion {
 		parts[deletedPart+d.Origin.String()] = deletionRegister(d)
 	}
-	for _, d := range l.Expired {
+	for _, d := range l.LastExpiryDeletion {
 		parts[expiredPart+d.Origin.String()] = deletionRegister(d)
 	}
 	if l.Emptied.Seq > 0 {
@@ -103,12 +103,12 @@ func (l *Life) Parts() map[string]crdt.Register {
 }
 
 // AddPart decodes one of the registers that Parts returns, and merges it into l.
-func (l *Life) AddPart(part string, r crdt.Register) {
+func (l *Lifecycle) AddPart(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
-		l.Begun = l.Begun.Join(crdt.Life{parseDeletion(r)})
+		l.LastDeletion = l.LastDeletion.Join(crdt.Lifecycle{parseDeletion(r)})
 	case expiredPart:
-		l.Expired = l.Expired.Join(crdt.Life{parseDeletion(r)})
+		l.LastExpiryDeletion = l.LastExpiryDeletion.Join(crdt.Lifecycle{parseDeletion(r)})
 	case EmptiedPart + ":":
 		l.Emptied = r.Meta
 	case ExpiresPart + ":":
@@ -153,7 +153,7 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 
 // ChangedParts yields the name and new value of each register that differs between was and now. A removed register is
 // yielded as empty.
-func ChangedParts(was, now *Life) iter.Seq2[string, crdt.Register] {
+func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
 		before, after := was.Parts(), now.Parts()
 		for part := range before {
@@ -170,7 +170,7 @@ func ChangedParts(was, now *Life) iter.Seq2[string, crdt.Register] {
 }
 
 // addShadow stores r as the shadow of field, unless the existing shadow is later.
-func (l *Life) addShadow(field string, r crdt.Register) {
+func (l *Lifecycle) addShadow(field string, r crdt.Register) {
 	if l.Shadows == nil {
 		l.Shadows = map[string]crdt.Register{}
 	}
@@ -178,7 +178,7 @@ func (l *Life) addShadow(field string, r crdt.Register) {
 }
 
 // shadowLoser keeps the loser of a merge in Shadows if a future deletion could spare the loser but not the winner.
-func (l *Life) shadowLoser(field string, loss crdt.Loss) {
+func (l *Lifecycle) shadowLoser(field string, loss crdt.Loss) {
 	if loss.Loser.Origin.Unmet() && !loss.Winner.Origin.Unmet() {
 		l.addShadow(field, loss.Loser)
 	}
@@ -186,7 +186,7 @@ func (l *Life) shadowLoser(field string, loss crdt.Loss) {
 
 // survivor returns the write of field that the deletion later spares: the field's current register r, or else its
 // shadow. It returns an empty register if neither survives.
-func (l *Life) survivor(field string, r crdt.Register, later crdt.Life) crdt.Register {
+func (l *Lifecycle) survivor(field string, r crdt.Register, later crdt.Lifecycle) crdt.Register {
 	for _, write := range []crdt.Register{r, l.Shadows[field]} {
 		if later.Spares(write.Meta) {
 			return write
@@ -196,7 +196,7 @@ func (l *Life) survivor(field string, r crdt.Register, later crdt.Life) crdt.Reg
 }
 
 // hideUpTo raises HiddenUpTo to cover v.
-func (l *Life) hideUpTo(v crdt.Vector) {
+func (l *Lifecycle) hideUpTo(v crdt.Vector) {
 	for log, seq := range v {
 		if seq > l.HiddenUpTo[log] {
 			if l.HiddenUpTo == nil {
@@ -208,7 +208,9 @@ func (l *Life) hideUpTo(v crdt.Vector) {
 }
 
 // Hides reports whether the row written by add is logically deleted and only awaits garbage collection.
-func (l *Life) Hides(add crdt.Dot) bool { return l.HiddenUpTo[add.Origin] >= add.Seq }
+func (l *Lifecycle) Hides(add crdt.Dot) bool { return l.HiddenUpTo[add.Origin] >= add.Seq }
 
 // HidesField is like Hides for the register of a field. It returns false for an empty register.
-func (l *Life) HidesField(r crdt.Register) bool { return !r.Empty() && l.HiddenUpTo[r.Origin] >= r.Seq }
+func (l *Lifecycle) HidesField(r crdt.Register) bool {
+	return !r.Empty() && l.HiddenUpTo[r.Origin] >= r.Seq
+}

@@ -11,7 +11,7 @@ import (
 )
 
 // lifecyclePageSize is the approximate number of lifecycle rows that a snapshot reads at once.
-const lifePage = 1000
+const lifecyclePageSize = 1000
 
 // keyRange is the range of keys (after, last]. An empty last means no upper bound.
 type keyRange struct{ after, last string }
@@ -63,7 +63,7 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 func (s *Snapshot) lifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
 	keys.after = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",
-		class.String(), after, lifePage).Scan(&keys.last)
+		class.String(), after, lifecyclePageSize).Scan(&keys.last)
 	if err != nil {
 		return nil, keys, err
 	}

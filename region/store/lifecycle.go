@@ -14,27 +14,27 @@ import (
 )
 
 // lifecycleTable stores the lifecycles (tombstones and expiries) of the records of one class.
-type lives = table[string, state.Life]
+type lifecycleTable = table[string, state.Lifecycle]
 
 const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 
-func newLives(s *Store, class region.Class) *lives {
+func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
-	cells := func(r *state.Rows) map[string]*state.Cell[state.Life] { return r.Lives[class] }
-	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Life]{Measure: measureLife, Detach: keepLife, CloneForWrite: state.Life.Clone})
-	return &lives{
+	cells := func(r *state.Rows) map[string]*state.Cell[state.Lifecycle] { return r.Lifecycles[class] }
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: measureLifecycle, Detach: detachLifecycle, CloneForWrite: state.Lifecycle.Clone})
+	return &lifecycleTable{
 		tableLayout: tableLayout{class: class, table: rows},
-		readBatcher: readBatcher[string, state.Life]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLives},
-		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Life]) { putLives(b, class, cells) },
+		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
+		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Lifecycle]) { putLifecycles(b, class, cells) },
 		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + ends,
 	}
 }
 
-func measureLife(l state.Life) (rows, bytes int) {
+func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 256 + 320*(len(l.Begun)+len(l.Expired)) + 64*len(l.HiddenUpTo)
+	bytes = 256 + 320*(len(l.LastDeletion)+len(l.LastExpiryDeletion)) + 64*len(l.HiddenUpTo)
 	for field, r := range l.Shadows {
 		bytes += 96 + len(field) + len(r.Value)
 	}
@@ -42,7 +42,7 @@ func measureLife(l state.Life) (rows, bytes int) {
 }
 
 // detachLifecycle copies the strings of l, so that caching l does not keep a log entry's buffer alive.
-func keepLife(l state.Life) state.Life {
+func detachLifecycle(l state.Lifecycle) state.Lifecycle {
 	keep, shadows := registerValues().Detach, l.Shadows
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
 		l.Shadows = map[string]crdt.Register{}
@@ -54,31 +54,31 @@ func keepLife(l state.Life) state.Life {
 }
 
 // scanLifecycles is the scanner for lifecycles. It expects lifecycleColumns, ordered by key.
-func scanLives(rows pgx.Rows, each func(key, name string, l state.Life) error) error {
+func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle) error) error {
 	var (
-		last string
-		life state.Life
+		last      string
+		lifecycle state.Lifecycle
 	)
 	err := scanRegisters(rows, func(key, part string, r crdt.Register) (err error) {
 		if key != last && last != "" {
-			err, life = each(last, "", life), state.Life{}
+			err, lifecycle = each(last, "", lifecycle), state.Lifecycle{}
 		}
 		last = key
-		life.AddPart(part, r)
+		lifecycle.AddPart(part, r)
 		return err
 	})
 	if err != nil || last == "" {
 		return err
 	}
-	return each(last, "", life)
+	return each(last, "", lifecycle)
 }
 
 var (
-	intoLife    = newInsert("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumns)
-	withoutLife = deleteSQL("life", "class text, key text, part text")
+	upsertLifecycles = newInsert("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumns)
+	deleteLifecycles = deleteSQL("life", "class text, key text, part text")
 )
 
-func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[state.Life]) {
+func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[state.Lifecycle]) {
 	var put, gone struct {
 		registerRows
 		classes []string
@@ -94,33 +94,33 @@ func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[sta
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(withoutLife, gone.classes, gone.keys, gone.fields)
+		b.Queue(deleteLifecycles, gone.classes, gone.keys, gone.fields)
 	}
 	if len(put.keys) > 0 {
-		intoLife.queue(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
+		upsertLifecycles.queue(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
 	}
 }
 
 // readLifecycle returns a record's lifecycle, which the caller must not modify. It skips the read, and returns the zero
 // value, if the database has never applied a deletion or expiry.
-func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err error) {
+func (s *Store) readLifecycle(ctx context.Context, ref region.Ref) (lifecycle state.Lifecycle, err error) {
 	if s.mayHaveDeletions.Load() {
-		err = s.classes.lives[ref.Class].forEachRow(ctx, ref.Key, func(_ string, l state.Life) { life = l })
+		err = s.classes.lifecycles[ref.Class].forEachRow(ctx, ref.Key, func(_ string, l state.Lifecycle) { lifecycle = l })
 	}
-	return life, err
+	return lifecycle, err
 }
 
 // readWithLifecycle calls read with the lifecycle of a tags or prefs record, which identifies the rows that a deletion
 // hides. The lifecycle is read before the rows, because garbage collection may remove the hidden rows and then their
 // tombstone in between. If the record is deleted during the read, read is called again.
-func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func(*state.Life) error) error {
-	before, err := s.life(ctx, ref)
+func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func(*state.Lifecycle) error) error {
+	before, err := s.readLifecycle(ctx, ref)
 	for err == nil {
 		if err = read(&before); err != nil {
 			break
 		}
-		var after state.Life
-		if after, err = s.life(ctx, ref); before.HiddenUpTo.Covers(after.HiddenUpTo) {
+		var after state.Lifecycle
+		if after, err = s.readLifecycle(ctx, ref); before.HiddenUpTo.Covers(after.HiddenUpTo) {
 			break
 		}
 		before = after
@@ -131,8 +131,8 @@ func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func
 // Expires returns a record's expiry, or "" if it has none. The other single-record reads ignore the expiry, so callers
 // must check it.
 func (s *Store) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
-	life, err := s.life(ctx, ref)
-	return life.Expires(), err
+	lifecycle, err := s.readLifecycle(ctx, ref)
+	return lifecycle.Expires(), err
 }
 
 // LifecyclePart is one row of a record's lifecycle, such as its expiry or a tombstone.

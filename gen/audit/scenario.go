@@ -8,26 +8,26 @@ import (
 
 // generationScenarios returns the possible scenarios for a profile, prefs or a text: one for each deletion that may be
 // the latest, one for an expiry, and one without any deletion. In each, only writes that observed the deletion survive.
-func (m *mortal) lives(s observation) (fates []deletionScenario) {
+func (m *deletableRecord) generationScenarios(s observation) (fates []deletionScenario) {
 	latest := m.latestDeletions(s)
 	if !slices.ContainsFunc(latest, s.mustInclude) {
 		fates = append(fates, func(*operation) writeStatus { return writeSurvives })
 	}
 	for _, d := range latest {
-		fates = append(fates, lifeAfter(d))
+		fates = append(fates, scenarioAfterDeletion(d))
 	}
 	ends := m.ends(s)
 	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // an expired generation is covered by the expiry scenario below
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
 	if len(ends) > 0 {
-		fates = append(fates, m.lifeAfterEnd(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.mustInclude(d) })))
+		fates = append(fates, m.scenarioAfterExpiry(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.mustInclude(d) })))
 	}
 	return fates
 }
 
 // scenarioAfterDeletion returns the scenario in which d is the latest deletion.
-func lifeAfter(d *operation) deletionScenario {
+func scenarioAfterDeletion(d *operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		switch {
 		case w.happenedAfter(d) || w.survivedDeletion(d):
@@ -41,7 +41,7 @@ func lifeAfter(d *operation) deletionScenario {
 
 // scenarioAfterExpiry returns the scenario in which the latest deletion was caused by the expiry of one of the given
 // setters, not by a client. The parameter deletions lists the client deletions that certainly took effect.
-func (m *mortal) lifeAfterEnd(ends, deletions []*operation) deletionScenario {
+func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		switch {
 		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.happenedAfter(w) }):
