@@ -29,11 +29,11 @@ func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
 
 // Until sets the record's expiry, to the millisecond. From then on the record reads as deleted. A write without Until
 // leaves the expiry unchanged. The zero time means Forever. Until does not apply to Delete, handles or stock.
-func Until(end time.Time) Option {
-	if end.IsZero() {
+func Until(expiry time.Time) Option {
+	if expiry.IsZero() {
 		return Forever()
 	}
-	return func(o *options) { o.expires = end.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano) }
+	return func(o *options) { o.expires = expiry.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano) }
 }
 
 // Forever removes the record's expiry.

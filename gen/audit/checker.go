@@ -162,7 +162,7 @@ func (j *checker) checkRegionsEqual(wrong map[cellID]bool, last observation) {
 		at := cellID{a.Class, a.Key, ""}
 		p := j.finalProperty(a.Class)
 		switch {
-		case p == nil || wrong[at] || j.cells.deletable[at].endsDuring(last):
+		case p == nil || wrong[at] || j.cells.deletable[at].mayExpireDuring(last):
 		case first[at] == nil:
 			first[at] = a
 		case !first[at].same(a):

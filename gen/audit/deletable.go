@@ -88,7 +88,7 @@ func (m *deletableRecord) check(members []*cell, a *responseBody, s observation)
 		}
 	}
 	first.text = "(without the writes that its deletions and expiries have removed) " + first.text
-	first.proof = slices.Concat(first.proof, m.latestDeletions(s), m.ends(s))
+	first.proof = slices.Concat(first.proof, m.latestDeletions(s), m.possiblyExpired(s))
 	return first
 }
 
@@ -142,7 +142,7 @@ func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 // its region had applied.
 func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario {
 	sure := slices.DeleteFunc(m.latestDeletions(s), func(d *operation) bool { return !s.mustInclude(d) })
-	ends := m.ends(s)
+	ends := m.possiblyExpired(s)
 	return func(w *operation) writeStatus {
 		switch {
 		case w.Kind == workload.Remove || w.Start >= s.sentBefore: // a deletion does not undo the removal of a tag

@@ -10,7 +10,7 @@ import (
 )
 
 // noExpiry is the expiry time of a record without a TTL.
-const never = math.MaxInt64
+const noExpiry = math.MaxInt64
 
 // nearExpiry is the margin within which the expiry of an absent record already counts as passed (expiry property 4 in
 // docs/guarantees.md).
@@ -18,15 +18,15 @@ const nearExpiry = 500 * time.Millisecond
 
 // parseExpiry parses the operation's X-Expires header and converts it to an offset from started, the start of the
 // history.
-func (o *operation) parseEnd(started time.Time) error {
-	if o.ends = never; o.Expires == "" || o.Expires == "never" {
+func (o *operation) parseExpiry(started time.Time) error {
+	if o.expiryOffset = noExpiry; o.Expires == "" || o.Expires == "never" {
 		return nil
 	}
 	end, err := time.Parse(time.RFC3339, o.Expires)
 	if err != nil {
 		return fmt.Errorf("its X-Expires: %w", err)
 	}
-	o.expires, o.ends = end, int64(end.Sub(started))
+	o.expires, o.expiryOffset = end, int64(end.Sub(started))
 	return nil
 }
 
@@ -39,22 +39,22 @@ func markDelayed(ops []*operation, skew time.Duration) {
 	}
 	setters := map[expiry][]*operation{}
 	for _, o := range ops {
-		if o.mayHaveWritten() && o.Expires != "" && o.ends != never {
-			key := expiry{o.recordID(), o.ends}
+		if o.mayHaveWritten() && o.Expires != "" && o.expiryOffset != noExpiry {
+			key := expiry{o.recordID(), o.expiryOffset}
 			setters[key] = append(setters[key], o)
 		}
 	}
 	for _, same := range setters {
 		for _, w := range same {
-			w.delayed = w.End+int64(skew) >= w.ends && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
+			w.delayed = w.End+int64(skew) >= w.expiryOffset && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
 		}
 	}
 }
 
 // possiblyExpired returns the writes whose expiry may have hidden or deleted the record by the time of observation s.
-func (m *deletableRecord) ends(s observation) (some []*operation) {
+func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
-		if setter.Start < s.sentBefore && setter.ends <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
+		if setter.Start < s.sentBefore && setter.expiryOffset <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
 			some = append(some, setter)
 		}
 	}
@@ -93,7 +93,7 @@ func (m *deletableRecord) recreates(w *operation) bool {
 
 // mayBeLate reports whether w may have been executed after the expiry written by setter, allowing for clock skew.
 func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
-	return w.outcomeUnknown() || w.End+m.skew >= setter.ends
+	return w.outcomeUnknown() || w.End+m.skew >= setter.expiryOffset
 }
 
 // earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
@@ -101,8 +101,8 @@ func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
 func (m *deletableRecord) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.ends
-			return near && w.mayHaveObserved(setter) && (w.ends > setter.ends || m.mayBeLate(w, w)) &&
+			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.expiryOffset
+			return near && w.mayHaveObserved(setter) && (w.expiryOffset > setter.expiryOffset || m.mayBeLate(w, w)) &&
 				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
 		})
 	})
@@ -117,7 +117,7 @@ func (m *deletableRecord) mayBeVoid(w *operation) bool {
 // mustHaveExpired reports whether, in scenario f, the expiry written by setter is the effective one and passed before
 // observation s.
 func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
-	if !s.mustInclude(setter) || setter.ends >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
+	if !s.mustInclude(setter) || setter.expiryOffset >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
 		return false
 	}
 	return !slices.ContainsFunc(m.expirySetters, func(rival *operation) bool {
@@ -137,7 +137,7 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}
 	}
 	if !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.ends >= s.from-m.skew &&
+		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.expiryOffset >= s.from-m.skew &&
 			(unmet(setter) || !slices.ContainsFunc(m.expiryReplacements(setter), s.mustInclude))
 	}) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
@@ -146,8 +146,8 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 }
 
 // mayExpireDuring reports whether the record may have expired during observation s. The receiver may be nil.
-func (m *deletableRecord) endsDuring(s observation) bool {
+func (m *deletableRecord) mayExpireDuring(s observation) bool {
 	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-		return setter.ends >= s.from-m.skew && setter.ends <= s.to+m.skew
+		return setter.expiryOffset >= s.from-m.skew && setter.expiryOffset <= s.to+m.skew
 	})
 }

@@ -29,24 +29,24 @@ func memoize(compute relation) relation {
 }
 
 // generations holds the memoized forms of the methods below.
-type generations struct{ foundExpired, beganAfter, mayEnd, inLaterGeneration, expiresWith relation }
+type generations struct{ foundExpired, beganAfter, mayDelete, inLaterGeneration, expiresWith relation }
 
 func (m *deletableRecord) memoize() {
 	m.generations = generations{
-		memoize(m.didFindExpired), memoize(m.didBeginAfter), memoize(m.mayHaveEnded), memoize(m.isInLaterGeneration), memoize(m.doesExpireWith),
+		memoize(m.didFindExpired), memoize(m.didBeginAfter), memoize(m.mayHaveDeleted), memoize(m.isInLaterGeneration), memoize(m.doesExpireWith),
 	}
 }
 
 // latestExpiry returns the latest time at which the generation of setter may expire, counting extensions by the writes
 // for which visible returns true. A write that found the record already expired does not extend it.
 func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
-	horizon := setter.ends
-	for grown := true; grown && horizon != never; {
+	horizon := setter.expiryOffset
+	for grown := true; grown && horizon != noExpiry; {
 		grown = false
 		for _, rival := range m.expirySetters {
 			tooLate := rival.Start-m.skew > horizon && rival.happenedAfter(setter)
-			if rival.ends > horizon && !tooLate && !setter.happenedAfter(rival) && visible(rival) {
-				horizon, grown = rival.ends, true
+			if rival.expiryOffset > horizon && !tooLate && !setter.happenedAfter(rival) && visible(rival) {
+				horizon, grown = rival.expiryOffset, true
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 // didFindExpired reports whether w certainly found the generation of setter expired: w's region had applied setter, and
 // every expiry of that generation that the region could have known had passed.
 func (m *deletableRecord) didFindExpired(w, setter *operation) bool {
-	return w.Start-m.skew > setter.ends && w.happenedAfter(setter) && !unmet(setter) &&
+	return w.Start-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !unmet(setter) &&
 		w.Start-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
@@ -74,11 +74,11 @@ func (m *deletableRecord) followsOnlySynced(w *operation) bool {
 
 // mayFollow reports whether w may be in a later generation than setter because setter's expiry had passed.
 func (m *deletableRecord) mayFollow(w, setter *operation) bool {
-	return w != setter && setter.ends != never && m.mayBeLate(w, setter) && w.mayHaveObserved(setter)
+	return w != setter && setter.expiryOffset != noExpiry && m.mayBeLate(w, setter) && w.mayHaveObserved(setter)
 }
 
 // mayHaveDeleted reports whether w may be the write that found setter's expiry passed and deleted the record.
-func (m *deletableRecord) mayHaveEnded(w, setter *operation) bool {
+func (m *deletableRecord) mayHaveDeleted(w, setter *operation) bool {
 	return !w.IfMatch && m.mayFollow(w, setter) &&
 		!slices.ContainsFunc(m.writes, func(x *operation) bool { return w.happenedAfter(x) && m.beganAfter(x, setter) })
 }
@@ -88,7 +88,9 @@ func (m *deletableRecord) mayHaveEnded(w, setter *operation) bool {
 func (m *deletableRecord) mayHaveDiverged(w *operation) bool {
 	return slices.ContainsFunc(m.expirySetters, func(first *operation) bool {
 		return slices.ContainsFunc(m.expirySetters, func(second *operation) bool { return m.mayFollow(second, first) && m.mayFollow(w, second) }) &&
-			slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && !w.observed(x) && !x.happenedAfter(w) && m.mayEnd(x, first) })
+			slices.ContainsFunc(m.writes, func(x *operation) bool {
+				return x != w && !w.observed(x) && !x.happenedAfter(w) && m.mayDelete(x, first)
+			})
 	})
 }
 
@@ -128,7 +130,7 @@ func (m *deletableRecord) doesExpireWith(w, setter *operation) bool {
 // certainlyExpired returns the setters whose generation had certainly expired at observation s.
 func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
-		if len(m.writes) > maxWrites || setter.ends >= s.from-m.skew || !s.mustInclude(setter) || unmet(setter) {
+		if len(m.writes) > maxWrites || setter.expiryOffset >= s.from-m.skew || !s.mustInclude(setter) || unmet(setter) {
 			continue
 		}
 		if !m.mayBeVoid(setter) && m.latestExpiry(setter, func(rival *operation) bool { return rival.Start < s.sentBefore }) < s.from-m.skew ||

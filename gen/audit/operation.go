@@ -19,7 +19,7 @@ type operation struct {
 	seen         crdt.Vector // the version vector of the response; nil unless the operation succeeded
 	originalSeen crdt.Vector // the original value of seen, if truncateLog has lowered it
 	logHead      entryID     // the head of the serving region's log; for a text edit, possibly after the edit's own entry
-	ends         int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
+	expiryOffset int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
 	expires      time.Time   // the same expiry as an absolute time; zero if there is none
 	delayed      bool        // whether the write may have arrived after its own expiry; see markDelayed
 	arg          argument
@@ -55,7 +55,7 @@ func parseHistory(h *history.History) ([]*operation, error) {
 
 func parseOperation(r *history.Record, h *history.History) (*operation, error) {
 	o := &operation{Record: r}
-	return o, errors.Join(o.parse(), o.parseEnd(h.Started))
+	return o, errors.Join(o.parse(), o.parseExpiry(h.Started))
 }
 
 func (o *operation) parse() error {

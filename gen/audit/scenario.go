@@ -16,7 +16,7 @@ func (m *deletableRecord) generationScenarios(s observation) (fates []deletionSc
 	for _, d := range latest {
 		fates = append(fates, scenarioAfterDeletion(d))
 	}
-	ends := m.ends(s)
+	ends := m.possiblyExpired(s)
 	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // an expired generation is covered by the expiry scenario below
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})

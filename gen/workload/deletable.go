@@ -79,11 +79,11 @@ func (w *Workload) addDeletionOrExpiry(f keyFamily, rank uint64, op *Op) {
 	op.ifMatch = w.rand.IntN(4) == 0
 	switch {
 	case n < 6:
-		op.lasts = time.Second + time.Duration(w.rand.Int64N(int64(7*time.Second)))
+		op.ttl = time.Second + time.Duration(w.rand.Int64N(int64(7*time.Second)))
 	case n < 9:
-		op.lasts = 365 * 24 * time.Hour
+		op.ttl = 365 * 24 * time.Hour
 	case n < 11:
-		op.lasts = noExpiry
+		op.ttl = noExpiry
 	}
 }
 
@@ -105,13 +105,13 @@ func (w *Workload) widePatch(index uint64) []byte {
 func (op *Op) SetExpiryAndCondition(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
 	if op.expiryWindow > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
-		op.lasts = now.Truncate(op.expiryWindow).Add(op.expiryWindow).Sub(now)
+		op.ttl = now.Truncate(op.expiryWindow).Add(op.expiryWindow).Sub(now)
 	}
-	switch op.lasts {
+	switch op.ttl {
 	case 0:
 	case noExpiry:
 		op.Request.Expires = "never"
 	default:
-		op.Request.Expires = now.Add(op.lasts).UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano)
+		op.Request.Expires = now.Add(op.ttl).UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano)
 	}
 }

@@ -23,7 +23,7 @@ type Op struct {
 	Deletable    bool          // whether the record may be deleted or expire during the run
 	ifMatch      bool          // whether to send If-Match: *
 	expiryWindow time.Duration // if not 0, the record expires at the next multiple of this duration
-	lasts        time.Duration // if not 0, the record expires this long after the request is sent
+	ttl          time.Duration // if not 0, the record expires this long after the request is sent
 
 	// Lines holds the lines of a Batch or of a multi-record Read. Class and Key then identify the group's set of
 	// receipts; see BatchGroup.

@@ -63,7 +63,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	t := &trial{}
 	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		t.World = w
-		for _, step := range []func(context.Context) error{t.list, t.runPhases, t.endSessions, t.deleteSessions, t.deleteSet} {
+		for _, step := range []func(context.Context) error{t.list, t.runPhases, t.expireSessions, t.deleteSessions, t.deleteSet} {
 			if err := step(ctx); err != nil {
 				return err
 			}

@@ -46,7 +46,7 @@ func (t *trial) writeSessions(ctx context.Context, prefix, more string) error {
 
 // expireSessions writes sessions that all expire at the same time, late enough for the writes to finish, and measures
 // their removal.
-func (t *trial) endSessions(ctx context.Context) error {
+func (t *trial) expireSessions(ctx context.Context) error {
 	end := time.Now().Add(5*time.Second + time.Duration(t.Int("sessions"))*400*time.Microsecond)
 	if err := t.writeSessions(ctx, "ended", fmt.Sprintf(`,"expires":%q`, end.Format(time.RFC3339Nano))); err != nil {
 		return err

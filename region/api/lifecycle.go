@@ -124,14 +124,16 @@ func (c *call) tellExpiry(e region.Expiry) {
 }
 
 // hasExpired reports whether e is set and has passed.
-func (c *call) ended(e region.Expiry) bool { return e != "" && e.Passed(c.api.Positions.WorldClock()) }
+func (c *call) hasExpired(e region.Expiry) bool {
+	return e != "" && e.Passed(c.api.Positions.WorldClock())
+}
 
 // readUnlessExpired returns the result of read, or the zero value if the record has expired. It checks the expiry
 // before and after the read, because a concurrent write may set an expiry or replace an expired record. It sets
 // X-Expires only if the record exists.
-func unlessEnded[T any](c *call, class region.Class, read func() (found T, exists bool, err error)) (none T, err error) {
+func readUnlessExpired[T any](c *call, class region.Class, read func() (found T, exists bool, err error)) (none T, err error) {
 	ref := region.Ref{Class: class, Key: c.key}
-	if before, err := c.api.Reader.Expires(c.ctx, ref); err != nil || c.ended(before) {
+	if before, err := c.api.Reader.Expires(c.ctx, ref); err != nil || c.hasExpired(before) {
 		return none, err
 	}
 	found, exists, err := read()
@@ -139,7 +141,7 @@ func unlessEnded[T any](c *call, class region.Class, read func() (found T, exist
 		return none, err
 	}
 	after, err := c.api.Reader.Expires(c.ctx, ref)
-	if err != nil || c.ended(after) {
+	if err != nil || c.hasExpired(after) {
 		return none, err
 	}
 	if exists {

@@ -42,7 +42,7 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 
 // readText returns the text under c.key, and sets c.version to the exact version of that text.
 func (c *call) readText() (string, error) {
-	return unlessEnded(c, region.Text, func() (string, bool, error) {
+	return readUnlessExpired(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
 		if err == nil && !c.version.vector.Covers(at) { // A vector that covers at is exact already, because its further entries do not edit this text.
 			c.setVersion(at)

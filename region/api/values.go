@@ -9,7 +9,7 @@ import (
 )
 
 func (c *call) getProfile() error {
-	value, err := unlessEnded(c, region.Profile, func() (string, bool, error) { return c.api.Reader.Profile(c.ctx, c.key) })
+	value, err := readUnlessExpired(c, region.Profile, func() (string, bool, error) { return c.api.Reader.Profile(c.ctx, c.key) })
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (c *call) replaceProfile(value string) error {
 }
 
 func (c *call) getCounter() error {
-	value, err := unlessEnded(c, region.Counter, func() (string, bool, error) {
+	value, err := readUnlessExpired(c, region.Counter, func() (string, bool, error) {
 		value, err := c.api.Reader.Counter(c.ctx, c.key)
 		return value, value != "", err
 	})
@@ -83,7 +83,7 @@ func (c *call) changeTags(op region.Op) error {
 
 // getTags responds with the current tags, which are at least as new as c.version.
 func (c *call) getTags() error {
-	tags, err := unlessEnded(c, region.Tags, func() ([]string, bool, error) {
+	tags, err := readUnlessExpired(c, region.Tags, func() ([]string, bool, error) {
 		tags, err := c.api.Reader.Tags(c.ctx, c.key)
 		return tags, len(tags) > 0, err
 	})
@@ -126,7 +126,7 @@ func (c *call) changePrefs(fields []region.Field) error {
 // respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
 // absent record is returned as an empty object, because a patch may leave no fields.
 func (c *call) respondPrefs(mustExist bool) error {
-	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, exists bool, err error) {
+	item, err := readUnlessExpired(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
 		return item, item.Exists, err
 	})

@@ -100,7 +100,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	until, seen := j.dueBounds(view)
 	span := j.cursor.next(view.Pins().Digest(), until, seen)
 	j.limit = max(j.limit, maxRecordsPerStep)
-	page, err := j.Store.Ends(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.limit)
+	page, err := j.Store.ExpiredRecords(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.limit)
 	if err != nil {
 		return Progress{}, err
 	}
@@ -176,7 +176,7 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart
 
 // blockedProgress reports the backlog of a blocked job, estimated from one page of the oldest expired records.
 func (j *expiryJob) blockedProgress(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.Ends(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), pageRows)
+	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), pageRows)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecyclePart) bool { return !j.isResponsibleFor(view, e) }) {
 		p.Add(expiredSince(expiry))
 		p.WaitsFor = why

@@ -17,7 +17,7 @@ import (
 
 // Store is the region's database. Its methods are documented in package store.
 type Store interface {
-	Ends(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error)
+	ExpiredRecords(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error)
 	HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)
 	ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
 	RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)

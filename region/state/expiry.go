@@ -128,8 +128,8 @@ func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
 	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
 	}
-	end, _ := w.Expires.Time()
-	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(end) })
+	expiry, _ := w.Expires.Time()
+	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(expiry) })
 }
 
 // ensuresExistence reports whether the record is certain to exist after w.
@@ -154,11 +154,11 @@ func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.HidesField(lifecycle.Expiry)
 }
 
-func (p *Plan) checkMustExist(w *region.Write, ended bool) error {
+func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 	switch {
 	case !w.MustExist:
 		return nil
-	case ended:
+	case expired:
 		return region.ErrNotFound
 	}
 	return deletionRulesOf(w.Class()).checkExists(p.Cycle, w.Key)
@@ -250,8 +250,8 @@ func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared c
 // nextGenerationStart returns the stamp at which the next generation starts if the record expires. That is the expiry
 // time, or the time when the expiry was set if that is later.
 func (l *Lifecycle) nextGenerationStart() crdt.Stamp {
-	end, _ := l.Expires().Time()
-	return max(crdt.StampAt(end), l.Expiry.Stamp+1)
+	expiry, _ := l.Expires().Time()
+	return max(crdt.StampAt(expiry), l.Expiry.Stamp+1)
 }
 
 // removeExpiry removes the record's stored expiry, if any. It uses the lowest possible stamp, so that a concurrently
@@ -264,12 +264,12 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 
 // emitExpiry sets the expiry of a record. It writes region.Never even if no expiry is stored, because a concurrent
 // expiry may be in flight.
-func (p *Plan) emitExpiry(ref region.Ref, end region.Expiry) region.Result {
+func (p *Plan) emitExpiry(ref region.Ref, expiry region.Expiry) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
-	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Context.GenerationsEnabled}
+	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.Never, Generational: p.Rows.Context.GenerationsEnabled}
 	ev.Stamp = max(lifecycle.generation(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
-		ev.Value = string(end)
+		ev.Value = string(expiry)
 	}
 	return p.emit(ev)
 }

@@ -114,7 +114,7 @@ type Rows struct {
 	unsyncedAfter       crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
 	fullyLoaded         map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
 	pendingSetDeletions map[region.Ref]bool          // the sets that the transaction may delete
-	ends                map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
+	pendingExpiries     map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 
 // NewRows returns an empty read set.

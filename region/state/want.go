@@ -38,7 +38,7 @@ func (r *Rows) Want(w *region.Write) {
 func (r *Rows) wantLine(w *region.Write) {
 	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op.Deletes()
 	r.WantLife(ref)
-	r.mayEnd(ref, w.Expires)
+	r.notePendingExpiry(ref, w.Expires)
 	if w.ErasureID != "" {
 		r.wantErasure(w.ErasureID)
 	}
@@ -82,7 +82,7 @@ func (r *Rows) WantEntry(e *region.Entry) {
 		case region.RecordDelete:
 			r.wantDeletion(ref, ev.Generational, e.Deps)
 		case region.ExpirySet:
-			r.mayEnd(ref, region.Expiry(ev.Value))
+			r.notePendingExpiry(ref, region.Expiry(ev.Value))
 		default:
 			rulesOf(ref.Class).wantEvent(r, ev)
 		}
@@ -108,12 +108,12 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 		return
 	}
 	soon := now.Add(nearExpiryWindow)
-	near := lifecycle.Expires().Passed(soon) || r.ends[ref].Passed(soon)
+	near := lifecycle.Expires().Passed(soon) || r.pendingExpiries[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
 		r.wantOwnDeletion(ref)
 	}
 	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.Used()
-	expires := lifecycle.Expires() != "" || r.ends[ref] != ""
+	expires := lifecycle.Expires() != "" || r.pendingExpiries[ref] != ""
 	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && ensuresExistence(w) && !near)) {
 		return
 	}
@@ -126,14 +126,14 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	}
 }
 
-func (r *Rows) mayEnd(ref region.Ref, end region.Expiry) {
-	if end == "" {
+func (r *Rows) notePendingExpiry(ref region.Ref, expiry region.Expiry) {
+	if expiry == "" {
 		return
 	}
-	if r.ends == nil {
-		r.ends = map[region.Ref]region.Expiry{}
+	if r.pendingExpiries == nil {
+		r.pendingExpiries = map[region.Ref]region.Expiry{}
 	}
-	r.ends[ref] = min(end, cmp.Or(r.ends[ref], end))
+	r.pendingExpiries[ref] = min(expiry, cmp.Or(r.pendingExpiries[ref], expiry))
 }
 
 // AddLifecycleRead adds the record's Lifecycle to the read set, if its class is deletable.

@@ -67,7 +67,7 @@ func (l *tableLayout) erasableSQL() string {
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
 			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.selectKeys, lifecycle, ends, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(lifecycle, "key", "$1", "$2"))
+		l.selectKeys, lifecycle, whereExpiry, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(lifecycle, "key", "$1", "$2"))
 }
 
 func erasableHandlesSQL() string {

@@ -26,7 +26,7 @@ func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 		tableLayout: tableLayout{class: class, table: rows},
 		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
 		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Lifecycle]) { putLifecycles(b, class, cells) },
-		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + ends,
+		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereExpiry,
 	}
 }
 
@@ -150,8 +150,8 @@ func (s *Store) RecordTombstones(ctx context.Context, after region.Ref, limit in
 
 // ExpiredRecords returns up to limit expiry rows whose time is at or before cutoff, earliest first, starting behind the
 // cursor after.
-func (s *Store) Ends(ctx context.Context, after LifecyclePart, cutoff region.Expiry, limit int) ([]LifecyclePart, error) {
-	return s.queryLifecycleParts(ctx, ends+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
+func (s *Store) ExpiredRecords(ctx context.Context, after LifecyclePart, cutoff region.Expiry, limit int) ([]LifecyclePart, error) {
+	return s.queryLifecycleParts(ctx, whereExpiry+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
 		after.Value, className(after.Class), after.Key, string(cutoff), limit)
 }
 

@@ -21,7 +21,7 @@ create table life (
 	ordinal bigint not null,
 	primary key (class, key, part)
 );
-create index life_ends on life (value, class, key) where ` + ends + `;
+create index life_ends on life (value, class, key) where ` + whereExpiry + `;
 create index life_tombstones on life (class, key) where ` + whereTombstone + `;
 alter table counter
 	add column born    bigint not null default 0,  -- entry of the share's first write
@@ -36,7 +36,7 @@ end if; end $$`
 
 const (
 	// whereExpiry is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
-	ends           = "part = 'expires' and value is not null"
+	whereExpiry    = "part = 'expires' and value is not null"
 	whereTombstone = "(part <> 'expires' or value is null)"
 	// whereTagVisible is the SQL condition for rows of the tags table that no deletion hides.
 	whereTagVisible = `not exists (select from life

@@ -43,7 +43,7 @@ const completenessView = `select region, until from completeness
 func (l *tableLayout) reportView() string {
 	return fmt.Sprintf(`select record.*, coalesce(expires <= now(), false) as hidden, expires from (%s) record left join (
 		select key, value::timestamptz as expires from life where class = '%s' and %s) ending using (key)`,
-		l.selectReport, l.class, ends)
+		l.selectReport, l.class, whereExpiry)
 }
 
 // ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an older build's definition

@@ -30,7 +30,7 @@ func (t *Topology) fillRTT() {
 	if t.RTT == nil {
 		t.RTT = map[string]time.Duration{}
 	}
-	ends := t.ends()
+	ends := t.endpoints()
 	for i, a := range ends {
 		for _, b := range ends[i+1:] {
 			if _, ok := t.RTT[b.Name+"-"+a.Name]; !ok {

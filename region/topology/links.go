@@ -54,7 +54,7 @@ func (l Link) involvesWitness() bool { return l.Dialer == region.Witness || l.Ta
 
 func (t *Topology) possibleLinks() []Link {
 	var links []Link
-	ends := t.ends()
+	ends := t.endpoints()
 	for _, a := range ends {
 		for _, b := range ends {
 			if a.Name != b.Name {
@@ -69,7 +69,7 @@ func (t *Topology) possibleLinks() []Link {
 }
 
 // endpoints returns the regions, followed by the witness if there is one.
-func (t *Topology) ends() []Region {
+func (t *Topology) endpoints() []Region {
 	if t.Witness == nil {
 		return t.Regions
 	}
@@ -109,7 +109,7 @@ func (t *Topology) servers(r Region, p Protocol) []string {
 // Address returns the address at which dialer reaches target, directly or through a proxy. For a NATS cluster it
 // returns a URL with all servers.
 func (t *Topology) Address(dialer, target string, p Protocol) string {
-	ends := t.ends()
+	ends := t.endpoints()
 	at := slices.IndexFunc(ends, func(r Region) bool { return r.Name == target })
 	if at < 0 {
 		return ""

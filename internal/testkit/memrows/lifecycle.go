@@ -34,7 +34,7 @@ func (r Rows) LifecycleRows() (parts []state.Row) {
 }
 
 // IsExpiry reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
-func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
+func IsExpiry(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
 
 // visible returns row without the content that a deletion hides, and whether the row belongs in a snapshot.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
@@ -143,7 +143,7 @@ func lifecycleChanges(rows *state.Rows) (changes []Change) {
 // Expires returns the expiry of the record ref, or "" if it has none.
 func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
 	rows, err := read(ctx, ref.Class, ref.Key)
-	if at := slices.IndexFunc(rows, IsEnd); at >= 0 {
+	if at := slices.IndexFunc(rows, IsExpiry); at >= 0 {
 		return region.Expiry(rows[at].Register.Value), err
 	}
 	return "", err

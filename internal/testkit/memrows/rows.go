@@ -127,7 +127,7 @@ func (r Rows) Comparable() (shown []string) {
 
 func isTombstone(row state.Row) bool {
 	if row.Part != "" {
-		return !IsEnd(row)
+		return !IsExpiry(row)
 	}
 	return row.Class == region.Prefs && row.Register.Null || row.Class == region.Counter && !row.Counter.Exists()
 }

@@ -30,8 +30,8 @@ func (d *simStore) HidingTombstones(ctx context.Context, after region.Ref, limit
 	return parts[:min(len(parts), limit)], err
 }
 
-// Ends implements gc.Store.
-func (d *simStore) Ends(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error) {
+// ExpiredRecords implements gc.Store.
+func (d *simStore) ExpiredRecords(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error) {
 	order := func(a, b store.LifecyclePart) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
 	parts, err := d.lifecycleRows(ctx, true)
 	slices.SortFunc(parts, order)
@@ -54,7 +54,7 @@ func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.
 		return nil, err
 	}
 	for _, row := range t.rows.LifecycleRows() {
-		if memrows.IsEnd(row) == ends {
+		if memrows.IsExpiry(row) == ends {
 			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
 		}
 	}

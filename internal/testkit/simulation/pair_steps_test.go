@@ -153,7 +153,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	hidden, errHidden := p.store.HidingTombstones(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
 	slices.SortFunc(hidden, func(a, b store.LifecyclePart) int { return cmp.Compare(a.Name, b.Name) })
 	w.tell("hidden %+v, %v", hidden, failure(errHidden))
-	ends, errEnds := p.store.Ends(ctx, store.LifecyclePart{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
+	ends, errEnds := p.store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
 	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
 	if class == region.Text {
 		after.Name = fmt.Sprintf("%s %019d", other.name, w.chance.IntN(5))

@@ -216,6 +216,6 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 // kept until that time.
 func (w *World) hasFutureTombstone(rows memrows.Rows, p *person) bool {
 	return slices.ContainsFunc(rows.LifecycleRows(), func(part state.Row) bool {
-		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
+		return strings.Contains(part.Key, p.name) && !memrows.IsExpiry(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
 	})
 }
