@@ -216,7 +216,7 @@ func records(entries []region.Entry) (out []region.EncodedEntry) {
 }
 
 // Whatever the stream says, the origin's own record counts.
-func TestApplier_StreamContradictsTheLog(t *testing.T) {
+func TestApplier_StreamDivergesFromTheLog(t *testing.T) {
 	w := newWorld(t, time.Millisecond)
 	w.publish(t, 20)
 	w.read(t, nil)

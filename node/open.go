@@ -67,7 +67,7 @@ func (n *Node) openWriter() {
 	}
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
-	c.Logger, c.Registerer, c.Evidence = n.cfg.Logger, n.registry, n.evidence
+	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStream
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish

@@ -56,7 +56,7 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 // serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) excuse(own crdt.Origin, since time.Time, err error) {
-	if errors.Is(err, errStreamUnreadable) && time.Since(since) > evidencePatience || errors.Is(err, errGapUnreachable) {
+	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errGapUnreachable) {
 		n.tracker.Salvaged(own, false)
 	}
 }

@@ -35,8 +35,8 @@ func (n *Node) runShipper(ctx context.Context) error {
 			sleep(ctx, salvagePause)
 			continue
 		}
-		if why := contradiction(tail, local.Origin, local.Head); why != "" {
-			n.writer.Contradict(local.Origin, tail.Origin.Epoch, why) // the writer's own check may have run before the stream was readable
+		if why := detectRollback(tail, local.Origin, local.Head); why != "" {
+			n.writer.ReportRollback(local.Origin, tail.Origin.Epoch, why) // the writer's own check may have run before the stream was readable
 			_ = n.tracker.WaitLogEnded(ctx, local.Origin)
 			continue
 		}
@@ -78,7 +78,7 @@ func (g guardedLog) Recreate(ctx context.Context, first uint64) error {
 	e, err := region.Decode(tail.Last.Payload)
 	readable := err == nil && e.Origin == tail.Origin && e.Seq == tail.Last.Seq
 	local := g.node.tracker.Local()
-	if why := contradiction(tail, local.Origin, local.Head); why != "" && readable {
+	if why := detectRollback(tail, local.Origin, local.Head); why != "" && readable {
 		return fmt.Errorf("the stream is kept because it may have entries that the database lacks: %s", why)
 	}
 	return g.Log.Recreate(ctx, first)
@@ -86,7 +86,7 @@ func (g guardedLog) Recreate(ctx context.Context, first uint64) error {
 
 // streamCheckTimeout bounds checkStream. The writer blocks during the check, so the timeout must be shorter than the
 // stall after which the region counts as stale (I13).
-const evidencePatience = 3 * time.Second
+const streamCheckTimeout = 3 * time.Second
 
 // streamCheckPollInterval is how often runShipper polls whether the writer has called checkStream.
 const streamCheckPollInterval = 20 * time.Millisecond
@@ -94,13 +94,13 @@ const streamCheckPollInterval = 20 * time.Millisecond
 // checkStream compares the stream that the previous process left with the database, whose log origin ends at head, to
 // detect a rollback (I14). If the stream cannot be read in time it assumes a rollback, so the region starts a new epoch
 // and its stock is frozen.
-func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
-	ctx, cancel := context.WithTimeout(ctx, evidencePatience)
+func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
+	ctx, cancel := context.WithTimeout(ctx, streamCheckTimeout)
 	defer cancel()
 	for {
 		tail, err := n.streamTail(ctx, origin)
 		if err == nil {
-			why := contradiction(tail, origin, head)
+			why := detectRollback(tail, origin, head)
 			// A stream that is being refilled may end long before the log did, so it cannot rule out a rollback (I18).
 			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refilling
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
@@ -122,7 +122,7 @@ func (n *Node) freezeStock(ctx context.Context) (crdt.Origin, error) {
 		if local.Till != till {
 			return till, nil
 		}
-		n.writer.Contradict(local.Origin, 0, "an operator has frozen its stock")
+		n.writer.ReportRollback(local.Origin, 0, "an operator has frozen its stock")
 		if err := n.tracker.WaitLogEnded(ctx, local.Origin); err != nil {
 			return till, err
 		}
@@ -139,7 +139,7 @@ func (n *Node) streamTail(ctx context.Context, origin crdt.Origin) (stream.Tail,
 
 // detectRollback returns a description of how the stream's tail shows that the database was rolled back, or "" if it
 // does not. The database's log is origin, and ends at head.
-func contradiction(tail stream.Tail, origin crdt.Origin, head region.Head) string {
+func detectRollback(tail stream.Tail, origin crdt.Origin, head region.Head) string {
 	last := tail.Last.Seq
 	if last == 0 && tail.Damage == "" { // the stream is empty because retention has trimmed all of its entries
 		last = max(tail.Next, 1) - 1

@@ -69,7 +69,7 @@ func (e *BatchLineError) Unwrap() error { return e.Err }
 
 // ErrInconsistentLines reports that a claim or release in a batch cannot succeed after the batch's earlier writes to
 // the same handle.
-var ErrContradicts = errors.New("the line conflicts with an earlier line for the same handle")
+var ErrInconsistentLines = errors.New("the line conflicts with an earlier line for the same handle")
 
 // HandleDeniedError reports that a batch claims a handle that is not free, or releases a handle that the claimant does
 // not hold.

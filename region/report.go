@@ -11,29 +11,29 @@ import (
 // only replication message besides the log: liveness, retention, acknowledgements, freshness and lag are all derived
 // from it.
 type Report struct {
-	Origin        crdt.Origin    // the sending region and its current epoch
-	Instance      string         // the ID of the sending process; a later process may have an older database (I14)
-	Head          Head           // the last entry of the sender's current log
-	Stored        crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
-	Applied       crdt.Vector    // the entries that are visible to the sender's readers
-	Rests         crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
-	Ordinals      crdt.Vector    // like Applied, but counted in events instead of entries
-	FirstRetained crdt.Vector    // the first entry of each log that the sender still retains
-	Ready         bool           // the sender serves clients
-	Needs         bool           // the sender needs a snapshot and can install one; it may still be serving
-	Leaving       bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
-	Unproven      bool           // the sender is still checking with its peers whether it may continue its log (I14)
-	Salvaging     bool           // the sender's stream may hold entries of its previous logs that no database stores
-	Doubtful      bool           // the sender's database may lack handle claims or releases that a peer stores
-	Unmet         bool           // the sender may lack deletions whose tombstones other regions have collected
-	Stalled       bool           // the sender's latest attempt to merge remote entries failed
-	Till          uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
-	Round         uint64         // how many times the sender has started a freshness check with its peers (I13)
-	Format        format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
-	SentAt        time.Time      // the send time, by the sender's physical clock
-	Beat          time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
-	Echoes        map[string]Echo
-	Parting       []string // regions removed from the sender's topology.yaml whose entries it may still store
+	Origin           crdt.Origin    // the sending region and its current epoch
+	Instance         string         // the ID of the sending process; a later process may have an older database (I14)
+	Head             Head           // the last entry of the sender's current log
+	Stored           crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
+	Applied          crdt.Vector    // the entries that are visible to the sender's readers
+	Rests            crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
+	Ordinals         crdt.Vector    // like Applied, but counted in events instead of entries
+	FirstRetained    crdt.Vector    // the first entry of each log that the sender still retains
+	Ready            bool           // the sender serves clients
+	Needs            bool           // the sender needs a snapshot and can install one; it may still be serving
+	Leaving          bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
+	Unproven         bool           // the sender is still checking with its peers whether it may continue its log (I14)
+	Salvaging        bool           // the sender's stream may hold entries of its previous logs that no database stores
+	MayLackDecisions bool           // the sender's database may lack handle claims or releases that a peer stores
+	Unmet            bool           // the sender may lack deletions whose tombstones other regions have collected
+	Stalled          bool           // the sender's latest attempt to merge remote entries failed
+	Till             uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
+	Round            uint64         // how many times the sender has started a freshness check with its peers (I13)
+	Format           format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
+	SentAt           time.Time      // the send time, by the sender's physical clock
+	Beat             time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
+	Echoes           map[string]Echo
+	Parting          []string // regions removed from the sender's topology.yaml whose entries it may still store
 
 	// Checksums holds the checksum of each peer's current log at the entry given in Stored.
 	Checksums map[crdt.Origin]Checksum

@@ -76,7 +76,7 @@ func (p *healthChecker) checkNow() {
 
 // check runs one health check, and reports whether the region is suspect: it failed the check, but still counts as
 // ready.
-func (p *healthChecker) check(ctx context.Context) (doubt bool) {
+func (p *healthChecker) check(ctx context.Context) (suspect bool) {
 	start := time.Now()
 	v, reason := p.probe(ctx)
 	if ctx.Err() != nil {

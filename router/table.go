@@ -150,7 +150,7 @@ func (w *regionTable) abortMove(t destination) {
 
 // recordCheck records the result of a health check of region i that began at start, or of a failed request that counts
 // as a check. It reports whether the region is suspect: it failed the check, but still counts as ready.
-func (w *regionTable) recordCheck(i int, v checkResult, reason string, start time.Time) (doubt bool) {
+func (w *regionTable) recordCheck(i int, v checkResult, reason string, start time.Time) (suspect bool) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -18,7 +18,7 @@ const (
 	causeEmptied    = "emptied"      // the stream is empty, but should hold entries
 	causeRolledBack = "rolled_back"  // the stream ends before an entry that a peer has read
 	causeDamaged    = "damaged"      // entries are missing or unreadable
-	contradicted    = "contradicted" // the stream differs from the outbox
+	causeDiverged   = "contradicted" // the stream differs from the outbox
 	causeStuck      = "stuck"        // the stream accepts no entries
 )
 
@@ -39,7 +39,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "pangea_shipper_rebuilds_total", Help: "Times the stream was made anew from the outbox, by cause.",
 		}, []string{"cause"}),
 	}
-	for _, cause := range []string{causeAbsent, causeEmptied, causeRolledBack, causeDamaged, contradicted, causeStuck} {
+	for _, cause := range []string{causeAbsent, causeEmptied, causeRolledBack, causeDamaged, causeDiverged, causeStuck} {
 		m.rebuilds.WithLabelValues(cause)
 	}
 	return m

@@ -21,7 +21,7 @@ func (s *Shipper) skipTrimmed(ctx context.Context, next uint64) (uint64, error) 
 		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, bounds.FirstNeeded)
 	}
 	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, bounds.FirstRetained)
-	return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{contradicted, why})
+	return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{causeDiverged, why})
 }
 
 // mayRenew reports whether Config.RenewEvery has passed since the last rebuild, so that a healthy stream may be

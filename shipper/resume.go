@@ -124,18 +124,18 @@ func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect 
 func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bounds Bounds, r region.EncodedEntry) (*streamDefect, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {
-		return &streamDefect{contradicted, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
+		return &streamDefect{causeDiverged, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
 	}
 	sum, known, err := s.outboxChecksum(ctx, bounds, r.Seq)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read entry %d of the outbox: %w", r.Seq, err)
 	case !known && r.Seq == tail.Last.Seq:
-		return &streamDefect{contradicted, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
+		return &streamDefect{causeDiverged, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
 	case !known || sum == e.Checksum:
 		return nil, nil
 	}
-	return &streamDefect{contradicted, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
+	return &streamDefect{causeDiverged, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
 }
 
 // outboxChecksum returns the checksum of entry seq. known is false if the outbox does not have it.

@@ -32,7 +32,7 @@ func TestShipper_OutboxBeginsAfterTheStream(t *testing.T) {
 	}
 }
 
-func TestShipper_RebuildsAStreamThatContradictsTheOutbox(t *testing.T) {
+func TestShipper_RebuildsAStreamThatDivergesFromTheOutbox(t *testing.T) {
 	for name, harm := range map[string]func(t *testing.T, l *stream.Log, s *stream.Server, o *outbox){
 		"deleted": func(*testing.T, *stream.Log, *stream.Server, *outbox) {},
 		"of another epoch": func(t *testing.T, _ *stream.Log, s *stream.Server, _ *outbox) {

@@ -39,7 +39,7 @@ func (p cellID) String() string {
 // write is a write to one cell that may have taken effect: it was acknowledged, or its outcome is unknown.
 type write struct {
 	*operation
-	doubt          bool          // whether a deletion may have removed the write, which then counts as of unknown outcome
+	maybeDeleted   bool          // whether a deletion may have removed the write, which then counts as of unknown outcome
 	sets           bool          // whether the write sets the cell rather than removes it
 	observedTarget bool          // whether the write is known to have observed what it removes, regardless of its vector
 	value          string        // the value written to a register
@@ -47,8 +47,8 @@ type write struct {
 	runningTotal   counterTotals // the total of the acknowledged writes in the same log, up to and including this write
 }
 
-func (w *write) ok() bool             { return w.operation.ok() && !w.doubt }
-func (w *write) outcomeUnknown() bool { return w.operation.outcomeUnknown() || w.doubt }
+func (w *write) ok() bool             { return w.operation.ok() && !w.maybeDeleted }
+func (w *write) outcomeUnknown() bool { return w.operation.outcomeUnknown() || w.maybeDeleted }
 
 // cells indexes all cells that the history wrote.
 type cells struct {
@@ -90,7 +90,7 @@ func (c *cell) afterDeletions(f deletionScenario) *cell {
 	for _, w := range c.writes {
 		if is := f(w.operation); is != writeDeleted {
 			kept := *w
-			kept.doubt = is == doubtful || w.delayed
+			kept.maybeDeleted = is == writeUncertain || w.delayed
 			left.append(&kept)
 		}
 	}

@@ -29,7 +29,7 @@ type writeStatus uint8
 
 const (
 	writeSurvives writeStatus = iota
-	doubtful
+	writeUncertain
 	writeDeleted
 )
 
@@ -154,7 +154,7 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 				return x != w && x.Start < s.sentBefore && !w.observed(x) && !x.happenedAfter(w)
 			}),
 			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.Start < s.sentBefore && d.mayHaveObserved(w) }):
-			return doubtful
+			return writeUncertain
 		}
 		return writeSurvives
 	}

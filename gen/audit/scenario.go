@@ -33,7 +33,7 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 		case w.happenedAfter(d) || w.survivedDeletion(d):
 			return writeSurvives
 		case w.mayHaveObserved(d) || unmet(w) && !d.happenedAfter(w):
-			return doubtful
+			return writeUncertain
 		}
 		return writeDeleted
 	}
@@ -49,7 +49,7 @@ func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) dele
 		case m.survives(w, ends):
 			return writeSurvives
 		case w.outcomeUnknown() || unmet(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
-			return doubtful
+			return writeUncertain
 		}
 		return writeDeleted
 	}

@@ -219,7 +219,7 @@ func handleProblem(err error) *problem {
 		p.region = r.For.Region()
 		return p
 	}
-	if errors.Is(err, region.ErrContradicts) {
+	if errors.Is(err, region.ErrInconsistentLines) {
 		return problemInvalid.withDetail("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
 	}
 	if errors.Is(err, region.ErrContended) {

@@ -70,7 +70,7 @@ type Seat struct {
 	// MustRewrite is true if the term was opened without some member. That member may store an unacknowledged decision
 	// from an earlier term, which could win a later merge. So a claim from an earlier term must be written again in
 	// this term before a client sees it.
-	Doubtful bool
+	MustRewrite bool
 
 	election       *Election
 	home           string
@@ -91,7 +91,7 @@ func (c *Election) Acquire(ctx context.Context, name string) (*Seat, error) {
 		if t != nil && t.leader == leader && t.open && t.resigningSince.IsZero() && !t.ended.Load() {
 			t.activeRequests++
 			c.mu.Unlock()
-			return &Seat{leader.Term, t.doubtful, c, home, t, time.Now(), c.tracker.Replacements()}, nil
+			return &Seat{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.Replacements()}, nil
 		}
 		c.mu.Unlock()
 		if leader.Region != "" && leader.Region != c.cfg.Region {

@@ -18,7 +18,7 @@ type term struct {
 	catchUpTarget  crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
 	catchUpPeers   regionSet     // followers whose reports catchUpTarget was computed from
 	open           bool          // the leader has caught up and may serve requests
-	doubtful       bool          // the term was opened without some member: see LeaseGuard.MustRewrite
+	mustRewrite    bool          // the term was opened without some member: see LeaseGuard.MustRewrite
 	resigningSince time.Time     // when the leader began to resign and stopped admitting requests; zero before that
 	ended          atomic.Bool   // the term has ended permanently
 	activeRequests int           // number of lease guards that have not been released
@@ -133,7 +133,7 @@ func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, follo
 	c.tracker.RelayEarly(t.catchUpTarget)
 	if v.Local.Applied.Covers(t.catchUpTarget) || v.Local.Applied.Covers(c.tracker.View().WithoutLost(t.catchUpTarget)) {
 		c.tracker.RelayEarly(nil)
-		c.update(func() { t.open, t.doubtful = true, !followers.containsAll(v.vote.Assignment.Members) })
+		c.update(func() { t.open, t.mustRewrite = true, !followers.containsAll(v.vote.Assignment.Members) })
 	}
 }
 

@@ -25,7 +25,7 @@ func (l electedOwners) whyOwnerUnknown() string {
 
 func (l electedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
-		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.Doubtful
+		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.MustRewrite
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
@@ -33,7 +33,7 @@ func (l electedOwners) decide(ctx context.Context, w region.Write, peers AckOpti
 func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
 		held, err := l.readAsOwner(ctx, name)
-		if err == nil && seat.Doubtful && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
+		if err == nil && seat.MustRewrite && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.AlreadyHeld
 		}

@@ -36,7 +36,7 @@ func (t *Tracker) Advance(l *Local) {
 // hasLost reports whether the database has lost entries or its vote between two commits. The vote is deleted when a
 // rollback is detected.
 func hasLost(was, is *Local) bool {
-	older := is.Doubt == region.Older && (was.Doubt != region.Older || was.Origin != is.Origin)
+	older := is.Suspicion == region.SuspectRollback && (was.Suspicion != region.SuspectRollback || was.Origin != is.Origin)
 	return older || !is.Applied.Covers(was.Applied) || !is.Stored.Covers(was.Stored)
 }
 

@@ -91,7 +91,7 @@ func (v View) peersWithUnknownDecisions() []string {
 	}
 	for _, p := range v.peers {
 		switch present := v.inContact(p); {
-		case present && !p.report.Doubtful:
+		case present && !p.report.MayLackDecisions:
 		case present || !p.registered && !v.reachable(p):
 			gone++
 		default:

@@ -18,15 +18,15 @@ func world(digest string, regions ...string) region.World {
 // decision is stored by its owner and a peer: one region may be missing, if none is gone besides.
 func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 	for name, c := range map[string]struct {
-		before  region.World
-		doubt   region.Doubt
-		missing int  // of eu, ap and sa
-		lost    bool // the last of them has lost its database
-		decides bool
+		before    region.World
+		suspicion region.Suspicion
+		missing   int  // of eu, ap and sa
+		lost      bool // the last of them has lost its database
+		decides   bool
 	}{
 		"the same":                                     {before: world("new", "ap", "eu", "sa", "us"), missing: 2, decides: true},
 		"a database of the first release":              {missing: 2, decides: true},
-		"a new database":                               {before: world("none"), doubt: region.Empty, missing: 1},
+		"a new database":                               {before: world("none"), suspicion: region.SuspectEmpty, missing: 1},
 		"owners changed, all answer":                   {before: world("old", "ap", "eu", "sa", "us"), decides: true},
 		"owners changed, one is missing":               {before: world("old", "ap", "eu", "sa", "us"), missing: 1, decides: true},
 		"owners changed, one is missing, one was lost": {before: world("old", "ap", "eu", "sa", "us"), missing: 1, lost: true},
@@ -39,12 +39,12 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
 				tracker.SetMembership(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
-				l.World, l.Doubt, l.Log = c.before, c.doubt, recovery.Verified
+				l.World, l.Suspicion, l.Log = c.before, c.suspicion, recovery.Verified
 				tracker.Advance(l)
 				time.Sleep(11 * time.Second)
 				for _, origin := range []crdt.Origin{eu, ap, {Region: "sa", Epoch: 1}}[c.missing:] {
 					r := report(origin, 0, nil)
-					r.Doubtful = c.lost && origin.Region == "sa"
+					r.MayLackDecisions = c.lost && origin.Region == "sa"
 					tracker.Observe(r)
 				}
 				if why := tracker.WhyUndecided(); (why == "") != c.decides {

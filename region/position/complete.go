@@ -63,7 +63,7 @@ func (v View) Completeness() region.Completeness {
 func (v View) ownWritesCompleteUntil() time.Time {
 	l := v.local
 	lacks := func(p *peer) bool { return !v.acknowledgedBy(p) || !l.Applied.Covers(v.ownEndedLogs(p.report.Stored)) }
-	if l.Log != recovery.Verified || l.Doubt != region.NoDoubt ||
+	if l.Log != recovery.Verified || l.Suspicion != region.NoSuspicion ||
 		!l.Applied.Covers(v.ownEndedLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}

@@ -47,7 +47,7 @@ func TestCompleteness_OfTheRegionItself(t *testing.T) {
 		tracker.Advance(local)
 		wantUntil(t, "before a peer has confirmed its log", tracker, "us", time.Time{})
 		proven, restored := *local, *local
-		proven.Log, restored.Log, restored.Doubt = recovery.Verified, recovery.Verified, region.Older
+		proven.Log, restored.Log, restored.Suspicion = recovery.Verified, recovery.Verified, region.SuspectRollback
 		tracker.Advance(&restored)
 		wantUntil(t, "in an older copy", tracker, "us", time.Time{})
 		tracker.Advance(&proven)

@@ -24,14 +24,14 @@ type Local struct {
 	Rests     crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
 	Causes    map[string]Cause // by region, an applied entry of its latest log, for View.Shorten
 
-	Quiet    bool            // whether the report of this commit may be delayed, because no peer waits for it
-	Awaited  region.Position // the last entry of the own log that peers must acknowledge without delay
-	World    region.World    // the membership under which this database last led handles
-	Format   format.Version  // the newest format that an applied event needs, or 0 if that precedes format.Deletion
-	DiskFull bool            // whether the database refuses writes because its disk is full
-	Log      recovery.State  // the recovery state of the own log (I14)
-	Synced   bool            // whether the database has caught up once, and has shown no sign of a restore since
-	Doubt    region.Doubt    // the reason, if any, to suspect that the database lacks writes of this region
+	Quiet     bool             // whether the report of this commit may be delayed, because no peer waits for it
+	Awaited   region.Position  // the last entry of the own log that peers must acknowledge without delay
+	World     region.World     // the membership under which this database last led handles
+	Format    format.Version   // the newest format that an applied event needs, or 0 if that precedes format.Deletion
+	DiskFull  bool             // whether the database refuses writes because its disk is full
+	Log       recovery.State   // the recovery state of the own log (I14)
+	Synced    bool             // whether the database has caught up once, and has shown no sign of a restore since
+	Suspicion region.Suspicion // the reason, if any, to suspect that the database lacks writes of this region
 }
 
 // Waiting describes the oldest entry of a log that is stored but not applied.

@@ -30,7 +30,7 @@ func (v View) Survey() (s recovery.Survey) {
 // database may then have written entries under that epoch, which a client may have seen, so their numbers must not be
 // used again.
 func (v View) epochMayBeReused(p *peer) bool {
-	return v.local.Doubt == region.Empty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
+	return v.local.Suspicion == region.SuspectEmpty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
 }
 
 func (v View) peerRecord(p *peer) recovery.PeerRecord {
@@ -69,12 +69,12 @@ func (v View) databaseEmpty() bool {
 }
 
 // replayPending reports whether the region's stream may have entries that no database stores.
-func (v View) salvaging() bool { return v.data.ReplayPending(v.local.Origin, v.local.Doubt) }
+func (v View) salvaging() bool { return v.data.ReplayPending(v.local.Origin, v.local.Suspicion) }
 
 // HasOwnDecisions reports whether the database contains every claim and release of a handle that this region has made.
 // A region that lacks one could give the same handle to a second claimant (I10).
 func (v View) HasOwnDecisions() bool {
-	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Doubt == region.NoDoubt || v.HasOwnWrites())
+	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Suspicion == region.NoSuspicion || v.HasOwnWrites())
 }
 
 // HasOwnWrites reports whether the region has applied all entries of its earlier logs that its stream or a peer stores.
@@ -96,5 +96,5 @@ func (v View) HasOwnWrites() bool {
 			all = false
 		}
 	}
-	return all || some && v.local.Doubt <= region.Unheard && !v.databaseEmpty()
+	return all || some && v.local.Suspicion <= region.SuspectUnconfirmed && !v.databaseEmpty()
 }

@@ -109,7 +109,7 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		local := func(stored, applied uint64) *position.Local {
 			l := has(us2, 0, crdt.Vector{us: applied, eu: 1})
 			l.Stored = crdt.Vector{us: stored, eu: 1}
-			l.Log, l.Doubt = recovery.Verified, region.Older
+			l.Log, l.Suspicion = recovery.Verified, region.SuspectRollback
 			return l
 		}
 		tracker.Advance(local(5, 5))
@@ -130,7 +130,7 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		}
 		next := func(epoch uint32) *position.Local {
 			l := has(crdt.Origin{Region: "us", Epoch: epoch}, 0, crdt.Vector{us: 8, eu: 1})
-			l.Log, l.Doubt = recovery.Verified, region.Older
+			l.Log, l.Suspicion = recovery.Verified, region.SuspectRollback
 			return l
 		}
 		tracker.Advance(next(3)) // begun by a write
@@ -150,7 +150,7 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		tracker, peer := track("us", 0, "eu"), track("eu", 0, "us")
 		connect(t, tracker, peer, 0, 0)
 		older := has(us2, 0, crdt.Vector{us: 5, eu: 1})
-		older.Log, older.Doubt = recovery.Verified, region.Older
+		older.Log, older.Suspicion = recovery.Verified, region.SuspectRollback
 		tracker.Advance(older)
 		peer.Advance(has(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
@@ -207,12 +207,12 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 // handles before every registered peer has said what it had decided (I10). Of another
 // restart one peer's word is enough.
 func TestSound(t *testing.T) {
-	doubted := func(known crdt.Vector, d region.Doubt) *position.Local {
+	suspected := func(known crdt.Vector, d region.Suspicion) *position.Local {
 		l := has(us2, 1, known)
-		l.Log, l.Doubt = recovery.Verified, d
+		l.Log, l.Suspicion = recovery.Verified, d
 		return l
 	}
-	older := func(known crdt.Vector) *position.Local { return doubted(known, region.Older) }
+	older := func(known crdt.Vector) *position.Local { return suspected(known, region.SuspectRollback) }
 	one, more := report(eu, 0, crdt.Vector{us: 5}), report(ap, 0, crdt.Vector{us: 7})
 	proven := has(us, 5, nil)
 	proven.Log = recovery.Verified
@@ -232,9 +232,9 @@ func TestSound(t *testing.T) {
 		"older, and nobody heard":         {older(crdt.Vector{us: 5}), nil, whole, false},
 		"older, and one heard":            {older(crdt.Vector{us: 5}), []region.Report{one}, whole, false},
 		"older, and one knows more":       {older(crdt.Vector{us: 5}), []region.Report{one, more}, whole, false},
-		"empty once, and one heard":       {doubted(crdt.Vector{us: 5}, region.Empty), []region.Report{one}, whole, false},
-		"unheard, and one heard":          {doubted(crdt.Vector{us: 5}, region.Unheard), []region.Report{one}, whole, true},
-		"unheard, and one knows more":     {doubted(crdt.Vector{us: 5}, region.Unheard), []region.Report{one, more}, whole, false},
+		"empty once, and one heard":       {suspected(crdt.Vector{us: 5}, region.SuspectEmpty), []region.Report{one}, whole, false},
+		"unheard, and one heard":          {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one}, whole, true},
+		"unheard, and one knows more":     {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one, more}, whole, false},
 		"older, and what they know too":   {older(crdt.Vector{us: 7}), []region.Report{one, more}, whole, true},
 		"older, and the stream has more":  {older(crdt.Vector{us: 7}), []region.Report{one, more}, part, false},
 		"older, and a deaf peer has more": {older(crdt.Vector{us: 5}), []region.Report{one, deaf(more)}, whole, false},
@@ -372,7 +372,7 @@ func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 		w.want(t, nil)
 
 		older := has(us2, 0, crdt.Vector{us: 1, eu: 5})
-		older.Doubt = region.Older
+		older.Suspicion = region.SuspectRollback
 		tracker.Advance(older)
 		w = waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{us: 2}) })
 		w.want(t, errWaiting)
@@ -387,7 +387,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 	for former, want := range map[uint32]bool{0: false, 1: true} {
 		tracker := track("us", 0, "eu")
 		empty := has(us, 0, nil)
-		empty.Doubt = region.Empty
+		empty.Suspicion = region.SuspectEmpty
 		tracker.Advance(empty)
 		r := report(eu, 1, nil)
 		echo := r.Echoes["us"]

@@ -187,7 +187,7 @@ func TestReadiness_AWriterThatStoodStillStartsOver(t *testing.T) {
 
 // A peer that stores more of this region's log than the region itself knows that its
 // database is an old copy (I14).
-func TestReadiness_ContradictionOfTheOwnLog(t *testing.T) {
+func TestReadiness_RollbackOfTheOwnLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 5, nil))

@@ -15,7 +15,7 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 		return recovery.DataInput{Event: event, Log: recovery.Unchecked, Closed: "the database is not open" + v.writerError}
 	}
 	in := recovery.DataInput{
-		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Doubt, Empty: v.databaseEmpty(), Gap: v.findGap(),
+		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Suspicion, Empty: v.databaseEmpty(), Gap: v.findGap(),
 		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.unheard(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlisted(),
 	}
 	if blocked := v.at.Sub(v.heartbeat); blocked > Silence {

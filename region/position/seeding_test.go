@@ -69,7 +69,7 @@ func TestNeed_TheLostDoNotWaitForTheDeregistered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		lost := has(us2, 0, nil)
-		lost.Doubt = region.Older
+		lost.Suspicion = region.SuspectRollback
 		tracker.Advance(lost)
 		beat(tracker, 6*time.Second)
 		wantNeed(t, tracker, "this database is empty")

@@ -89,7 +89,7 @@ func (d *Data) checkReadiness(in DataInput) (State, string) {
 		return Installing, "installing the snapshot of " + d.donor
 	case !in.Log.Permits(Serve) || in.Outdated != "":
 		return Outdated, cmp.Or(in.Outdated, "the database is not the newest copy") + "; its log will continue under a new epoch"
-	case in.Suspicion == region.Older && d.Replay.Before != in.Origin:
+	case in.Suspicion == region.SuspectRollback && d.Replay.Before != in.Origin:
 		return Replaying, "the region is replaying entries from its own stream that its database lacks"
 	}
 	d.updateGap(in)
@@ -129,7 +129,7 @@ func (d *Data) updateGap(in DataInput) {
 	}
 	if in.Empty && in.PeerMissing {
 		in.Gap.Reason = cmp.Or(in.Gap.Reason, d.Gap.Reason)
-		if in.Suspicion == region.Older {
+		if in.Suspicion == region.SuspectRollback {
 			in.Gap.Reason = cmp.Or(in.Gap.Reason, "this database is empty, and the region had written before")
 		}
 	}
@@ -149,6 +149,6 @@ func (d Data) AwaitsPeers(unacknowledged []string, now time.Time) bool {
 func (d Data) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
 
 // ReplayPending reports whether the region's stream may have entries of logs before current that no database stores.
-func (d Data) ReplayPending(current crdt.Origin, suspicion region.Doubt) bool {
-	return suspicion == region.Older && d.Replay != Replay{current, true}
+func (d Data) ReplayPending(current crdt.Origin, suspicion region.Suspicion) bool {
+	return suspicion == region.SuspectRollback && d.Replay != Replay{current, true}
 }

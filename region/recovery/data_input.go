@@ -35,7 +35,7 @@ type DataInput struct {
 	// CheckSnapshot and CheckReadiness read the following facts.
 	Log            State
 	Origin         crdt.Origin // the region's current log
-	Suspicion      region.Doubt
+	Suspicion      region.Suspicion
 	Empty          bool     // The database has no entries, apart from those of a log that began in it.
 	PeerMissing    bool     // A registered peer is unreachable, or has not reported yet.
 	Unacknowledged []string // the peers that have yet to acknowledge the current round

@@ -27,7 +27,7 @@ func TestData_FromALostDatabaseToLeaving(t *testing.T) {
 		{"start", func() { in.Closed = "closed" }, recovery.BecameStale, recovery.Closed},
 		{"open", func() { in.Closed, in.Unacknowledged = "", []string{"eu"} }, 0, recovery.AwaitingPeers},
 		{"a peer has more", func() { in.Outdated = "eu has more" }, 0, recovery.Outdated},
-		{"rollback", func() { in.Outdated, in.Log, in.Suspicion = "", recovery.RolledBack, region.Older }, 0, recovery.Outdated},
+		{"rollback", func() { in.Outdated, in.Log, in.Suspicion = "", recovery.RolledBack, region.SuspectRollback }, 0, recovery.Outdated},
 		{"new epoch", func() { in.Log = recovery.Verified }, 0, recovery.Replaying},
 		{"partial replay", func() { in.Replay.Before = in.Origin }, recovery.Replayed, recovery.AwaitingPeers},
 		{"timeout", func() { in.Now, in.PeerMissing = in.Now.Add(recovery.Timeout), true }, 0, recovery.NeedsSnapshot},

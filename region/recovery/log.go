@@ -20,7 +20,7 @@ import (
 type Log struct {
 	State State
 	// Suspicion is the current value of Flags.Suspicion. It may be higher than the stored one until an epoch begins.
-	Suspicion region.Doubt
+	Suspicion region.Suspicion
 	// Rollback has the highest epoch known outside the database, which a new epoch must exceed.
 	//
 	// Invariant: Rollback.Reason is set exactly if State.RollbackDetected().
@@ -62,8 +62,8 @@ func (l Log) Step(in LogInput) (Log, Actions) {
 			l.State = Verifying
 		}
 	case OwnWritesApplied:
-		if l.State == Verified && l.Suspicion != region.NoDoubt {
-			l.Suspicion, a.StoreSuspicion = region.NoDoubt, true
+		if l.State == Verified && l.Suspicion != region.NoSuspicion {
+			l.Suspicion, a.StoreSuspicion = region.NoSuspicion, true
 		}
 	case Removed:
 		a.Flags.EscrowVerified = false
@@ -89,7 +89,7 @@ func (l *Log) openSession(in LogInput) {
 		l.addRollback(Rollback{l.durable.Epoch, l.regression})
 	}
 	if l.Rollback.Reason != "" {
-		l.State, l.Suspicion = Restored, region.Older
+		l.State, l.Suspicion = Restored, region.SuspectRollback
 	}
 }
 
@@ -108,7 +108,7 @@ func (l *Log) verify(in LogInput) Actions {
 	if l.Rollback.Reason == "" {
 		return l.verifyWithPeers(in)
 	}
-	l.State, l.Suspicion = RolledBack, region.Older
+	l.State, l.Suspicion = RolledBack, region.SuspectRollback
 	a := Actions{StoreSuspicion: !alreadyDetected} // The zero Flags clear EscrowVerified and Synced.
 	// A waiting write was accepted before the rollback was known. It is refused, and the next tick ends the log.
 	if in.Peers.Finished && in.Event == Tick {
@@ -132,7 +132,7 @@ func (l *Log) verifyWithPeers(in LogInput) (a Actions) {
 	case in.Peers.Finished && in.Event == WriteWaiting:
 		a.NewEpoch = "not every peer could confirm that the database is the newest copy"
 		if !slices.ContainsFunc(in.Peers.Records, func(r PeerRecord) bool { return r.Acknowledged }) {
-			l.Suspicion = max(l.Suspicion, region.Unheard)
+			l.Suspicion = max(l.Suspicion, region.SuspectUnconfirmed)
 		}
 	}
 	return a
@@ -170,7 +170,7 @@ func (l *Log) addRollback(r Rollback) {
 // CheckNewEpoch returns ErrInvariant if an epoch must not begin on a database with the stored flags. The new epoch
 // inherits them, so after a rollback they would let the region sell the same units twice.
 func (l Log) CheckNewEpoch(stored Flags) error {
-	if l.State.StreamUnchecked() || l.State == RolledBack && stored != (Flags{Suspicion: region.Older}) {
+	if l.State.StreamUnchecked() || l.State == RolledBack && stored != (Flags{Suspicion: region.SuspectRollback}) {
 		return fmt.Errorf("invariant I18 is broken: an epoch would begin while the log is %s and the database has %+v: %w", l.State, stored, ErrInvariant)
 	}
 	return nil

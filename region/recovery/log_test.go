@@ -62,7 +62,7 @@ func violation(before, after process, in recovery.LogInput, a recovery.Actions) 
 	switch {
 	case to == recovery.Verified && from != to && !confirmed:
 		return "I14: the log is verified without every peer"
-	case verifies && detected && (to != recovery.RolledBack || after.stored != recovery.Flags{Suspicion: region.Older}):
+	case verifies && detected && (to != recovery.RolledBack || after.stored != recovery.Flags{Suspicion: region.SuspectRollback}):
 		return "I14: a rollback is ignored, or not stored"
 	case to.RollbackDetected() != (after.log.Rollback.Reason != ""):
 		return "the state and the reason of a rollback disagree"
@@ -95,7 +95,7 @@ func TestLog_IsSafeInEveryReachableState(t *testing.T) {
 		}
 	}
 	for i := range 16 {
-		p, _ := process{stored: recovery.Flags{Suspicion: region.Doubt(i / 4), EscrowVerified: i&1 > 0, Synced: i&2 > 0}}.step(recovery.LogInput{Event: recovery.SessionOpened})
+		p, _ := process{stored: recovery.Flags{Suspicion: region.Suspicion(i / 4), EscrowVerified: i&1 > 0, Synced: i&2 > 0}}.step(recovery.LogInput{Event: recovery.SessionOpened})
 		visit("", p)
 	}
 	for inputs := logInputs(); len(queue) > 0; queue = queue[1:] {
@@ -153,7 +153,7 @@ func TestLog_AReconnectionKeepsOnlyAnUntouchedDatabaseVerified(t *testing.T) {
 }
 
 func TestLog_RefusesAnEpochThatWouldInheritARestoredEscrowAccount(t *testing.T) {
-	err := recovery.Log{State: recovery.RolledBack}.CheckNewEpoch(recovery.Flags{Suspicion: region.Older, EscrowVerified: true})
+	err := recovery.Log{State: recovery.RolledBack}.CheckNewEpoch(recovery.Flags{Suspicion: region.SuspectRollback, EscrowVerified: true})
 	if !errors.Is(err, recovery.ErrInvariant) {
 		t.Errorf("got %v, want ErrInvariant", err)
 	}

@@ -17,7 +17,7 @@ func TestConflicts_AreNumberedByEpoch(t *testing.T) {
 	lose(t, dsn, 2)
 	begin := func(epoch uint32) {
 		t.Helper()
-		if err := session.BeginEpoch(t.Context(), epoch, region.NoDoubt); err != nil {
+		if err := session.BeginEpoch(t.Context(), epoch, region.NoSuspicion); err != nil {
 			t.Fatal(err)
 		}
 		lose(t, dsn, 2)
@@ -40,7 +40,7 @@ func TestPrune_KeepsTheNewest(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 0)
 	lose(t, dsn, 1800)
-	if err := session.BeginEpoch(t.Context(), 9, region.NoDoubt); err != nil {
+	if err := session.BeginEpoch(t.Context(), 9, region.NoSuspicion); err != nil {
 		t.Fatal(err)
 	}
 	lose(t, dsn, 700)

@@ -64,28 +64,28 @@ func sameDatabase(was, is string) bool {
 func (w *Session) IdentityMismatch() string { return w.identityMismatch }
 
 // Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
-func (w *Session) Doubt() region.Doubt { return w.doubt }
+func (w *Session) Suspicion() region.Suspicion { return w.suspicion }
 
 // SetSuspicion stores d. It returns region.ErrFenced if another process has written.
 //
 // For region.SuspectRollback it also discards state that may be stale: it deletes the region's vote, and registers all
 // peers again, because a de-registered peer may have returned since the backup. Later sessions then report an
 // IdentityMismatch until a new epoch begins.
-func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
+func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
-		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, rolledBackIdentity)
+		d, w.head.Origin.Epoch, w.head.Cycle, d == region.SuspectRollback, rolledBackIdentity)
 	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
 		return err
 	}
-	w.doubt = d
+	w.suspicion = d
 	return nil
 }
 
 // BeginEpoch closes the region's own log and starts the next one, in one transaction. The old log is then treated like
 // a peer's: it is retained (I4), and its missing tail is fetched from any region that has it (I14). No entries move.
 // The escrow account carries over only if it is verified. BeginEpoch returns the same errors as Commit.
-func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error {
+func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
@@ -99,7 +99,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	w.queueHead(batch, old)
 	queuePositions(batch, ended)
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
-		epoch, next.Checksum[:], doubt)
+		epoch, next.Checksum[:], suspicion)
 	till := w.till.After(next.Origin)
 	batch.Queue(putTill, till.Name.Epoch, till.Sure, next.Cycle)
 	batch.Queue(upsertSynced, w.synced, next.Cycle)
@@ -108,7 +108,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	}
 	maps.Copy(w.positions, ended)
 	w.setDurableHead(next)
-	w.identityMismatch, w.doubt, w.till = "", doubt, till
+	w.identityMismatch, w.suspicion, w.till = "", suspicion, till
 	return w.advanceConflictIDs(ctx)
 }
 

@@ -20,7 +20,7 @@ func TestEpoch_BeginsWhileADumpReads(t *testing.T) {
 	save(t, session, entries(us, make([]int, 6)...))
 	lock(t, dsn, "access share")
 	save(t, session, entries(eu, make([]int, 6)...))
-	if err := session.BeginEpoch(t.Context(), 2, region.NoDoubt); err != nil {
+	if err := session.BeginEpoch(t.Context(), 2, region.NoSuspicion); err != nil {
 		t.Fatal(err)
 	}
 	save(t, session, entries(us2, make([]int, 6)...))

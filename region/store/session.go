@@ -47,7 +47,7 @@ type Session struct {
 	lastWriter       uuid.UUID // ID of the session that committed last before this one opened
 	identityExpr     string    // the element of identityExprs that the server permits
 	identityMismatch string    // why this is not the database in which the epoch began, or ""
-	doubt            region.Doubt
+	suspicion        region.Suspicion
 	till             region.Till
 	synced           bool
 	stableUnmet      crdt.Vector
@@ -229,10 +229,10 @@ func (w *Session) Ping(ctx context.Context) error {
 func (w *Session) loadHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
-		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.Empty)
+		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmpty)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
-			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Cycle, &w.lastWriter, &w.doubt)
+			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Cycle, &w.lastWriter, &w.suspicion)
 	}
 	if err != nil {
 		return wrapUnavailable("read the log's head", err)

@@ -35,7 +35,7 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 }
 
 // A process that finds an older copy may die before it ends the log. The next one must end it (I14, I18).
-func TestSetDoubt_MarksAnOlderCopyUntilAnEpochBegins(t *testing.T) {
+func TestSetSuspicion_MarksARollbackUntilAnEpochBegins(t *testing.T) {
 	s, session := openAt(t, database(t), 1<<16)
 	wantMoved := func(after error, want bool) {
 		t.Helper()
@@ -48,9 +48,9 @@ func TestSetDoubt_MarksAnOlderCopyUntilAnEpochBegins(t *testing.T) {
 			t.Errorf("Moved is %q, want a reason: %t", session.IdentityMismatch(), want)
 		}
 	}
-	wantMoved(session.SetDoubt(t.Context(), region.Unheard), false)
-	wantMoved(session.SetDoubt(t.Context(), region.Older), true)
-	wantMoved(session.BeginEpoch(t.Context(), 2, region.Older), false)
+	wantMoved(session.SetSuspicion(t.Context(), region.SuspectUnconfirmed), false)
+	wantMoved(session.SetSuspicion(t.Context(), region.SuspectRollback), true)
+	wantMoved(session.BeginEpoch(t.Context(), 2, region.SuspectRollback), false)
 	session.Close()
 }
 

@@ -85,7 +85,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	w.tracker.Advance(&position.Local{
 		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
-		Log: state, Doubt: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		Log: state, Suspicion: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),
 		Awaited: w.awaited,

@@ -43,7 +43,7 @@ type Config struct {
 	Clock state.ClockMode
 	// CheckStream compares the region's stream with a database whose log origin ends at head. It is called once for
 	// each database that is opened. By default the database counts as confirmed.
-	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
+	CheckStream func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
 	// IgnoreDeps disables causal ordering (I6): a remote entry waits only for the additions of the tags that it removes
 	// or replaces.
 	IgnoreDeps bool
@@ -72,8 +72,8 @@ func (c Config) withDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Evidence == nil {
-		c.Evidence = func(context.Context, crdt.Origin, region.Head) recovery.StreamCheck {
+	if c.CheckStream == nil {
+		c.CheckStream = func(context.Context, crdt.Origin, region.Head) recovery.StreamCheck {
 			return recovery.StreamCheck{Confirms: true}
 		}
 	}

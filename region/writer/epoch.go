@@ -19,18 +19,18 @@ type reportedRollback struct {
 
 // ReportRollback makes the writer end log at its next tick, for the given reason. epoch is the highest epoch known outside
 // the database. The report is ignored if log has already ended and the current epoch is at least as high.
-func (w *Writer) Contradict(log crdt.Origin, epoch uint32, reason string) {
+func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.found.log != log || w.found.Epoch <= epoch {
-		w.found = reportedRollback{recovery.Rollback{Epoch: epoch, Reason: reason}, log}
+	if w.reportedRollback.log != log || w.reportedRollback.Epoch <= epoch {
+		w.reportedRollback = reportedRollback{recovery.Rollback{Epoch: epoch, Reason: reason}, log}
 	}
 }
 
 // findRollback returns a reported rollback, or else the first difference between the database and the peers' records.
 func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord) (recovery.Rollback, error) {
 	w.mu.Lock()
-	reported, head := w.found, w.session.Head()
+	reported, head := w.reportedRollback, w.session.Head()
 	w.mu.Unlock()
 	if reported.log == head.Origin || reported.Epoch > head.Origin.Epoch {
 		return reported.Rollback, nil

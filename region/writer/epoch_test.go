@@ -106,7 +106,7 @@ func TestEpoch_EndsWhenAPeerIsSilent(t *testing.T) {
 
 // A peer that stores more of the log, or something else, ends it before any write; the
 // old log is kept as one of many, with its entries.
-func TestEpoch_EndsWhenAPeerContradicts(t *testing.T) {
+func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
 	for name, claim := range map[string]func(*rig, region.Head){
 		"with more entries":      func(r *rig, h region.Head) { r.claim(h.Seq+1, region.Checksum{1}) },
 		"with another last":      func(r *rig, h region.Head) { r.claim(h.Seq, region.Checksum{1}) },
@@ -231,13 +231,13 @@ func TestEpoch_BeginsAsAWhole(t *testing.T) {
 	dsn := newDatabase(t)
 	r := &rig{dsn: dsn}
 	old := acquire(t, dsn)
-	if err := old.BeginEpoch(t.Context(), 1, region.NoDoubt); err == nil {
+	if err := old.BeginEpoch(t.Context(), 1, region.NoSuspicion); err == nil {
 		t.Error("an epoch began that is not a later one")
 	}
 	if _, err := r.sql(t).Exec(t.Context(), "select advance_head(epoch, cycle, gen_random_uuid(), seq, ordinal, checksum, clock) from log_head"); err != nil {
 		t.Fatal(err)
 	}
-	if err := old.BeginEpoch(t.Context(), 2, region.NoDoubt); err == nil {
+	if err := old.BeginEpoch(t.Context(), 2, region.NoSuspicion); err == nil {
 		t.Error("a process that lost the database began an epoch (I12)")
 	}
 	if n := number(t, r.sql(t), "select epoch from log_head"); n != 1 {
@@ -247,7 +247,7 @@ func TestEpoch_BeginsAsAWhole(t *testing.T) {
 
 // What a peer says later counts too: then another process has written under this log's
 // name, and this one stops to.
-func TestEpoch_EndsWhenAPeerContradictsLater(t *testing.T) {
+func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
 	r.waitProven(t)
@@ -255,7 +255,7 @@ func TestEpoch_EndsWhenAPeerContradictsLater(t *testing.T) {
 	r.claim(50, region.Checksum{1})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		r.claim(50, region.Checksum{1})
-		if l := r.tracker.Local(); l.Origin.Epoch != 2 || l.Doubt == region.NoDoubt {
+		if l := r.tracker.Local(); l.Origin.Epoch != 2 || l.Suspicion == region.NoSuspicion {
 			return "the log is still " + l.Origin.String()
 		}
 		return ""
@@ -279,46 +279,46 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 			return ""
 		})
 	}
-	r.writer.Contradict(us, 7, "it is planted")
+	r.writer.ReportRollback(us, 7, "it is planted")
 	goesOn(8)
-	r.writer.Contradict(us, 8, "it is about a log that has ended")
+	r.writer.ReportRollback(us, 8, "it is about a log that has ended")
 	regiontest.Throughout(t, 2*time.Second, func() string {
 		if l := r.tracker.Local(); l.Origin.Epoch != 8 {
 			return "the log is " + l.Origin.String()
 		}
 		return ""
 	})
-	if l := r.tracker.Local(); l.Stored[us] != 1 || l.Doubt != region.Older {
-		t.Errorf("the former log is at %d, the doubt is %d", l.Stored[us], l.Doubt)
+	if l := r.tracker.Local(); l.Stored[us] != 1 || l.Suspicion != region.SuspectRollback {
+		t.Errorf("the former log is at %d, the doubt is %d", l.Stored[us], l.Suspicion)
 	}
-	r.writer.Contradict(us, 9, "it knows a later epoch than the present one")
+	r.writer.ReportRollback(us, 9, "it knows a later epoch than the present one")
 	goesOn(10)
 }
 
 // What speaks against the database is not forgotten with the process, until all that peers
 // have of its former log is here (I10).
-func TestEpoch_DoubtOutlivesTheProcess(t *testing.T) {
+func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	r := rigWithPeer(t, newDatabase(t))
 	stop := r.start(t, r.writer)
 	r.claim(0, region.Checksum{})
 	r.waitProven(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
-	waitDoubt(t, r, region.Older)
+	waitSuspicion(t, r, region.SuspectRollback)
 	stop()
 	second := rigWithPeer(t, r.dsn)
 	stop = second.start(t, second.writer)
-	waitDoubt(t, second, region.Older)
+	waitSuspicion(t, second, region.SuspectRollback)
 	if second.tracker.WhyUndecided() == "" {
 		t.Error("the next process decides about handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest
 	second.tracker.Salvaged(second.tracker.Local().Origin, true)
-	waitDoubt(t, second, region.NoDoubt)
+	waitSuspicion(t, second, region.NoSuspicion)
 	stop()
 	third := rigWithPeer(t, r.dsn)
 	third.run(t, third.writer)
-	waitDoubt(t, third, region.NoDoubt)
+	waitSuspicion(t, third, region.NoSuspicion)
 }
 
 // A new database, or a lost one, may not know of a peer that is silent (I10).
@@ -330,15 +330,15 @@ func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 		}
 		return ""
 	})
-	waitDoubt(t, r, region.Empty)
+	waitSuspicion(t, r, region.SuspectEmpty)
 	r.claim(0, region.Checksum{})
-	waitDoubt(t, r, region.NoDoubt)
+	waitSuspicion(t, r, region.NoSuspicion)
 }
 
-func waitDoubt(t *testing.T, r *rig, want region.Doubt) {
+func waitSuspicion(t *testing.T, r *rig, want region.Suspicion) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if l := r.tracker.Local(); l == nil || l.Doubt != want {
+		if l := r.tracker.Local(); l == nil || l.Suspicion != want {
 			return fmt.Sprintf("the writer says %+v, want doubt %d", l, want)
 		}
 		return ""

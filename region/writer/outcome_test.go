@@ -38,7 +38,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 			r.run(t, r.writer)
 			r.write(t)
-			waitDoubt(t, r, region.NoDoubt) // or that commit may be the one that waits for the standby
+			waitSuspicion(t, r, region.NoSuspicion) // or that commit may be the one that waits for the standby
 			if err := pair.standby.Stop(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -131,7 +131,7 @@ func TestOutcome_AnOlderDatabaseDecidesNoHandle(t *testing.T) {
 	r.waitProven(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
-	waitDoubt(t, r, region.Older)
+	waitSuspicion(t, r, region.SuspectRollback)
 	r.waitProven(t) // of the next log
 	for _, op := range []region.Op{region.ClaimHandle, region.ReleaseHandle} {
 		result, err := r.writer.Do(t.Context(), region.Write{Op: op, Key: "h", Value: "ada"})

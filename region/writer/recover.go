@@ -25,7 +25,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 }
 
 func storedFlags(s Session) recovery.Flags {
-	return recovery.Flags{Suspicion: s.Doubt(), EscrowVerified: s.Till().Sure, Synced: s.Synced()}
+	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.Till().Sure, Synced: s.Synced()}
 }
 
 // noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
@@ -40,7 +40,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	var stream recovery.StreamCheck
 	verifies := event == recovery.Tick || event == recovery.WriteWaiting
 	if head := w.session.Head(); verifies && w.ownLog.State.StreamUnchecked() {
-		stream = w.cfg.Evidence(ctx, head.Origin, head.Head)
+		stream = w.cfg.CheckStream(ctx, head.Origin, head.Head)
 	}
 	view := w.tracker.View()
 	in := w.logInput(event, w.session, view)
@@ -62,10 +62,10 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
 	if a.StoreSuspicion {
 		w.ownLog = next
-		if a.Flags.Suspicion == region.Older {
+		if a.Flags.Suspicion == region.SuspectRollback {
 			w.tracker.RegisterAll()
 		}
-		if err := w.session.SetDoubt(ctx, a.Flags.Suspicion); err != nil {
+		if err := w.session.SetSuspicion(ctx, a.Flags.Suspicion); err != nil {
 			return err
 		}
 		w.publishState()

@@ -35,7 +35,7 @@ type Session interface {
 	ID() uuid.UUID
 	LastWriter() uuid.UUID
 	IdentityMismatch() string
-	Doubt() region.Doubt
+	Suspicion() region.Suspicion
 	World() region.World
 	Pins() region.Pins
 	Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error)
@@ -54,8 +54,8 @@ type Session interface {
 	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
 	BeginJoin(ctx context.Context) (Join, error)
-	BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error
-	SetDoubt(ctx context.Context, d region.Doubt) error
+	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error
+	SetSuspicion(ctx context.Context, d region.Suspicion) error
 	Till() region.Till
 	SetSure(ctx context.Context, sure bool) error
 	Synced() bool

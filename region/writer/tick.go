@@ -31,7 +31,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 		return err
 	}
 	w.noteOffer(nil)
-	if w.ownLog.Suspicion != region.NoDoubt && w.tracker.View().HasOwnWrites() {
+	if w.ownLog.Suspicion != region.NoSuspicion && w.tracker.View().HasOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}

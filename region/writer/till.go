@@ -30,7 +30,7 @@ func (w *Writer) noteLostTills(rows *state.Rows) {
 	for _, cell := range rows.Stock {
 		for till := range cell.New.Pieces() {
 			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
-				w.Contradict(own, till.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", till))
+				w.ReportRollback(own, till.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", till))
 				w.noteEvent(recovery.RollbackHinted, w.session)
 			}
 		}

@@ -34,10 +34,10 @@ type Writer struct {
 	groupCount atomic.Uint64       // the number of groups formed so far
 	traced     trace.RecentEntries // the recent entries of the own log that have a traced write
 
-	mu            sync.Mutex
-	acceptsWrites bool          // whether writes are accepted
-	merging       chan struct{} // closed while deliveries are accepted
-	found         reportedRollback
+	mu               sync.Mutex
+	acceptsWrites    bool          // whether writes are accepted
+	merging          chan struct{} // closed while deliveries are accepted
+	reportedRollback reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
 	session           Session

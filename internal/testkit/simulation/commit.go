@@ -90,7 +90,7 @@ func (s *session) ConfirmDurable(ctx context.Context) error {
 }
 
 // BeginEpoch implements writer.Session.
-func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error {
+func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error {
 	old := s.head
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
@@ -105,33 +105,33 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
-		t.head, t.writer, t.doubt, t.identity, t.till = next, s.id, doubt, s.disk.identity, till
+		t.head, t.writer, t.suspicion, t.identity, t.till = next, s.id, suspicion, s.disk.identity, till
 		maps.Copy(t.positions, ended)
 		return nil
 	})
 	if err == nil {
 		maps.Copy(s.positions, ended)
-		s.moved, s.doubt, s.till = "", doubt, till
+		s.moved, s.suspicion, s.till = "", suspicion, till
 		s.advance(next)
 	}
 	return err
 }
 
-// SetDoubt implements writer.Session.
-func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
+// SetSuspicion implements writer.Session.
+func (s *session) SetSuspicion(ctx context.Context, suspicion region.Suspicion) error {
 	err := s.write(ctx, nil, func(t *tables) error {
-		t.doubt = doubt
-		if doubt == region.Older {
+		t.suspicion = suspicion
+		if suspicion == region.SuspectRollback {
 			t.vote, t.voteVersion, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
 		}
 		for name, p := range t.peers {
-			p.Registered = p.Registered || doubt == region.Older
+			p.Registered = p.Registered || suspicion == region.SuspectRollback
 			t.peers[name] = p
 		}
 		return s.checkFence(t)
 	})
 	if err == nil {
-		s.doubt = doubt
+		s.suspicion = suspicion
 	}
 	return err
 }

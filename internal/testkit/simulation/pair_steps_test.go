@@ -231,15 +231,15 @@ func (w *pair) erase(p, _ *party) {
 
 func (w *pair) epoch(p, _ *party) {
 	for _, epoch := range []uint32{1, p.session.Head().Origin.Epoch + 1} {
-		w.tell("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.Unheard)))
+		w.tell("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.SuspectUnconfirmed)))
 	}
 }
 
 // keep stores what others than the writer's commits do.
 func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
-	doubts := []region.Doubt{region.NoDoubt, region.Unheard, region.Older}
-	w.tell("suspicion: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
+	suspicions := []region.Suspicion{region.NoSuspicion, region.SuspectUnconfirmed, region.SuspectRollback}
+	w.tell("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
 	w.tell("escrow verified: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
 	w.tell("stable: %v", failure(p.session.SetStableUnmet(ctx, p.applied())))
 	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))

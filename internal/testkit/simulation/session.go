@@ -28,7 +28,7 @@ type session struct {
 	positions          map[crdt.Origin]region.Progress
 	lastWriter         uuid.UUID
 	moved              string
-	doubt              region.Doubt
+	suspicion          region.Suspicion
 	till               region.Till
 	synced             bool
 	stableUnmet        crdt.Vector
@@ -83,7 +83,7 @@ func (s *session) load() {
 	}
 	t := d.tables
 	s.latest, s.pins = t, t.pins
-	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
+	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.suspicion, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
 	s.stableUnmet = t.stableUnmet
 	if t.identity != d.identity {
@@ -201,7 +201,7 @@ func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 func (s *session) ID() uuid.UUID                              { return s.id }
 func (s *session) LastWriter() uuid.UUID                      { return s.lastWriter }
 func (s *session) IdentityMismatch() string                   { return s.moved }
-func (s *session) Doubt() region.Doubt                        { return s.doubt }
+func (s *session) Suspicion() region.Suspicion                { return s.suspicion }
 func (s *session) World() region.World                        { return s.world }
 func (s *session) Head() store.Head                           { return s.head }
 func (s *session) Positions() map[crdt.Origin]region.Progress { return s.positions }

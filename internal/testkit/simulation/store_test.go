@@ -74,8 +74,8 @@ func TestStore_HasOneWriter(t *testing.T) {
 		server.overtake()
 		_, errJoin := session.BeginJoin(ctx)
 		for what, err := range map[string]error{
-			"commit": session.Commit(ctx, put("k", "old")), "epoch": session.BeginEpoch(ctx, 2, region.NoDoubt),
-			"suspicion": session.SetDoubt(ctx, region.Older), "join": errJoin,
+			"commit": session.Commit(ctx, put("k", "old")), "epoch": session.BeginEpoch(ctx, 2, region.NoSuspicion),
+			"suspicion": session.SetSuspicion(ctx, region.SuspectRollback), "join": errJoin,
 		} {
 			if !errors.Is(err, region.ErrFenced) {
 				t.Errorf("%s: %v, want %v", what, err, region.ErrFenced)
@@ -83,8 +83,8 @@ func TestStore_HasOneWriter(t *testing.T) {
 		}
 		kill()
 		next := acquire(t, b)
-		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.Doubt() == region.Older {
-			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.Doubt())
+		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.Suspicion() == region.SuspectRollback {
+			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.Suspicion())
 		}
 		next.Close()
 	})

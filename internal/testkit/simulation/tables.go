@@ -23,7 +23,7 @@ type tables struct {
 	head            store.Head
 	writer          uuid.UUID // the session that committed last
 	identity        int       // the identity of the database in which the log was begun
-	doubt           region.Doubt
+	suspicion       region.Suspicion
 	till            region.Till // the escrow account; zero until it is first stored
 	synced          bool
 	stableUnmet     crdt.Vector
@@ -47,7 +47,7 @@ type tables struct {
 
 // newTables returns the tables of a new database, as the region's first session creates them.
 func newTables(name string, by uuid.UUID, identity int) *tables {
-	t := (&tables{writer: by, identity: identity, doubt: region.Empty, world: region.World{Digest: "none"}}).clone()
+	t := (&tables{writer: by, identity: identity, suspicion: region.SuspectEmpty, world: region.World{Digest: "none"}}).clone()
 	t.head.Origin = crdt.Origin{Region: name, Epoch: 1}
 	return t
 }
