@@ -144,7 +144,7 @@ func (l Lifecycle) Admits(write Meta, deps Vector) bool {
 // stamp and comes from an unsynced epoch. The writing region may have been restored from a backup older than the
 // deletion. Regions that have collected the tombstone cannot reject such a write, so all regions must accept it in
 // order to converge.
-func (l Lifecycle) Spares(write Meta) bool { return write.Origin.Unmet() && write.Stamp > l.Stamp() }
+func (l Lifecycle) Spares(write Meta) bool { return write.Origin.Unsynced() && write.Stamp > l.Stamp() }
 
 // Saw reports whether write causally precedes any of the deletions in l.
 func (l Lifecycle) Saw(write Meta) bool {

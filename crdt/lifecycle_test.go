@@ -38,7 +38,7 @@ func TestLifecycle_JoinLaws(t *testing.T) {
 }
 
 func TestLifecycle_Admits(t *testing.T) {
-	us, eu, ap, unmet := logOf("us"), logOf("eu"), logOf("ap"), crdt.Origin{Region: "ap", Epoch: crdt.FirstUnmet}
+	us, eu, ap, unsynced := logOf("us"), logOf("eu"), logOf("ap"), crdt.Origin{Region: "ap", Epoch: crdt.FirstUnsynced}
 	deletion := func(log crdt.Origin, stamp crdt.Stamp, expired bool) crdt.Lifecycle {
 		return crdt.Lifecycle{{Meta: crdt.Meta{Stamp: stamp, Origin: log, Seq: 5}, Expired: expired}}
 	}
@@ -52,8 +52,8 @@ func TestLifecycle_Admits(t *testing.T) {
 		"never deleted":                        {nil, crdt.Meta{Origin: ap}, nil, true},
 		"after the deletion":                   {one, crdt.Meta{Origin: ap}, crdt.Vector{us: 5}, true},
 		"concurrent, and later":                {one, crdt.Meta{Origin: ap, Stamp: 99}, crdt.Vector{us: 4}, false},
-		"unsynced, and later":                  {one, crdt.Meta{Origin: unmet, Stamp: 11}, nil, true},
-		"unsynced, and earlier":                {one, crdt.Meta{Origin: unmet, Stamp: 10}, nil, false},
+		"unsynced, and later":                  {one, crdt.Meta{Origin: unsynced, Stamp: 11}, nil, true},
+		"unsynced, and earlier":                {one, crdt.Meta{Origin: unsynced, Stamp: 10}, nil, false},
 		"after the earlier of two":             {two, crdt.Meta{Origin: us, Stamp: 99}, nil, false},
 		"after the later of two":               {two, crdt.Meta{Origin: eu}, nil, true},
 		"after one of two in one moment":       {one.Join(deletion(eu, 10, false)), crdt.Meta{Origin: eu}, nil, false},

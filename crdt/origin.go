@@ -23,13 +23,13 @@ func (o Origin) String() string {
 }
 
 // FirstUnsynced is the lowest epoch number for which Origin.Unsynced is true.
-const FirstUnmet = 1 << 16
+const FirstUnsynced = 1 << 16
 
 // Unsynced reports whether the region wrote this log before it had synchronized with another region. Its database may
 // then have been restored from a backup, and lacked deletions whose tombstones all other regions had collected; see
 // Lifecycle.Spares. The flag is encoded in the epoch number (even, and at least FirstUnsynced), so that builds without
 // deletions can read such a log too.
-func (o Origin) Unmet() bool { return o.Epoch >= FirstUnmet && o.Epoch%2 == 0 }
+func (o Origin) Unsynced() bool { return o.Epoch >= FirstUnsynced && o.Epoch%2 == 0 }
 
 // ParseOrigin parses the output of Origin.String.
 func ParseOrigin(s string) (Origin, error) {

@@ -177,7 +177,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 
 // A deletion that may have to spare writes of a restored region still hides all other rows, in its own region and in the peer. A trigger
 // refuses each transaction that would drop them.
-func TestDeletion_HidesWideRecordsBesideAnUnmetEpoch(t *testing.T) {
+func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
 	for _, key := range []string{"wide", "own"} {

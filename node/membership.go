@@ -120,7 +120,7 @@ func (n *Node) closeLinks(links []*link) {
 func (n *Node) decommission(ctx context.Context, next *topology.Topology) error {
 	n.cfg.Logger.Info("the region is not in topology.yaml: it hands its handles over, and leaves")
 	for ctx.Err() == nil {
-		n.meet(next)
+		n.connectToRemaining(next)
 		waits, stop := context.WithCancel(ctx)
 		left := make(chan bool, 1)
 		go func() { left <- n.handOver(waits, next) }()
@@ -161,7 +161,7 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 
 // connectToRemaining connects to the regions in next if the current topology lists none of them, so that this region
 // can hand over its log.
-func (n *Node) meet(next *topology.Topology) {
+func (n *Node) connectToRemaining(next *topology.Topology) {
 	known := *n.topology.Load()
 	if slices.ContainsFunc(next.Names(), func(name string) bool { return slices.Contains(known.Names(), name) }) {
 		return

@@ -25,7 +25,7 @@ type Report struct {
 	Unproven         bool           // the sender is still checking with its peers whether it may continue its log (I14)
 	Salvaging        bool           // the sender's stream may hold entries of its previous logs that no database stores
 	MayLackDecisions bool           // the sender's database may lack handle claims or releases that a peer stores
-	Unmet            bool           // the sender may lack deletions whose tombstones other regions have collected
+	Unsynced         bool           // the sender may lack deletions whose tombstones other regions have collected
 	Stalled          bool           // the sender's latest attempt to merge remote entries failed
 	Till             uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
 	Round            uint64         // how many times the sender has started a freshness check with its peers (I13)

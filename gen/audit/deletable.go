@@ -168,7 +168,7 @@ func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
 		n = int64(len(m.expirySetters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.removals))
 	}
 	for _, w := range m.writes {
-		if m.rules.deletionWins && (w.outcomeUnknown() || unmet(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
+		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
 			n += int64(len(m.deletions) + len(m.expirySetters))
 		}
 	}

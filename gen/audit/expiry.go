@@ -66,7 +66,7 @@ func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 // before they delete the record.
 func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
-	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
+	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
@@ -138,7 +138,7 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 	}
 	if !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.expiryOffset >= s.from-m.skew &&
-			(unmet(setter) || !slices.ContainsFunc(m.expiryReplacements(setter), s.mustInclude))
+			(inUnsyncedEpoch(setter) || !slices.ContainsFunc(m.expiryReplacements(setter), s.mustInclude))
 	}) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
 	}

@@ -56,7 +56,7 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 // didFindExpired reports whether w certainly found the generation of setter expired: w's region had applied setter, and
 // every expiry of that generation that the region could have known had passed.
 func (m *deletableRecord) didFindExpired(w, setter *operation) bool {
-	return w.Start-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !unmet(setter) &&
+	return w.Start-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
 		w.Start-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
@@ -69,7 +69,7 @@ func (m *deletableRecord) didBeginAfter(w, setter *operation) bool {
 // followsOnlySynced reports whether every write that may precede w, or be concurrent with w, is from a synced epoch.
 // Deletions in an unsynced epoch begin no generation.
 func (m *deletableRecord) followsOnlySynced(w *operation) bool {
-	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.outcomeUnknown() || unmet(x)) && !x.happenedAfter(w) })
+	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.outcomeUnknown() || inUnsyncedEpoch(x)) && !x.happenedAfter(w) })
 }
 
 // mayFollow reports whether w may be in a later generation than setter because setter's expiry had passed.
@@ -122,15 +122,15 @@ func (m *deletableRecord) survives(w *operation, ends []*operation) bool {
 func (m *deletableRecord) doesExpireWith(w, setter *operation) bool {
 	removesExpiry := func(x *operation) bool {
 		findsAbsent := x.Expires == "" && slices.ContainsFunc(m.removals, func(d *operation) bool { return d != x && x.mayHaveObserved(d) })
-		return (findsAbsent || x.outcomeUnknown() || unmet(x)) && !x.happenedAfter(w) && !m.foundExpired(x, setter)
+		return (findsAbsent || x.outcomeUnknown() || inUnsyncedEpoch(x)) && !x.happenedAfter(w) && !m.foundExpired(x, setter)
 	}
-	return !w.outcomeUnknown() && !unmet(w) && m.isNotAfter(w, setter) && (m.rules.deletionWins || !slices.ContainsFunc(m.writes, removesExpiry))
+	return !w.outcomeUnknown() && !inUnsyncedEpoch(w) && m.isNotAfter(w, setter) && (m.rules.deletionWins || !slices.ContainsFunc(m.writes, removesExpiry))
 }
 
 // certainlyExpired returns the setters whose generation had certainly expired at observation s.
 func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
-		if len(m.writes) > maxWrites || setter.expiryOffset >= s.from-m.skew || !s.mustInclude(setter) || unmet(setter) {
+		if len(m.writes) > maxWrites || setter.expiryOffset >= s.from-m.skew || !s.mustInclude(setter) || inUnsyncedEpoch(setter) {
 			continue
 		}
 		if !m.mayBeVoid(setter) && m.latestExpiry(setter, func(rival *operation) bool { return rival.Start < s.sentBefore }) < s.from-m.skew ||

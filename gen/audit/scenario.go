@@ -32,7 +32,7 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 		switch {
 		case w.happenedAfter(d) || w.survivedDeletion(d):
 			return writeSurvives
-		case w.mayHaveObserved(d) || unmet(w) && !d.happenedAfter(w):
+		case w.mayHaveObserved(d) || inUnsyncedEpoch(w) && !d.happenedAfter(w):
 			return writeUncertain
 		}
 		return writeDeleted
@@ -48,7 +48,7 @@ func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) dele
 			return writeDeleted
 		case m.survives(w, ends):
 			return writeSurvives
-		case w.outcomeUnknown() || unmet(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
+		case w.outcomeUnknown() || inUnsyncedEpoch(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
 			return writeUncertain
 		}
 		return writeDeleted
@@ -63,4 +63,4 @@ func (o *operation) survivedDeletion(d *operation) bool {
 
 // inUnsyncedEpoch reports whether w was written by a region that had not synced with any peer since it started. Such a
 // write survives a concurrent deletion if the write has the later stamp.
-func unmet(w *operation) bool { return w.logHead.origin.Unmet() }
+func inUnsyncedEpoch(w *operation) bool { return w.logHead.origin.Unsynced() }

@@ -65,7 +65,7 @@ type Election struct {
 	leaving           bool
 	terms             map[string]*term  // this process's latest term for each home
 	endedTerms        map[string]uint64 // for each home, the latest term that this process has ended
-	met               map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
+	observedTerms     map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
 	probes            []probe
 	changed           chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
 	wake              chan struct{} // signals Run to take a step now
@@ -77,7 +77,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 	c := &Election{
 		cfg: cfg, store: s, tracker: t, started: time.Now(),
 		able: map[string]time.Time{}, lastListed: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
-		met: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElect: true,
+		observedTerms: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElect: true,
 	}
 	c.durability.Store(&durabilityRule{})
 	return c

@@ -17,7 +17,7 @@ import (
 // accepted assignment can still lose to another proposal.
 type durabilityRule struct{ accepted, chosen *region.Assignment }
 
-func (r *durabilityRule) met(stores func(region string) bool) bool {
+func (r *durabilityRule) satisfiedBy(stores func(region string) bool) bool {
 	return r.accepted.Durable(stores) && (r.chosen == nil || r.chosen.Durable(stores))
 }
 
@@ -71,6 +71,6 @@ func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitStoredByQuorum(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
 		rule := c.durability.Load()
-		return rule.accepted != nil && rule.met(stores)
+		return rule.accepted != nil && rule.satisfiedBy(stores)
 	})
 }

@@ -131,7 +131,9 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 		follows := func(r *region.Report) bool {
 			return r.Vote != nil && r.Vote.Assignment.Leader(s.home) == s.term.leader
 		}
-		enough := func(stores func(string) bool) bool { return s.term.ended.Load() || c.durability.Load().met(stores) }
+		enough := func(stores func(string) bool) bool {
+			return s.term.ended.Load() || c.durability.Load().satisfiedBy(stores)
+		}
 		if err := c.tracker.WaitStoredByQuorum(ctx, crdt.Vector{p.Origin: p.Seq}, follows, enough); err != nil {
 			return err
 		}

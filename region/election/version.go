@@ -7,7 +7,7 @@ import "github.com/pangea-db/pangea/region"
 // data, and the home needs a higher term before its handles can change again (I10).
 func (s *Seat) ReportLaterTerm(term uint64) {
 	c := s.election
-	c.update(func() { c.met[s.home] = max(c.met[s.home], term) })
+	c.update(func() { c.observedTerms[s.home] = max(c.observedTerms[s.home], term) })
 	c.triggerStep()
 }
 
@@ -15,7 +15,7 @@ func (s *Seat) ReportLaterTerm(term uint64) {
 func (c *Election) sawLaterTerm(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.met[home] > leader.Term
+	return c.observedTerms[home] > leader.Term
 }
 
 // nextVersion returns a version higher than that of a, which may be nil, and than every term known to have been used.
@@ -37,6 +37,6 @@ func (c *Election) nextVersion(v *view, a *region.Assignment) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	include(c.endedTerms)
-	include(c.met)
+	include(c.observedTerms)
 	return last + 1
 }

@@ -73,14 +73,14 @@ func (e *Eraser) Jobs() []gc.Job {
 
 // blockedReason returns what the region must wait for before it can work on erasures, or "" if it is not blocked. A
 // region that has not synchronized with a peer since it started may not know that an erasure is over, and would delete
-// data written afterwards. position.View.Met does not rule that out, because a restore can go undetected.
+// data written afterwards. position.View.Synced does not rule that out, because a restore can go undetected.
 func (e *Eraser) blockedReason(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
-	case !view.Met():
+	case !view.Synced():
 		return "this region to synchronize with one that has kept running, or with all, as it may have been restored"
-	case !view.ReachedPeer():
+	case !view.CaughtUpWithReadyPeer():
 		return "this region to reach another one for the first time since it started"
 	}
 	return ""

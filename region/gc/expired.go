@@ -83,7 +83,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 	switch ready, why := j.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
-	case !j.pinned && (!view.Met() || view.CompleteUntil().IsZero()):
+	case !j.pinned && (!view.Synced() || view.CompleteUntil().IsZero()):
 		return cmp.Or(DescribeUnreachable(view), "the reports of all regions")
 	}
 	return ""

@@ -37,18 +37,18 @@ func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op 
 	for until, again := time.Now().Add(settleTimeout), false; ; again = true {
 		policy, begun := h.policy(), time.Now()
 		result, err := op(policy)
-		met, reserved := errors.AsType[*region.Reservation](err)
+		reservation, reserved := errors.AsType[*region.Reservation](err)
 		if !reserved {
 			return result, cmp.Or(err, h.checkPolicyChange(policy, begun))
 		}
 		waiting, cancel := context.WithDeadline(ctx, until)
-		err = h.resolveReservation(waiting, met, by)
+		err = h.resolveReservation(waiting, reservation, by)
 		cancel()
 		switch {
 		case time.Now().After(until) && (err == nil || again):
 			return region.Result{}, region.ErrContended
 		case err != nil:
-			return region.Result{}, met
+			return region.Result{}, reservation
 		}
 	}
 }

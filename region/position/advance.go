@@ -45,7 +45,7 @@ func hasLost(was, is *Local) bool {
 func (t *Tracker) handleDatabaseChange(was, is *Local) {
 	if !is.Stored.Covers(was.Stored) || was.Log == recovery.Verified && is.Log != recovery.Verified || was.Log.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
-		t.meeting = meeting{}
+		t.initialSync = initialSync{}
 		for _, p := range t.peers {
 			p.stable = stability{} // The stable positions relied on entries that the database may have lost.
 		}

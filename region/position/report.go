@@ -98,7 +98,7 @@ func (t *Tracker) buildReport() region.Report {
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, Till: l.Till.Epoch, WorldDigest: v.reportedWorld().Digest,
 		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Ask: t.lastProbe.N,
-		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
+		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
 	r.Beat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false

@@ -13,7 +13,7 @@ func (t *Tracker) updateDerived() {
 	t.updateHandover(v)
 	t.updateStability(v)
 	t.updateRates(v)
-	t.meet(v)
+	t.updateInitialSync(v)
 	t.broadcast()
 }
 
@@ -78,21 +78,21 @@ func (t *Tracker) updateRates(v View) {
 
 // updateInitialSync compares this region's positions with those of each peer, and with their union. The union is needed
 // when all regions start together, because none of them is synced then.
-func (t *Tracker) meet(v View) {
-	m := &t.meeting
-	if m.ready.done && m.met.done || t.local == nil {
+func (t *Tracker) updateInitialSync(v View) {
+	m := &t.initialSync
+	if m.withReady.done && m.withSynced.done || t.local == nil {
 		return
 	}
 	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.hears(p) && v.acknowledgedBy(p) }), crdt.Vector{}
 	for _, p := range acknowledging {
 		if all.Join(p.report.Applied); p.report.Ready {
-			m.ready.compare(p.name, p.report.Applied, t.local.Applied)
+			m.withReady.update(p.name, p.report.Applied, t.local.Applied)
 		}
-		if p.report.Ready && !p.report.Unmet {
-			m.met.compare(p.name, p.report.Applied, t.local.Applied)
+		if p.report.Ready && !p.report.Unsynced {
+			m.withSynced.update(p.name, p.report.Applied, t.local.Applied)
 		}
 	}
 	if len(acknowledging) == len(t.peers) {
-		m.met.compare("", all, t.local.Applied)
+		m.withSynced.update("", all, t.local.Applied)
 	}
 }

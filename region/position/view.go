@@ -36,12 +36,12 @@ type facts struct {
 	heartbeat   time.Time // when the writer last showed that it is alive
 	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
 
-	data       recovery.Data
-	deliveries deliveries
-	membership membership
-	meeting    meeting
-	pins       pinState
-	stall      mergeStall
+	data        recovery.Data
+	deliveries  deliveries
+	membership  membership
+	initialSync initialSync
+	pins        pinState
+	stall       mergeStall
 
 	leavingSince   time.Time    // when the region began to leave the world, or zero
 	remainingWorld region.World // the membership that continues after the region has left
@@ -62,7 +62,7 @@ func (f *facts) clone() *facts {
 	if f.witness != nil {
 		c.witness = new(*f.witness)
 	}
-	c.removed, c.rates, c.meeting = maps.Clone(f.removed), maps.Clone(f.rates), f.meeting.clone()
+	c.removed, c.rates, c.initialSync = maps.Clone(f.removed), maps.Clone(f.rates), f.initialSync.clone()
 	c.parting, c.deliveries.open = maps.Clone(f.parting), slices.Clone(f.deliveries.open)
 	return &c
 }

@@ -87,9 +87,9 @@ func (v View) WhyUnwritable(class region.Class) string {
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))
-	case class != region.Text || len(v.peers) == 0 || v.meeting.ready.done:
+	case class != region.Text || len(v.peers) == 0 || v.initialSync.withReady.done:
 		return ""
-	case len(v.meeting.ready.had) == 0:
+	case len(v.initialSync.withReady.targets) == 0:
 		return "no other region has been reachable since this one started"
 	}
 	return "the writes that other regions had when this one started are still being applied"

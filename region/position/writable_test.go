@@ -78,16 +78,16 @@ func TestUneditable_WhatTheOtherHadIsLost(t *testing.T) {
 }
 
 // Two regions that were restored at once lack the same deletions.
-func TestMet_NotByAPeerThatIsUnmet(t *testing.T) {
+func TestSynced_NotByAnUnsyncedPeer(t *testing.T) {
 	tracker := track("us", 0, "ap", "eu")
 	tracker.Advance(has(us, 0, nil))
 	r := report(eu, 0, nil)
-	r.Ready, r.Unmet = true, true
-	if tracker.Observe(r); tracker.View().Met() {
+	r.Ready, r.Unsynced = true, true
+	if tracker.Observe(r); tracker.View().Synced() {
 		t.Error("the region is met by a peer that is unmet")
 	}
-	r.Unmet = false
-	if tracker.Observe(r); !tracker.View().Met() {
+	r.Unsynced = false
+	if tracker.Observe(r); !tracker.View().Synced() {
 		t.Error("the region is not met by a peer that is met")
 	}
 }

@@ -52,7 +52,7 @@ func (counterRules) join(j *joiner, ours, theirs *Row) {
 func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
 	if expired {
 		shares = maps.Clone(shares)
-		maps.DeleteFunc(shares, func(log crdt.Origin, _ crdt.Share) bool { return !log.Unmet() })
+		maps.DeleteFunc(shares, func(log crdt.Origin, _ crdt.Share) bool { return !log.Unsynced() })
 	}
 	return shares
 }

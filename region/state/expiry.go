@@ -41,7 +41,7 @@ func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 // 2). A write from an unsynced epoch always does, because regions that have collected the tombstone could not reject
 // it, and all regions must agree.
 func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	return at.Origin.Unmet() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
+	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
 
 // writeRecord plans a write to a deletable record. It checks the write's precondition, and handles both the stored and
@@ -203,7 +203,7 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 // have collected, so it cannot know which generation the expiry ends.
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
-	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
+	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unsynced()}
 	ev.Generational = p.Rows.Context.GenerationsEnabled
 	spared := p.prepareDeletion(&ev, lifecycle)
 	previous := *lifecycle.generation(ref.Class)
@@ -235,7 +235,7 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
 		stable := ev.Expired && ev.Generational && p.Rows.Context.Stable[write.Origin] >= write.Seq
-		if write.Origin.Unmet() && !stable {
+		if write.Origin.Unsynced() && !stable {
 			spared = max(spared, write.Stamp)
 		}
 	}

@@ -179,7 +179,7 @@ func (l *Lifecycle) addShadow(field string, r crdt.Register) {
 
 // shadowLoser keeps the loser of a merge in Shadows if a future deletion could spare the loser but not the winner.
 func (l *Lifecycle) shadowLoser(field string, loss crdt.Loss) {
-	if loss.Loser.Origin.Unmet() && !loss.Winner.Origin.Unmet() {
+	if loss.Loser.Origin.Unsynced() && !loss.Winner.Origin.Unsynced() {
 		l.addShadow(field, loss.Loser)
 	}
 }

@@ -55,18 +55,18 @@ func histories(usual uint64) uint64 {
 
 // memRegion is a region whose rows are in memory.
 type keeper struct {
-	origin  crdt.Origin
-	rows    memrows.Rows
-	applied crdt.Vector
-	floor   crdt.Stamp
-	deletes format.Version
-	open    map[state.LedgerKey]int64 // own events without a verdict
-	skew    time.Duration
-	meets   crdt.Vector // what an unsynced region has to apply
-	claim   struct{ applied, heads crdt.Vector }
-	backup  *keeper
-	format  format.Version // that it takes all regions to read
-	stable  crdt.Vector
+	origin     crdt.Origin
+	rows       memrows.Rows
+	applied    crdt.Vector
+	floor      crdt.Stamp
+	deletes    format.Version
+	open       map[state.LedgerKey]int64 // own events without a verdict
+	skew       time.Duration
+	syncTarget crdt.Vector // what an unsynced region has to apply
+	claim      struct{ applied, heads crdt.Vector }
+	backup     *keeper
+	format     format.Version // that it takes all regions to read
+	stable     crdt.Vector
 }
 
 type lifecycleWorld struct {
@@ -147,17 +147,17 @@ func (w *lifecycleWorld) draw(k *keeper) region.Write {
 		write.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.IntN(8)-1) * time.Second))
 	case n == 5:
 		write.Expires = region.Never
-	case n == 6 && lifecycle.Expires().Passed(w.now) && k.meets == nil:
+	case n == 6 && lifecycle.Expires().Passed(w.now) && k.syncTarget == nil:
 		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: k.applied.Clone()}
 	}
 	return write
 }
 
 func (w *lifecycleWorld) write(k *keeper) {
-	if k.meets != nil && k.applied.Covers(k.meets) {
-		k.meets, k.origin.Epoch = nil, k.origin.Epoch+1
+	if k.syncTarget != nil && k.applied.Covers(k.syncTarget) {
+		k.syncTarget, k.origin.Epoch = nil, k.origin.Epoch+1
 	}
-	if k.meets == nil || w.class != region.Text {
+	if k.syncTarget == nil || w.class != region.Text {
 		w.do(k, []region.Write{w.draw(k), w.draw(k), w.draw(k)}[:1+w.IntN(2)*w.IntN(3)]...)
 	}
 }
@@ -239,7 +239,7 @@ func (w *lifecycleWorld) forget(k *keeper) {
 			}
 		}
 	}
-	if k.meets == nil && k.applied.Covers(k.claim.heads) {
+	if k.syncTarget == nil && k.applied.Covers(k.claim.heads) {
 		w.tell("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
 		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
@@ -315,13 +315,13 @@ func (w *lifecycleWorld) backUp(k *keeper) {
 
 // restore puts a backup in place, unless a region that was restored has not caught up. Others have what the backup lacks.
 func (w *lifecycleWorld) restore(k *keeper) {
-	if k.backup == nil || slices.ContainsFunc(w.keepers, func(k *keeper) bool { return k.meets != nil }) {
+	if k.backup == nil || slices.ContainsFunc(w.keepers, func(k *keeper) bool { return k.syncTarget != nil }) {
 		return
 	}
 	b := k.backup
 	b.format = k.format
-	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnmet)}, k.skew
-	b.meets = w.keepers[(slices.Index(w.keepers, k)+1+w.IntN(2))%3].applied.Clone()
+	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnsynced)}, k.skew
+	b.syncTarget = w.keepers[(slices.Index(w.keepers, k)+1+w.IntN(2))%3].applied.Clone()
 	*k = *b
 	w.tell("%s is restored to %s", k.origin, k.applied)
 }
@@ -346,7 +346,7 @@ func (w *lifecycleWorld) deleteAll() {
 	for round := range 7 {
 		for _, k := range w.keepers {
 			if w.catchUp(k); round > 1 {
-				k.meets = nil
+				k.syncTarget = nil
 				w.sweep(k)
 				w.forget(k)
 			}

@@ -75,7 +75,7 @@ type TxContext struct {
 func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
-		if log.Unmet() && log != d.Origin {
+		if log.Unsynced() && log != d.Origin {
 			v[log] = min(v[log], d.Deps[log])
 		}
 	}

@@ -67,7 +67,7 @@ func (tagRules) join(j *joiner, ours, theirs *Row) {
 // survivingAdds returns adds unchanged unless expired is true. Only adds from unsynced epochs can survive an expiry.
 func survivingAdds(adds crdt.Dots, expired bool) crdt.Dots {
 	if expired {
-		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unmet() })
+		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unsynced() })
 	}
 	return adds
 }
@@ -92,14 +92,14 @@ func (tagRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 func (tagRules) applyDeletion(c *Cycle, d *deletion) {
 	begins, taken := d.endsGeneration() && d.beginGeneration(), d.Deps.Clone()
 	for log, seq := range c.Rows.Context.Applied {
-		if begins && !log.Unmet() {
+		if begins && !log.Unsynced() {
 			taken[log] = seq
 		}
 	}
 	d.lifecycle.hideUpTo(taken)
 	for _, tag := range c.membersOf(region.Tags, d.Key) {
 		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool {
-			return begins && !add.Origin.Unmet() || d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq})
+			return begins && !add.Origin.Unsynced() || d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq})
 		})
 	}
 }

@@ -62,7 +62,7 @@ func (r *Rows) wantOwnDeletion(ref region.Ref) {
 func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector) {
 	deletionRulesOf(ref.Class).wantDeletion(r, ref.Key, generational)
 	for log, applied := range r.Context.Applied {
-		if last, listed := r.unsyncedAfter[log]; log.Unmet() && seen[log] < applied && (!listed || seen[log] < last) {
+		if last, listed := r.unsyncedAfter[log]; log.Unsynced() && seen[log] < applied && (!listed || seen[log] < last) {
 			if r.unsyncedAfter == nil {
 				r.unsyncedAfter = crdt.Vector{}
 			}

@@ -50,7 +50,7 @@ type Session struct {
 	suspicion        region.Suspicion
 	till             region.Till
 	synced           bool
-	stableUnmet      crdt.Vector
+	stableUnsynced   crdt.Vector
 	world            region.World
 	pins             region.Pins
 

@@ -27,7 +27,7 @@ func (w *Session) loadSynced(ctx context.Context) error {
 			w.head.Origin.Epoch).Scan(&w.synced, &stable)
 	}
 	if err == nil {
-		w.stableUnmet, err = crdt.ParseVector(stable)
+		w.stableUnsynced, err = crdt.ParseVector(stable)
 	}
 	return wrapUnavailable("read whether the database is synced", err)
 }
@@ -48,14 +48,14 @@ func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 
 // StableUnsynced returns the highest positions that the region has ever known to be stable in unsynced logs, which a
 // region writes before it has caught up with its peers. The caller must not modify the vector.
-func (w *Session) StableUnmet() crdt.Vector { return w.stableUnmet }
+func (w *Session) StableUnsynced() crdt.Vector { return w.stableUnsynced }
 
 // SetStableUnsynced stores the vector that StableUnsynced returns.
-func (w *Session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error {
+func (w *Session) SetStableUnsynced(ctx context.Context, stable crdt.Vector) error {
 	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
 		on conflict (only_row) do update set stable = excluded.stable`, stable.String())
 	if err == nil {
-		w.stableUnmet = stable
+		w.stableUnsynced = stable
 	}
 	return wrapUnavailable("save which unsynced logs are stable", err)
 }

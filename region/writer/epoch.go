@@ -95,15 +95,15 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 // nextEpoch returns an epoch above last that is marked as unsynced exactly if unsynced is true. Unless all peers have
 // reported, a higher epoch may exist, and another copy of the database may be choosing one too, so a random step is
 // added.
-func nextEpoch(last uint32, all, unmet bool) uint32 {
+func nextEpoch(last uint32, all, unsynced bool) uint32 {
 	next := crdt.Origin{Epoch: last + 1}
-	if unmet {
-		next.Epoch = max(next.Epoch, crdt.FirstUnmet)
+	if unsynced {
+		next.Epoch = max(next.Epoch, crdt.FirstUnsynced)
 	}
 	if !all {
 		next.Epoch += 1 + rand.Uint32N(1<<17)
 	}
-	if next.Unmet() != unmet {
+	if next.Unsynced() != unsynced {
 		next.Epoch++
 	}
 	return next.Epoch

@@ -139,7 +139,7 @@ func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
 			}
 			want := uint32(2)
 			if name == "with more entries" { // which the peer has applied, and this region not yet
-				want = crdt.FirstUnmet
+				want = crdt.FirstUnsynced
 			}
 			if p := second.write(t).Position; p.Origin.Epoch != want || p.Seq != 1 {
 				t.Errorf("the next write is %v", p)
@@ -186,7 +186,7 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 			})
 			want := uint32(2)
 			if put == older { // it lacks what the peer has applied
-				want = crdt.FirstUnmet
+				want = crdt.FirstUnsynced
 			}
 			if o := r.tracker.Local().Origin; o.Epoch != want {
 				t.Errorf("the log goes on as %s", o)
@@ -421,7 +421,7 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 }
 
 // What a region writes before it has applied what a peer had is an epoch of its own.
-func TestEpoch_IsUnmetUntilAPeerIsMet(t *testing.T) {
+func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 	r := newRigWithPeer(t)
 	now := time.Now()
 	report := region.Report{
@@ -431,12 +431,12 @@ func TestEpoch_IsUnmetUntilAPeerIsMet(t *testing.T) {
 	r.tracker.Observe(report)
 	r.waitProven(t)
 	first := r.write(t).Position
-	if second := r.write(t).Position; !first.Origin.Unmet() || second.Origin != first.Origin {
+	if second := r.write(t).Position; !first.Origin.Unsynced() || second.Origin != first.Origin {
 		t.Errorf("behind its peer the region writes %v and %v, want one unmet epoch", first, second)
 	}
 	report.Applied = crdt.Vector{} // its entry is lost
 	r.tracker.Observe(report)
-	if next := r.write(t).Position; next.Origin.Unmet() || next.Origin.Epoch <= first.Origin.Epoch {
+	if next := r.write(t).Position; next.Origin.Unsynced() || next.Origin.Epoch <= first.Origin.Epoch {
 		t.Errorf("after it has met its peer the region writes %v, want a later epoch than %v that is not unmet", next, first)
 	}
 }

@@ -90,7 +90,7 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 // basis returns the committed state on which the next transaction builds.
 func (w *Writer) basis() state.TxContext {
 	return state.TxContext{
-		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
+		Applied: w.applied, Stable: w.session.StableUnsynced(), Format: w.session.Head().Format,
 		GenerationsEnabled: w.tracker.View().AllReadFormat(format.Generation), MaxDropped: w.cfg.MaxDropped,
 	}
 }

@@ -60,8 +60,8 @@ type Session interface {
 	SetSure(ctx context.Context, sure bool) error
 	Synced() bool
 	SetSynced(ctx context.Context, synced bool) error
-	StableUnmet() crdt.Vector
-	SetStableUnmet(ctx context.Context, stable crdt.Vector) error
+	StableUnsynced() crdt.Vector
+	SetStableUnsynced(ctx context.Context, stable crdt.Vector) error
 	SetWorld(ctx context.Context, world region.World) error
 	Ping(ctx context.Context) error
 	EnableReads()

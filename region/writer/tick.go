@@ -39,7 +39,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeWorld(ctx); err != nil {
 		return err
 	}
-	if err := w.storeStableUnmet(ctx); err != nil {
+	if err := w.storeStableUnsynced(ctx); err != nil {
 		return err
 	}
 	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
@@ -79,15 +79,15 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 // storeStableUnsynced stores the stable positions of the unsynced logs. After a start the tracker knows no stable
 // positions until all regions have reported. Without the stored ones, each deletion would have to allow for unsynced
 // writes, and drop all rows of its record at once (state.TxContext).
-func (w *Writer) storeStableUnmet(ctx context.Context) error {
-	stored := w.session.StableUnmet()
+func (w *Writer) storeStableUnsynced(ctx context.Context) error {
+	stored := w.session.StableUnsynced()
 	stable := w.tracker.View().Stable().Clone()
-	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unmet() })
+	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unsynced() })
 	if stored.Covers(stable) || !w.disk.fullSince.IsZero() {
 		return nil
 	}
 	stable.Join(stored)
-	if err := w.session.SetStableUnmet(ctx, stable); !store.IsDiskFull(err) { // If the disk is full, the next tick tries again.
+	if err := w.session.SetStableUnsynced(ctx, stable); !store.IsDiskFull(err) { // If the disk is full, the next tick tries again.
 		return err
 	}
 	return nil

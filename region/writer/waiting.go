@@ -86,7 +86,7 @@ func (w *Writer) selectApplicable(limit int) []*region.Entry {
 		before := len(run)
 		for origin, log := range w.waiting {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
-				if events >= limit || e.Seq != applied[origin]+1 || !w.met(w.dependencies(e), applied, log.lastAddedAt) {
+				if events >= limit || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
 					break
 				}
 				run = append(run, e)
@@ -116,7 +116,7 @@ func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 
 // dependenciesApplied reports whether applied covers needs, ignoring entries that are permanently lost. since is when
 // this region learned of needs.
-func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
+func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time) bool {
 	var lost region.Position
 	for log, seq := range needs {
 		have := applied[log]

@@ -164,11 +164,11 @@ func (s *session) SetWorld(ctx context.Context, world region.World) error {
 	return err
 }
 
-// SetStableUnmet implements writer.Session.
-func (s *session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error {
-	err := s.write(ctx, nil, func(t *tables) error { t.stableUnmet = stable; return nil })
+// SetStableUnsynced implements writer.Session.
+func (s *session) SetStableUnsynced(ctx context.Context, stable crdt.Vector) error {
+	err := s.write(ctx, nil, func(t *tables) error { t.stableUnsynced = stable; return nil })
 	if err == nil {
-		s.stableUnmet = stable
+		s.stableUnsynced = stable
 	}
 	return err
 }

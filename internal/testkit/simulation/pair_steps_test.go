@@ -241,7 +241,7 @@ func (w *pair) keep(p, other *party) {
 	suspicions := []region.Suspicion{region.NoSuspicion, region.SuspectUnconfirmed, region.SuspectRollback}
 	w.tell("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
 	w.tell("escrow verified: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
-	w.tell("stable: %v", failure(p.session.SetStableUnmet(ctx, p.applied())))
+	w.tell("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))
 	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
 	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
 	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}

@@ -31,7 +31,7 @@ type session struct {
 	suspicion          region.Suspicion
 	till               region.Till
 	synced             bool
-	stableUnmet        crdt.Vector
+	stableUnsynced     crdt.Vector
 	world              region.World
 	pins               region.Pins
 
@@ -85,7 +85,7 @@ func (s *session) load() {
 	s.latest, s.pins = t, t.pins
 	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.suspicion, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
-	s.stableUnmet = t.stableUnmet
+	s.stableUnsynced = t.stableUnsynced
 	if t.identity != d.identity {
 		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
 	}
@@ -101,8 +101,8 @@ var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUn
 // Till implements writer.Session.
 func (s *session) Till() region.Till { return s.till }
 
-// StableUnmet implements writer.Session.
-func (s *session) StableUnmet() crdt.Vector { return s.stableUnmet }
+// StableUnsynced implements writer.Session.
+func (s *session) StableUnsynced() crdt.Vector { return s.stableUnsynced }
 
 // Synced implements writer.Session.
 func (s *session) Synced() bool { return s.synced }

@@ -26,7 +26,7 @@ type tables struct {
 	suspicion       region.Suspicion
 	till            region.Till // the escrow account; zero until it is first stored
 	synced          bool
-	stableUnmet     crdt.Vector
+	stableUnsynced  crdt.Vector
 	rolledBack      crdt.Vector // what the database had applied before restores that the region has not detected
 	world           region.World
 	pins            region.Pins

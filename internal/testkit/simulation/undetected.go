@@ -39,7 +39,7 @@ func (m *machine) restoredTables(how string) *tables {
 // has rolled back its deletion, because other regions may have garbage-collected the tombstone.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
-	if t := w.machines[e.Origin.Region].database.current(); t != nil && !e.Origin.Unmet() {
+	if t := w.machines[e.Origin.Region].database.current(); t != nil && !e.Origin.Unsynced() {
 		rolledBack = t.rolledBack
 	}
 	missed := func(d region.Position) bool {
@@ -71,7 +71,7 @@ func (w *World) excused(class, key string) bool {
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
 	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
-	if e.Origin.Unmet() && w.machines[name].synced && !suspects {
+	if e.Origin.Unsynced() && w.machines[name].synced && !suspects {
 		w.fail("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}
 }

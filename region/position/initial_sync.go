@@ -8,50 +8,50 @@ import (
 
 // initialSync tracks whether the region has caught up with other regions since its database was opened. A restored
 // database may lack deletions and removed characters whose tombstones all other regions have garbage-collected.
-type meeting struct {
+type initialSync struct {
 	// withReady is the catch-up with any ready peer. Until it is done, the region must not edit a text (package text).
-	ready encounter
+	withReady catchUp
 	// withSynced is the catch-up with a peer that is ready and has caught up itself, or with all peers together.
-	met encounter
+	withSynced catchUp
 }
 
-func (m meeting) clone() meeting {
-	m.ready.had, m.met.had = maps.Clone(m.ready.had), maps.Clone(m.met.had)
+func (m initialSync) clone() initialSync {
+	m.withReady.targets, m.withSynced.targets = maps.Clone(m.withReady.targets), maps.Clone(m.withSynced.targets)
 	return m
 }
 
 // catchUp tracks whether the region has reached the positions of at least one of several peers.
-type encounter struct {
+type catchUp struct {
 	// targets has the positions that each peer first reported. They stay fixed, so that they can be reached under load,
 	// unless the peer itself loses entries.
-	had  map[string]crdt.Vector
-	done bool
+	targets map[string]crdt.Vector
+	done    bool
 }
 
 // update records the positions theirs of a peer, and marks e as done if this region's positions ours cover the target.
-func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
+func (e *catchUp) update(peer string, theirs, ours crdt.Vector) {
 	if e.done {
 		return
 	}
-	if e.had == nil {
-		e.had = map[string]crdt.Vector{}
+	if e.targets == nil {
+		e.targets = map[string]crdt.Vector{}
 	}
-	if had := e.had[peer]; had == nil || !theirs.Covers(had) {
-		e.had[peer] = theirs
+	if had := e.targets[peer]; had == nil || !theirs.Covers(had) {
+		e.targets[peer] = theirs
 	}
-	if e.done = ours.Covers(e.had[peer]); e.done {
-		e.had = nil
+	if e.done = ours.Covers(e.targets[peer]); e.done {
+		e.targets = nil
 	}
 }
 
 // Synced reports whether the region has applied every deletion whose tombstone its peers may have garbage-collected.
 // Until then it writes to an unsynced epoch.
-func (v View) Met() bool { return v.CaughtUp() || v.local != nil && v.local.Synced }
+func (v View) Synced() bool { return v.CaughtUp() || v.local != nil && v.local.Synced }
 
 // CaughtUpWithReadyPeer reports whether the region has reached the positions of a ready peer since its database was
 // opened. It is always true in a world of one region.
-func (v View) ReachedPeer() bool { return v.CaughtUp() || v.meeting.ready.done }
+func (v View) CaughtUpWithReadyPeer() bool { return v.CaughtUp() || v.initialSync.withReady.done }
 
 // CaughtUp is like Synced, but ignores the flag in the database, which is wrong after an undetected restore. Reports
 // carry this value, so that such an error does not spread to a peer that catches up with this region.
-func (v View) CaughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }
+func (v View) CaughtUp() bool { return len(v.peers) == 0 || v.initialSync.withSynced.done }
