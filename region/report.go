@@ -22,7 +22,7 @@ type Report struct {
 	Ready            bool           // the sender serves clients
 	Needs            bool           // the sender needs a snapshot and can install one; it may still be serving
 	Leaving          bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
-	Unproven         bool           // the sender is still checking with its peers whether it may continue its log (I14)
+	Unverified       bool           // the sender is still checking with its peers whether it may continue its log (I14)
 	Salvaging        bool           // the sender's stream may hold entries of its previous logs that no database stores
 	MayLackDecisions bool           // the sender's database may lack handle claims or releases that a peer stores
 	Unsynced         bool           // the sender may lack deletions whose tombstones other regions have collected

@@ -19,31 +19,31 @@ type Till struct {
 	Name crdt.Origin
 	// Verified is true if the database is known to contain all sales and transfers of the account. Only a verified
 	// account carries over into the next epoch.
-	Sure bool
+	Verified bool
 }
 
 // ForNewLog returns the account to use when the database begins log: t if it is verified, and otherwise a new account
 // named after log.
 func (t Till) After(log crdt.Origin) Till {
-	if t.Sure {
+	if t.Verified {
 		return t
 	}
-	return Till{Name: log, Sure: true}
+	return Till{Name: log, Verified: true}
 }
 
 // EscrowAccounts is a region's knowledge of the current escrow account of every region.
 type Tills struct {
-	Own    crdt.Origin
-	Proven bool // this region's log is verified, so its next write will not open a new account
-	Peers  []PeerTill
+	Own         crdt.Origin
+	LogVerified bool // this region's log is verified, so its next write will not open a new account
+	Peers       []PeerTill
 }
 
 // PeerAccount is the current escrow account of another region.
 type PeerTill struct {
-	Name   crdt.Origin
-	Epoch  uint32 // the peer's current epoch; 0 if the peer has not reported
-	Proven bool   // the peer's log is verified, so its next write will not open a new account
-	Near   bool   // the peer is reachable and serves clients
+	Name        crdt.Origin
+	Epoch       uint32 // the peer's current epoch; 0 if the peer has not reported
+	LogVerified bool   // the peer's log is verified, so its next write will not open a new account
+	Near        bool   // the peer is reachable and serves clients
 }
 
 // Frozen reports whether no region sells from account, because its region has opened another account or has left

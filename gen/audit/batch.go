@@ -67,7 +67,7 @@ func (j *checker) checkGroupRead(c *batchGroup, look *multiOp) {
 		}
 	}
 	if f := c.check(shown, j.state.SkipHandles); f != nil {
-		j.batches.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.ServedBy, f.text), append([]*operation{look.request}, f.proof...)...)
+		j.batches.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.ServedBy, f.text), append([]*operation{look.request}, f.ops...)...)
 	}
 }
 
@@ -80,7 +80,7 @@ func (j *checker) checkFinalGroup(c *batchGroup, ends map[string]atomicView) {
 	}
 	for _, region := range j.state.Regions {
 		if f := c.check(ends[region], j.state.SkipHandles); f != nil {
-			j.batches.addViolation(fmt.Sprintf("%s holds %s", region, f.text), f.proof...)
+			j.batches.addViolation(fmt.Sprintf("%s holds %s", region, f.text), f.ops...)
 			break
 		}
 	}
@@ -129,7 +129,7 @@ func (c *batchGroup) check(shown atomicView, unowned bool) *mismatch {
 	}
 	for _, b := range c.batches {
 		if applied[b] && b.request.Outcome != measure.OK && !b.request.outcomeUnknown() {
-			return &mismatch{text: fmt.Sprintf("the receipt %s of a batch that was refused", b.receipt), proof: []*operation{b.request}}
+			return &mismatch{text: fmt.Sprintf("the receipt %s of a batch that was refused", b.receipt), ops: []*operation{b.request}}
 		}
 	}
 	for _, at := range c.records {

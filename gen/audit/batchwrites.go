@@ -40,7 +40,7 @@ func (s batchWrites) mismatchf(format string, args ...any) *mismatch {
 	f := &mismatch{text: fmt.Sprintf(format, args...)}
 	for _, o := range slices.Backward(s.lines) {
 		if s.applied[o.parent] {
-			f.proof = append(f.proof, o.parent.request)
+			f.ops = append(f.ops, o.parent.request)
 		}
 	}
 	return f
@@ -74,9 +74,9 @@ func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 		}
 		switch shown := views[member].set; {
 		case shown && !s.applied[o.parent]:
-			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), proof: []*operation{o.parent.request}}
+			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), ops: []*operation{o.parent.request}}
 		case !shown && s.applied[o.parent]:
-			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), proof: []*operation{o.parent.request}}
+			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), ops: []*operation{o.parent.request}}
 		}
 	}
 	return nil

@@ -74,7 +74,7 @@ func (j *checker) checkCausality() {
 		}
 		if o.isRead() {
 			if f := j.checkRead(o, o.seen); f != nil && f.premature {
-				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.proof, o)...)
+				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.ops, o)...)
 			}
 		}
 	}

@@ -137,7 +137,7 @@ func (j *checker) checkFinalState() {
 		}
 		if f := j.cells.check(at, &a.body, last); f != nil {
 			wrong[at] = true
-			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.describeRecord(a.Class, a.Key)), f.proof...)
+			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.describeRecord(a.Class, a.Key)), f.ops...)
 		}
 	}
 	j.checkRegionsEqual(wrong, last)
@@ -181,7 +181,7 @@ func (j *checker) checkReads() {
 		}
 		j.reads.Checked++
 		if f := j.checkRead(o, o.seen); f != nil && !f.premature {
-			j.reads.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.proof, o)...)
+			j.reads.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.ops, o)...)
 		}
 	}
 }

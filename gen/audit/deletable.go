@@ -88,7 +88,7 @@ func (m *deletableRecord) check(members []*cell, a *responseBody, s observation)
 		}
 	}
 	first.text = "(without the writes that its deletions and expiries have removed) " + first.text
-	first.proof = slices.Concat(first.proof, m.latestDeletions(s), m.possiblyExpired(s))
+	first.ops = slices.Concat(first.ops, m.latestDeletions(s), m.possiblyExpired(s))
 	return first
 }
 
@@ -123,16 +123,16 @@ func (m *deletableRecord) scenarios(s observation) []deletionScenario {
 // latestDeletions returns the deletions that may be the latest in observation s. It omits a deletion if s must include
 // a causally later one.
 func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
-	var sure []*operation
+	var included []*operation
 	overtaken := func(d *operation) bool {
-		return slices.ContainsFunc(sure, func(later *operation) bool { return later.happenedAfter(d) })
+		return slices.ContainsFunc(included, func(later *operation) bool { return later.happenedAfter(d) })
 	}
 	for _, d := range slices.Backward(m.deletions) {
 		if d.Start >= s.sentBefore || overtaken(d) {
 			continue
 		}
 		if some = append(some, d); s.mustInclude(d) {
-			sure = append(sure, d)
+			included = append(included, d)
 		}
 	}
 	return slices.DeleteFunc(some, overtaken)
@@ -141,13 +141,13 @@ func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 // observedRemoveScenario returns the scenario for a counter or a set, where a deletion removes exactly the writes that
 // its region had applied.
 func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario {
-	sure := slices.DeleteFunc(m.latestDeletions(s), func(d *operation) bool { return !s.mustInclude(d) })
+	included := slices.DeleteFunc(m.latestDeletions(s), func(d *operation) bool { return !s.mustInclude(d) })
 	ends := m.possiblyExpired(s)
 	return func(w *operation) writeStatus {
 		switch {
 		case w.Kind == workload.Remove || w.Start >= s.sentBefore: // a deletion does not undo the removal of a tag
 			return writeSurvives
-		case slices.ContainsFunc(sure, func(d *operation) bool { return d.happenedAfter(w) }):
+		case slices.ContainsFunc(included, func(d *operation) bool { return d.happenedAfter(w) }):
 			return writeDeleted
 		case len(ends) > 0 && !m.survives(w, ends),
 			slices.ContainsFunc(m.recreatedEarly, func(x *operation) bool {

@@ -23,7 +23,7 @@ func (j *checker) checkHandles() {
 		return
 	}
 	histories := map[string][]porcupine.Operation{}
-	proof := map[string][]*operation{}
+	cited := map[string][]*operation{}
 	for _, o := range j.ops {
 		if o.Class != workload.Handle || !o.mayHaveWritten() && !(o.isRead() && o.ok()) {
 			continue
@@ -34,7 +34,7 @@ func (j *checker) checkHandles() {
 		}
 		j.handles.count(o)
 		histories[o.Key] = append(histories[o.Key], op)
-		proof[o.Key] = append(proof[o.Key], o)
+		cited[o.Key] = append(cited[o.Key], o)
 	}
 	for _, a := range j.state.FinalReads {
 		if a.Class == workload.Handle {
@@ -44,9 +44,9 @@ func (j *checker) checkHandles() {
 	for key, h := range histories {
 		switch linear.Check(h, j.searchTimeout) {
 		case porcupine.Illegal:
-			j.handles.addViolation(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(proof[key]), j.state.describeRecord(workload.Handle, key)), proof[key]...)
+			j.handles.addViolation(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(cited[key]), j.state.describeRecord(workload.Handle, key)), cited[key]...)
 		case porcupine.Unknown:
-			j.handles.addInconclusive(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.searchTimeout, len(proof[key])))
+			j.handles.addInconclusive(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.searchTimeout, len(cited[key])))
 		}
 	}
 }

@@ -71,7 +71,7 @@ func (c *cell) checkRegister(v cellView) *mismatch {
 // checkVisible returns nil if view v is allowed to show write w.
 func (c *cell) checkVisible(w *write, v cellView) *mismatch {
 	if w.Start >= v.sentBefore {
-		return &mismatch{premature: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), proof: []*operation{w.operation}}
+		return &mismatch{premature: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), ops: []*operation{w.operation}}
 	}
 	if w.outcomeUnknown() {
 		return nil
@@ -83,8 +83,8 @@ func (c *cell) checkVisible(w *write, v cellView) *mismatch {
 	for origin := range c.logs {
 		if later := c.latest(origin, v.vector, replacing); later != nil && later.mustHaveSeen(w) {
 			return &mismatch{
-				text:  fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.describeValue(), later.Kind),
-				proof: []*operation{w.operation, later.operation},
+				text: fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.describeValue(), later.Kind),
+				ops:  []*operation{w.operation, later.operation},
 			}
 		}
 	}
@@ -106,7 +106,7 @@ func (c *cell) checkEmpty(v cellView, wrong *mismatch) *mismatch {
 			if wrong != nil {
 				return wrong
 			}
-			return &mismatch{text: "does not show what it claims to have seen: the write is lost", proof: []*operation{w.operation}}
+			return &mismatch{text: "does not show what it claims to have seen: the write is lost", ops: []*operation{w.operation}}
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ type Violation struct {
 // Limits on the violations listed per property, and on the operations listed per violation.
 const (
 	maxListedViolations = 5
-	longestProof        = 12
+	maxCitedOperations  = 12
 )
 
 // count records that operation o was checked.
@@ -56,13 +56,13 @@ func (p *Property) count(o *operation) {
 }
 
 // addViolation records a violation and the operations that demonstrate it.
-func (p *Property) addViolation(text string, proof ...*operation) {
+func (p *Property) addViolation(text string, cited ...*operation) {
 	p.Violated++
 	if len(p.First) == maxListedViolations {
 		return
 	}
 	v := Violation{Text: text}
-	for _, o := range proof[:min(len(proof), longestProof)] {
+	for _, o := range cited[:min(len(cited), maxCitedOperations)] {
 		v.Records = append(v.Records, *o.Record)
 	}
 	p.First = append(p.First, v)

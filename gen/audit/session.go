@@ -135,7 +135,7 @@ func (j *checker) checkMonotonicReads(s *session, o *operation) {
 // checkPromised checks read o against the vector promised instead of the vector of its response.
 func (j *checker) checkPromised(p *Property, o *operation, promised crdt.Vector, what string) {
 	if f := j.checkRead(o, promised); f != nil && !f.premature {
-		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.proof, o)...)
+		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.ops, o)...)
 	}
 }
 

@@ -34,7 +34,7 @@ func (c *cell) checkTag(v cellView) *mismatch {
 	for origin := range c.logs {
 		// Only the last covered add of each log matters, because it supersedes the earlier ones.
 		if add := c.latest(origin, v.vector, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
-			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", proof: []*operation{add.operation}}
+			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", ops: []*operation{add.operation}}
 		}
 	}
 	return nil
@@ -49,7 +49,7 @@ func (c *cell) checkPresent(v cellView) *mismatch {
 			continue
 		case add.Start >= v.sentBefore:
 			if wrong == nil {
-				wrong = &mismatch{premature: true, text: "shows it before it was added", proof: []*operation{add.operation}}
+				wrong = &mismatch{premature: true, text: "shows it before it was added", ops: []*operation{add.operation}}
 			}
 			continue
 		case add.outcomeUnknown():
@@ -61,8 +61,8 @@ func (c *cell) checkPresent(v cellView) *mismatch {
 		}
 		if wrong == nil || wrong.premature {
 			wrong = &mismatch{
-				text:  "shows it, though it claims to have seen that every add of it was removed: it is back",
-				proof: []*operation{add.operation, removal.operation},
+				text: "shows it, though it claims to have seen that every add of it was removed: it is back",
+				ops:  []*operation{add.operation, removal.operation},
 			}
 		}
 	}

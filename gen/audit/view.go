@@ -28,7 +28,7 @@ type cellView struct {
 type mismatch struct {
 	premature bool // whether the view shows a write before the write was sent
 	text      string
-	proof     []*operation
+	ops       []*operation
 }
 
 // check checks response a for the record key.

@@ -21,7 +21,7 @@ import (
 // outcome is the result of running a plan.
 type outcome struct {
 	brokenPromise string // the violated guarantee; "" if there is none
-	proof         string // the observations that show the violation
+	detail        string // the observations that show the violation
 	folder        string // the directory with the history and logs, kept only after a violation
 	operations    int
 	erased        int // the number of persons erased without a trace
@@ -35,7 +35,7 @@ type outcome struct {
 
 func (o *outcome) String() string {
 	if o.brokenPromise != "" {
-		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.brokenPromise, o.proof, o.folder)
+		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.brokenPromise, o.detail, o.folder)
 	}
 	text := fmt.Sprintf("%.0f s, %d operations, converged after %.1f s", o.duration.Seconds(), o.operations, o.recoveryTime.Seconds())
 	if o.sales.Sold > 0 {
@@ -167,8 +167,8 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 }
 
 // fail records a broken promise and returns an error, which stops the load.
-func (o *outcome) fail(promise, proof string) error {
-	o.brokenPromise, o.proof = promise, proof
+func (o *outcome) fail(promise, detail string) error {
+	o.brokenPromise, o.detail = promise, detail
 	return errors.New(promise)
 }
 
@@ -184,12 +184,12 @@ func (o *outcome) recordIfBroken(err error) error {
 func (o *outcome) recordAudit(told *experiment.CheckResult) {
 	o.operations, o.undecided = told.Operations, told.Undecided()
 	if told.Difference != "" {
-		o.brokenPromise, o.proof = "all regions hold the same", told.Difference
+		o.brokenPromise, o.detail = "all regions hold the same", told.Difference
 		return
 	}
 	for _, p := range told.Properties {
 		if p.Violated > 0 {
-			o.brokenPromise, o.proof = p.Promise, p.First[0].Text
+			o.brokenPromise, o.detail = p.Promise, p.First[0].Text
 			return
 		}
 	}

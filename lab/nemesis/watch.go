@@ -139,8 +139,8 @@ func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, to
 				return err
 			}
 		}
-		if proof := strings.TrimSpace(v.missed + " " + v.awaited); proof != "" {
-			return o.fail(toldAll, proof+" See feed.log.")
+		if detail := strings.TrimSpace(v.missed + " " + v.awaited); detail != "" {
+			return o.fail(toldAll, detail+" See feed.log.")
 		}
 		o.feedStats = feedStats{o.feedStats.changes + v.changes, o.feedStats.moves + v.moves, o.feedStats.restarts + v.restarts}
 	}

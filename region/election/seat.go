@@ -155,8 +155,8 @@ func (s *Seat) waitForLease(ctx context.Context) error {
 	for {
 		c.mu.Lock()
 		t, changed := s.term, c.changed
-		left := leaseDuration - max(time.Since(t.proved), sinceBoot()-t.provedAt)
-		proved := left > 0 || t.proved.After(s.acquiredAt)
+		left := leaseDuration - max(time.Since(t.leaseStart), sinceBoot()-t.leaseStartSinceBoot)
+		confirmed := left > 0 || t.leaseStart.After(s.acquiredAt)
 		if left < leaseDuration/2 {
 			c.sendProbe()
 		}
@@ -164,7 +164,7 @@ func (s *Seat) waitForLease(ctx context.Context) error {
 		switch {
 		case t.ended.Load():
 			return errTermEnded
-		case proved:
+		case confirmed:
 			return nil
 		}
 		select {

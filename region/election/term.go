@@ -14,16 +14,16 @@ import (
 // A term is a period in which this process leads the handles of one home. It is opened at most once, and never reopens
 // after it has ended, because peers that see the resignation accept a successor without waiting for the lease.
 type term struct {
-	leader         region.Leader
-	catchUpTarget  crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
-	catchUpPeers   regionSet     // followers whose reports catchUpTarget was computed from
-	open           bool          // the leader has caught up and may serve requests
-	mustRewrite    bool          // the term was opened without some member: see LeaseGuard.MustRewrite
-	resigningSince time.Time     // when the leader began to resign and stopped admitting requests; zero before that
-	ended          atomic.Bool   // the term has ended permanently
-	activeRequests int           // number of lease guards that have not been released
-	proved         time.Time     // send time of the latest probe that a quorum of followers has echoed
-	provedAt       time.Duration // leaseStart as measured by sinceBoot
+	leader              region.Leader
+	catchUpTarget       crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
+	catchUpPeers        regionSet     // followers whose reports catchUpTarget was computed from
+	open                bool          // the leader has caught up and may serve requests
+	mustRewrite         bool          // the term was opened without some member: see LeaseGuard.MustRewrite
+	resigningSince      time.Time     // when the leader began to resign and stopped admitting requests; zero before that
+	ended               atomic.Bool   // the term has ended permanently
+	activeRequests      int           // number of lease guards that have not been released
+	leaseStart          time.Time     // send time of the latest probe that a quorum of followers has echoed
+	leaseStartSinceBoot time.Duration // leaseStart as measured by sinceBoot
 }
 
 // A probe asks the members to confirm the leader. It records its send time as measured by sinceBoot.
@@ -111,7 +111,7 @@ func (c *Election) stepLeader(v *view) {
 		if a := v.vote.Assignment; c.chosen && (!a.Founding || followers.containsAll(a.Members)) {
 			c.tryOpenTerm(v, home, leader, followers)
 		}
-		c.prove(v, home, leader, followers)
+		c.renewLease(v, home, leader, followers)
 	}
 }
 
@@ -139,19 +139,19 @@ func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, follo
 
 // renewLease starts the lease at the send time of the latest probe that a quorum of followers has echoed. Each follower
 // starts its own timeout later, when it receives the probe, so the lease expires first.
-func (c *Election) prove(v *view, home string, leader region.Leader, followers regionSet) {
+func (c *Election) renewLease(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
-	probes, proved := c.probes, c.term(home, leader).proved
+	probes, leaseStart := c.probes, c.term(home, leader).leaseStart
 	c.mu.Unlock()
 	for _, q := range slices.Backward(probes) {
 		echoed := func(name string) bool {
 			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].Ask))
 		}
-		if !q.Sent.After(proved) {
+		if !q.Sent.After(leaseStart) {
 			return
 		}
 		if v.vote.Assignment.HasQuorum(echoed) {
-			c.update(func() { c.terms[home].proved, c.terms[home].provedAt = q.Sent, q.sentSinceBoot })
+			c.update(func() { c.terms[home].leaseStart, c.terms[home].leaseStartSinceBoot = q.Sent, q.sentSinceBoot })
 			return
 		}
 	}

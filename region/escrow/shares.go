@@ -32,7 +32,7 @@ func (r *Rights) readShares(ctx context.Context, key string) shares {
 	tills, pieces := r.Positions.Tills(), stock.Pieces()
 	s := shares{stock: stock, own: share{till: tills.Own, pieces: pieces[tills.Own]}, totalUnits: pieces[tills.Own]}
 	for _, peer := range tills.Peers {
-		if n := pieces[peer.Name]; peer.Near && tills.Proven && n > 0 {
+		if n := pieces[peer.Name]; peer.Near && tills.LogVerified && n > 0 {
 			s.peers, s.totalUnits = append(s.peers, share{till: peer.Name, pieces: n}), s.totalUnits+n
 		}
 	}

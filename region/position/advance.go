@@ -24,7 +24,7 @@ func (t *Tracker) Advance(l *Local) {
 	if lacks || t.local == nil || t.writerError != "" || t.local.Origin != l.Origin || t.local.Log != l.Log || t.local.DiskFull != l.DiskFull {
 		defer t.broadcastStatus()
 	}
-	t.local, t.deliveries.unsure = l, false
+	t.local, t.deliveries.commitInDoubt = l, false
 	t.recent.add(l.Origin, l.Head)
 	t.recordHeartbeat()
 	t.updateDerived()
@@ -117,5 +117,5 @@ func (t *Tracker) BeginDelivery() (done func()) {
 func (t *Tracker) CommitInDoubt() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.deliveries.unsure = true
+	t.deliveries.commitInDoubt = true
 }

@@ -46,15 +46,15 @@ func TestCompleteness_OfTheRegionItself(t *testing.T) {
 		tracker, local, beat := track("us", 0, "eu"), has(us, 5, nil), time.Now()
 		tracker.Advance(local)
 		wantUntil(t, "before a peer has confirmed its log", tracker, "us", time.Time{})
-		proven, restored := *local, *local
-		proven.Log, restored.Log, restored.Suspicion = recovery.Verified, recovery.Verified, region.SuspectRollback
+		verified, restored := *local, *local
+		verified.Log, restored.Log, restored.Suspicion = recovery.Verified, recovery.Verified, region.SuspectRollback
 		tracker.Advance(&restored)
 		wantUntil(t, "in an older copy", tracker, "us", time.Time{})
-		tracker.Advance(&proven)
+		tracker.Advance(&verified)
 		wantUntil(t, "while a peer that may have more has not answered", tracker, "us", time.Time{})
 		tracker.Observe(report(eu, 0, nil))
 		time.Sleep(time.Microsecond) // a write that begins now is stamped with the millisecond
-		tracker.Advance(&proven)
+		tracker.Advance(&verified)
 		time.Sleep(time.Second)
 		wantUntil(t, "while a commit may be under way", tracker, "us", beat)
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 6}))

@@ -214,8 +214,8 @@ func TestSound(t *testing.T) {
 	}
 	older := func(known crdt.Vector) *position.Local { return suspected(known, region.SuspectRollback) }
 	one, more := report(eu, 0, crdt.Vector{us: 5}), report(ap, 0, crdt.Vector{us: 7})
-	proven := has(us, 5, nil)
-	proven.Log = recovery.Verified
+	verified := has(us, 5, nil)
+	verified.Log = recovery.Verified
 	whole, part := true, false // of what its stream has
 	for name, c := range map[string]struct {
 		local   *position.Local
@@ -223,8 +223,8 @@ func TestSound(t *testing.T) {
 		stream  bool
 		sound   bool
 	}{
-		"proven, and one heard":           {proven, []region.Report{one}, whole, true},
-		"proven, and nobody heard":        {proven, nil, whole, false},
+		"proven, and one heard":           {verified, []region.Report{one}, whole, true},
+		"proven, and nobody heard":        {verified, nil, whole, false},
 		"restarted, and nobody heard":     {has(us, 5, nil), nil, whole, false},
 		"restarted, and one heard":        {has(us, 5, crdt.Vector{eu: 1}), []region.Report{report(eu, 1, crdt.Vector{us: 5})}, whole, true},
 		"empty, and one heard":            {has(us, 0, nil), []region.Report{report(eu, 0, nil)}, whole, false},
@@ -288,12 +288,12 @@ func TestReadiness_APeerThatDoesNotHearUsCounts(t *testing.T) {
 }
 
 // A proof that was lost is not found again in what peers said before.
-func TestClaims_AskAnewWhenTheProofIsLost(t *testing.T) {
+func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		proven := has(us, 4, nil)
-		proven.Log = recovery.Verified
-		tracker.Advance(proven)
+		verified := has(us, 4, nil)
+		verified.Log = recovery.Verified
+		tracker.Advance(verified)
 		tracker.Observe(early(report(eu, 0, nil)))
 		if _, all, _ := survey(tracker); !all {
 			t.Error("eu does not answer")

@@ -13,11 +13,11 @@ import (
 func (v View) Tills() region.Tills {
 	t := region.Tills{Peers: make([]region.PeerTill, len(v.peers))}
 	if v.local != nil {
-		t.Own, t.Proven = v.local.Till, v.local.Log.Permits(recovery.Sell)
+		t.Own, t.LogVerified = v.local.Till, v.local.Log.Permits(recovery.Sell)
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerTill{
-			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Epoch: p.report.Origin.Epoch, Proven: !p.report.Unproven,
+			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.Unverified,
 			Near: v.reachable(p) && p.report.Ready && p.report.Till > 0,
 		}
 	}

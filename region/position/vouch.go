@@ -12,13 +12,15 @@ import (
 // store entries received earlier, the region could reuse their numbers. A report therefore acknowledges a peer's new
 // round only after all deliveries have ended that began before the round was first seen.
 type deliveries struct {
-	begun  uint64
-	open   []uint64 // the numbers of the deliveries in progress, in ascending order
-	unsure bool     // whether a commit of peers' entries has an unknown outcome
+	begun         uint64
+	open          []uint64 // the numbers of the deliveries in progress, in ascending order
+	commitInDoubt bool     // whether a commit of peers' entries has an unknown outcome
 }
 
 // ended reports whether the first n deliveries have ended.
-func (r *deliveries) ended(n uint64) bool { return !r.unsure && (len(r.open) == 0 || r.open[0] > n) }
+func (r *deliveries) ended(n uint64) bool {
+	return !r.commitInDoubt && (len(r.open) == 0 || r.open[0] > n)
+}
 
 // roundID identifies one request of a peer for current positions: the peer's process, and the number of its round.
 type roundID struct {

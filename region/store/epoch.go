@@ -101,7 +101,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
 		epoch, next.Checksum[:], suspicion)
 	till := w.till.After(next.Origin)
-	batch.Queue(putTill, till.Name.Epoch, till.Sure, next.Cycle)
+	batch.Queue(putTill, till.Name.Epoch, till.Verified, next.Cycle)
 	batch.Queue(upsertSynced, w.synced, next.Cycle)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err

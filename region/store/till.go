@@ -17,7 +17,7 @@ const putTill = `insert into till (epoch, opened, sure) select epoch, $1, $2 fro
 // named after the current log.
 func (w *Session) loadTill(ctx context.Context) error {
 	w.till = region.Till{Name: w.head.Origin}
-	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.till.Name.Epoch, &w.till.Sure)
+	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.till.Name.Epoch, &w.till.Verified)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
@@ -29,11 +29,11 @@ func (w *Session) Till() region.Till { return w.till }
 
 // SetEscrowVerified stores whether the database is known to hold every sale from its escrow account. It returns
 // region.ErrFenced if another process has written.
-func (w *Session) SetSure(ctx context.Context, sure bool) error {
-	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, sure, w.head.Cycle)
+func (w *Session) SetEscrowVerified(ctx context.Context, verified bool) error {
+	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, verified, w.head.Cycle)
 	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
 		return err
 	}
-	w.till.Sure = sure
+	w.till.Verified = verified
 	return nil
 }

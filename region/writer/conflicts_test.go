@@ -11,12 +11,12 @@ import (
 
 // A conflict that a merge finds is numbered in a log that is known to be this process's, or in
 // a new one: the database may be an older copy, of which the newest gave the number already.
-func TestConflicts_AreNumberedInAProvenLog(t *testing.T) {
+func TestConflicts_AreNumberedInAVerifiedLog(t *testing.T) {
 	t.Parallel()
 	r := rigWithPeer(t, newDatabase(t))
 	stop := r.start(t, r.writer)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.PutProfile, Key: "k", Value: "1"}); err != nil {
 		t.Fatal(err)
 	}

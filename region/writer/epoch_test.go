@@ -46,8 +46,8 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 	})
 }
 
-// waitProven waits until the log is the writer's to go on with.
-func (r *rig) waitProven(t *testing.T) *position.Local {
+// waitVerified waits until the log is the writer's to go on with.
+func (r *rig) waitVerified(t *testing.T) *position.Local {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if !r.tracker.Local().Log.Permits(recovery.Append) {
@@ -74,7 +74,7 @@ func TestEpoch_GoesOnWhenEveryPeerAgrees(t *testing.T) {
 		t.Error("a write was acknowledged before the peer was heard")
 	}
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	if p := r.write(t).Position; p.Origin != us || p.Seq != 1 {
 		t.Errorf("the first write is %v", p)
 	}
@@ -116,7 +116,7 @@ func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
 			r := rigWithPeer(t, newDatabase(t))
 			stop := r.start(t, r.writer)
 			r.claim(0, region.Checksum{})
-			r.waitProven(t)
+			r.waitVerified(t)
 			for range 3 {
 				r.write(t)
 			}
@@ -166,7 +166,7 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRigWithPeer(t)
 			r.claim(0, region.Checksum{})
-			r.waitProven(t)
+			r.waitVerified(t)
 			for range 3 {
 				r.write(t)
 			}
@@ -211,7 +211,7 @@ func (r *rig) mustExec(t *testing.T, sql string) {
 func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	r.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
 	r.wire.Kill(t)
@@ -250,7 +250,7 @@ func TestEpoch_BeginsAsAWhole(t *testing.T) {
 func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
@@ -267,7 +267,7 @@ func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	goesOn := func(epoch uint32) {
 		t.Helper()
@@ -301,7 +301,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	r := rigWithPeer(t, newDatabase(t))
 	stop := r.start(t, r.writer)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
 	waitSuspicion(t, r, region.SuspectRollback)
@@ -363,7 +363,7 @@ const standstill = `
 func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	r.tracker.Observe(region.Report{Origin: eu, Echoes: map[string]region.Echo{"us": {Instance: "us", Round: 1}}}) // so far
 	if _, err := r.sql(t).Exec(t.Context(), standstill); err != nil {
@@ -377,7 +377,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 		return ""
 	})
 	r.claim(2, r.tracker.Local().Head.Checksum)
-	r.waitProven(t)
+	r.waitVerified(t)
 	if p := r.write(t).Position; p.Origin != us || p.Seq != 3 {
 		t.Errorf("the next write is %v", p)
 	}
@@ -392,7 +392,7 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 			r := rigWithPeer(t, newDatabase(t))
 			stop := r.start(t, r.writer)
 			r.claim(0, region.Checksum{})
-			r.waitProven(t)
+			r.waitVerified(t)
 			deliver(t, r.writer, newRemote("ap").entry(crdt.Vector{us: 1}))
 			if rests := r.tracker.Local().Rests; rests.String() != "us=1" {
 				t.Errorf("peers are told that it rests on %v", rests)
@@ -429,7 +429,7 @@ func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 		Echoes: map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	}
 	r.tracker.Observe(report)
-	r.waitProven(t)
+	r.waitVerified(t)
 	first := r.write(t).Position
 	if second := r.write(t).Position; !first.Origin.Unsynced() || second.Origin != first.Origin {
 		t.Errorf("behind its peer the region writes %v and %v, want one unmet epoch", first, second)

@@ -91,7 +91,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			t.Parallel()
 			r := newRigWithPeer(t)
 			r.claim(0, region.Checksum{})
-			r.waitProven(t)
+			r.waitVerified(t)
 			r.write(t)
 			conn := r.sql(t)
 			tx, err := conn.Begin(t.Context())
@@ -128,11 +128,11 @@ func TestOutcome_AnOlderDatabaseDecidesNoHandle(t *testing.T) {
 	t.Parallel()
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
-	r.waitProven(t)
+	r.waitVerified(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
 	waitSuspicion(t, r, region.SuspectRollback)
-	r.waitProven(t) // of the next log
+	r.waitVerified(t) // of the next log
 	for _, op := range []region.Op{region.ClaimHandle, region.ReleaseHandle} {
 		result, err := r.writer.Do(t.Context(), region.Write{Op: op, Key: "h", Value: "ada"})
 		if !errors.Is(err, region.ErrUnavailable) {

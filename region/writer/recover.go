@@ -25,7 +25,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 }
 
 func storedFlags(s Session) recovery.Flags {
-	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.Till().Sure, Synced: s.Synced()}
+	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.Till().Verified, Synced: s.Synced()}
 }
 
 // noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
@@ -71,7 +71,7 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 		w.publishState()
 	}
 	stored := storedFlags(w.session)
-	if err := storeFlag(ctx, w.session.SetSure, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
+	if err := storeFlag(ctx, w.session.SetEscrowVerified, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
 		return err
 	}
 	if err := storeFlag(ctx, w.session.SetSynced, stored.Synced, a.Flags.Synced); err != nil {

@@ -57,7 +57,7 @@ type Session interface {
 	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error
 	SetSuspicion(ctx context.Context, d region.Suspicion) error
 	Till() region.Till
-	SetSure(ctx context.Context, sure bool) error
+	SetEscrowVerified(ctx context.Context, verified bool) error
 	Synced() bool
 	SetSynced(ctx context.Context, synced bool) error
 	StableUnsynced() crdt.Vector

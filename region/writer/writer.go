@@ -140,7 +140,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if till := session.Till(); till.Sure && !w.hadSession { // An earlier process may have served with this account.
+	if till := session.Till(); till.Verified && !w.hadSession { // An earlier process may have served with this account.
 		w.offered = till.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {

@@ -27,10 +27,10 @@ func (r *Region) Tills() region.Tills {
 }
 
 func (r *Region) tills() region.Tills {
-	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, Proven: true}
+	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, LogVerified: true}
 	for _, name := range r.faults.StockPeers {
 		near := !slices.Contains(r.faults.Unreachable, name)
-		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Near: near, Proven: true})
+		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Near: near, LogVerified: true})
 	}
 	return t
 }

@@ -136,9 +136,9 @@ func (s *session) SetSuspicion(ctx context.Context, suspicion region.Suspicion) 
 	return err
 }
 
-// SetSure implements writer.Session.
-func (s *session) SetSure(ctx context.Context, sure bool) error {
-	till := region.Till{Name: s.till.Name, Sure: sure}
+// SetEscrowVerified implements writer.Session.
+func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
+	till := region.Till{Name: s.till.Name, Verified: verified}
 	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.checkFence(t) })
 	if err == nil {
 		s.till = till

@@ -240,7 +240,7 @@ func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
 	suspicions := []region.Suspicion{region.NoSuspicion, region.SuspectUnconfirmed, region.SuspectRollback}
 	w.tell("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
-	w.tell("escrow verified: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
+	w.tell("escrow verified: %v", failure(p.session.SetEscrowVerified(ctx, w.chance.IntN(2) == 0)))
 	w.tell("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))
 	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
 	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
