@@ -45,7 +45,7 @@ func (s Stamp) Next(physical time.Time) Stamp {
 // NextInTerm returns the stamp for a claim or release of a handle in the given leader term, replacing a write with
 // stamp s. The result is greater than s and than all stamps of earlier terms, and does not depend on any clock.
 // Clock-based stamps remain below the first term until the year 4200.
-func (s Stamp) Decided(term uint64) Stamp { return max(s+1, termStamp(term)) }
+func (s Stamp) NextInTerm(term uint64) Stamp { return max(s+1, termStamp(term)) }
 
 // After reports whether s belongs to a leader term later than term.
 func (s Stamp) After(term uint64) bool { return s >= termStamp(term+1) }

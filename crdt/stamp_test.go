@@ -77,15 +77,15 @@ func TestStamp_TermsAreInOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		replaced := crdt.Stamp(rapid.Int64Range(0, 1<<46<<16-1).Draw(t, "by clock"))
 		term := rapid.Uint64Range(1, 1<<29).Draw(t, "term")
-		first := replaced.Decided(term)
+		first := replaced.NextInTerm(term)
 		for range rapid.IntRange(0, 100).Draw(t, "changes") {
-			next := first.Decided(term)
+			next := first.NextInTerm(term)
 			if next <= first || next.After(term) {
 				t.Fatalf("%d after %d in term %d", next, first, term)
 			}
 			first = next
 		}
-		if later := replaced.Decided(term + 1); later <= first || !later.After(term) || first <= replaced {
+		if later := replaced.NextInTerm(term + 1); later <= first || !later.After(term) || first <= replaced {
 			t.Fatalf("%d in term %d, %d in the next one", first, term, later)
 		}
 	})

@@ -73,9 +73,9 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	p := progress.StartParts(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
 	started, err := s.Up(ctx, p.Report)
-	undecided := error(nil) // only a warning: up must also restart a dead process during a partition
+	electionErr := error(nil) // only a warning: up must also restart a dead process during a partition
 	if err == nil {
-		undecided = s.UntilDecided(ctx, p.Report)
+		electionErr = s.WaitForLeaders(ctx, p.Report)
 	}
 	p.End()
 	if ctx.Err() != nil {
@@ -93,8 +93,8 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		fmt.Fprintf(program.ProgressWriter(c), "Pangea is up: %d of %d parts started in %.1fs.\n",
 			len(started), len(s.PartNames()), time.Since(begun).Seconds())
 	}
-	if undecided != nil {
-		fmt.Fprintln(program.ProgressWriter(c), "Warning:", undecided)
+	if electionErr != nil {
+		fmt.Fprintln(program.ProgressWriter(c), "Warning:", electionErr)
 	}
 	return nil
 }

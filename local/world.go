@@ -76,7 +76,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		case err != nil:
 			troubles = append(troubles, fmt.Errorf("%s does not respond: %w", r.Name, err))
 			continue
-		case !w.Decides:
+		case !w.AcceptsClaims:
 			troubles = append(troubles, fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason))
 		}
 		responses = append(responses, w)

@@ -15,7 +15,7 @@ import (
 // The clock of us is an hour ahead for a moment, as after a bad response of an NTP server, and is
 // then right again. Nothing is left of that: of two writes that do not know of each other, the
 // later one wins.
-func TestClock_ThatWasAheadDecidesNothing(t *testing.T) {
+func TestClock_ThatWasAheadHasNoLastingEffect(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "skew")
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {

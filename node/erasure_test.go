@@ -69,18 +69,18 @@ func TestErasure_LeavesNothing(t *testing.T) {
 			w.Cut(t, name, other, links.BothWays, links.Refuse)
 		}
 	}
-	decide := func(name, method, handle, claimant string, header ...string) {
+	claimOrRelease := func(name, method, handle, claimant string, header ...string) {
 		query, body := "", fmt.Sprintf(`{"claimant":%q}`, claimant)
 		if method == "DELETE" {
 			query, body = "?claimant="+claimant, ""
 		}
 		w.OK(t, name, method, "/handle/"+url.PathEscape(handle)+query, body, append(header, "Prefer", "wait=30")...)
 	}
-	decide("us", "PUT", mark, "person/4", "Idempotency-Key", "k")
-	decide("eu", "PUT", "person/4/"+mark, "x")
-	decide("ap", "PUT", "former-"+mark, "person/4/"+mark)
-	decide("ap", "DELETE", "former-"+mark, "person/4/"+mark)
-	decide("us", "PUT", "other", "person/42")
+	claimOrRelease("us", "PUT", mark, "person/4", "Idempotency-Key", "k")
+	claimOrRelease("eu", "PUT", "person/4/"+mark, "x")
+	claimOrRelease("ap", "PUT", "former-"+mark, "person/4/"+mark)
+	claimOrRelease("ap", "DELETE", "former-"+mark, "person/4/"+mark)
+	claimOrRelease("us", "PUT", "other", "person/42")
 	w.OK(t, "us", "PUT", "/profile/cart:"+mark, "1")
 	enrol(t, w, "us", "person/42/", "other")
 	w.OK(t, "us", "POST", "/stock/person%2F42%2Fother/add", "")
@@ -119,7 +119,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 		}
 		return ""
 	})
-	decide("ap", "PUT", mark, "person/4")
+	claimOrRelease("ap", "PUT", mark, "person/4")
 	enrol(t, w, "ap", "person/4/", mark)
 	wantOthers(t, w)
 }

@@ -36,7 +36,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
 	}
 	w.WaitConverged(t)
-	waitDecides(t, w, "eu")
+	waitLeads(t, w, "eu")
 }
 
 // eu has seen the first entry of us, and ap has not, when eu writes. Then us and eu lose all

@@ -83,7 +83,7 @@ func waitMembers(t *testing.T, w *regiontest.World, members ...string) {
 			if name == region.Witness {
 				continue
 			}
-			if s := w.World(t, name); !s.Agreed || !s.Decides || !slices.Equal(s.Members, members) {
+			if s := w.World(t, name); !s.Agreed || !s.AcceptsClaims || !slices.Equal(s.Members, members) {
 				return fmt.Sprintf("%s says %+v", name, s)
 			}
 		}

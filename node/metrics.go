@@ -44,7 +44,7 @@ func (c metricsCollector) collectRegion(gauge gaugeFunc) {
 	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", boolToFloat(view.WhyStalled() != ""), nil)
 	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", boolToFloat(view.TopologyMismatch() != ""), nil)
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
-	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", boolToFloat(n.undecided() == ""), nil)
+	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", boolToFloat(n.whyHandlesUnavailable() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 

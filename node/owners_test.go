@@ -69,7 +69,7 @@ func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		for _, name := range w.Names() {
 			world := w.World(t, name)
-			if !world.Agreed || !world.Decides || len(world.Homes) != len(h.Owners) {
+			if !world.Agreed || !world.AcceptsClaims || len(world.Homes) != len(h.Owners) {
 				return fmt.Sprintf("%s says %+v", name, world)
 			}
 			for _, home := range world.Homes {
@@ -95,7 +95,7 @@ func withHandles(t *testing.T, topo *topology.Topology, change func(*topology.Ha
 
 // eu gives a handle to user:1, which only ap stores, and is lost for good. us leads in its place, and first reads
 // from ap what eu had decided (I10).
-func TestOwners_TheHeirOfALostRegionKnowsWhatThatHadDecided(t *testing.T) {
+func TestOwners_TheSuccessorOfALostRegionHasItsDecisions(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Minute})
 	waitAgreed(t, w, w.Topology.Handles)

@@ -157,7 +157,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	if got := counter(t, w, "us", "a"); got != 10 {
 		t.Errorf("us: the counter is %d, want 10", got)
 	}
-	if w.Status(t, "us").Handles.Decides {
+	if w.Status(t, "us").Handles.AcceptsClaims {
 		t.Error("us says that it owns handles")
 	}
 	writeEntries(t, w, 5)
@@ -165,7 +165,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	w.HealAll(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "us", "/counter/a", "value", "25") })
 	w.WaitConverged(t)
-	waitDecides(t, w, "us")
+	waitLeads(t, w, "us")
 }
 
 // us is restored while nobody can read its stream, which alone has what us wrote last. us
@@ -192,7 +192,7 @@ func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 		}
 		w.NATS.Start(t, w.NATS.Names()...)
 		regiontest.Throughout(t, time.Second, func() string {
-			if w.Status(t, "us").Handles.Decides {
+			if w.Status(t, "us").Handles.AcceptsClaims {
 				return "us says that it owns handles"
 			}
 			return ""
@@ -202,7 +202,7 @@ func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 			return shows(t, w, "us", "/counter/a", "value", strconv.FormatInt(want, 10))
 		})
 		w.WaitConverged(t)
-		waitDecides(t, w, "us")
+		waitLeads(t, w, "us")
 		w.Stop(t, "us")
 	}
 }

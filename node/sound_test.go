@@ -14,7 +14,7 @@ import (
 // eu gives a handle to user:1, which only us stores, and is lost. While us is out of
 // reach too, eu serves what ap has, but owns no handle: it would give the same
 // one away again (I10). So it is also if ap has never learned of any log of eu.
-func TestSound_ALostOwnerDecidesNothingBeforeItKnows(t *testing.T) {
+func TestSound_ALostOwnerGrantsNothingBeforeItCatchesUp(t *testing.T) {
 	t.Parallel()
 	for name, writer := range map[string]string{"ap knows of eu": "eu", "ap knows nothing": "ap"} {
 		t.Run(name, func(t *testing.T) {
@@ -39,19 +39,19 @@ func losesItsOwner(t *testing.T, writer string) {
 	if got := counter(t, w, "eu", "a"); got != 1 {
 		t.Errorf("eu serves a counter of %d, want 1", got)
 	}
-	decidesNothing(t, w, handle, time.Second)
-	if w.Status(t, "eu").Handles.Decides {
+	grantsNothing(t, w, handle, time.Second)
+	if w.Status(t, "eu").Handles.AcceptsClaims {
 		t.Error("eu says that it owns handles")
 	}
 	w.Stop(t, "eu") // and it still knows why when it is restarted
 	w.Start(t, "eu")
-	decidesNothing(t, w, handle, 2*time.Second)
+	grantsNothing(t, w, handle, 2*time.Second)
 	w.HealAll(t)
 	knowsWhose(t, w, "eu", handle)
 }
 
-// decidesNothing checks that eu gives a handle to nobody.
-func decidesNothing(t *testing.T, w *regiontest.World, handle string, limit time.Duration) {
+// grantsNothing checks that eu gives a handle to nobody.
+func grantsNothing(t *testing.T, w *regiontest.World, handle string, limit time.Duration) {
 	t.Helper()
 	regiontest.Throughout(t, limit, func() string {
 		if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:2"}`); a.Status != 503 {
@@ -62,10 +62,10 @@ func decidesNothing(t *testing.T, w *regiontest.World, handle string, limit time
 }
 
 // waitLeads waits until a region says that it owns its handles.
-func waitDecides(t *testing.T, w *regiontest.World, name string) {
+func waitLeads(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if !w.Status(t, name).Handles.Decides {
+		if !w.Status(t, name).Handles.AcceptsClaims {
 			return name + " owns no handle"
 		}
 		return ""
@@ -119,7 +119,7 @@ func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.Heal(t, "us", "eu")
 	w.Start(t, "eu")
-	decidesNothing(t, w, handle, 3*time.Second)
+	grantsNothing(t, w, handle, 3*time.Second)
 	w.HealAll(t)
 	knowsWhose(t, w, "eu", handle)
 }

@@ -62,12 +62,12 @@ func (n *Node) WorldStatus() region.WorldStatus {
 	world := n.tracker.View().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
-		Reason: n.undecided(), Homes: n.election.Homes(),
+		Reason: n.whyHandlesUnavailable(), Homes: n.election.Homes(),
 	}
 	if a := n.election.Assignment(); a != nil {
 		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
 	}
-	s.Decides = s.Reason == ""
+	s.AcceptsClaims = s.Reason == ""
 	return s
 }
 
@@ -87,9 +87,9 @@ func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerSt
 
 func (n *Node) handleStatus() region.HandleStatus {
 	s := region.HandleStatus{
-		Shards: n.topology.Load().Handles.Shards, Owned: n.election.OwnedShards(), Durability: "peer", Reason: n.undecided(),
+		Shards: n.topology.Load().Handles.Shards, Owned: n.election.OwnedShards(), Durability: "peer", Reason: n.whyHandlesUnavailable(),
 	}
-	s.Decides = s.Reason == ""
+	s.AcceptsClaims = s.Reason == ""
 	if n.tracker.View().NumRegistered() == 0 && !n.election.UsesLeaders() {
 		s.Durability = "local"
 	}
@@ -97,11 +97,11 @@ func (n *Node) handleStatus() region.HandleStatus {
 }
 
 // whyHandlesUnavailable returns why the region accepts no claims of handles, or "" if it accepts them.
-func (n *Node) undecided() string {
+func (n *Node) whyHandlesUnavailable() string {
 	if n.election.UsesLeaders() {
-		return n.election.Undecided()
+		return n.election.WhyUnavailable()
 	}
-	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.View().Isolated() {
+	if why := n.tracker.WhyNotLeading(); why != "" || !n.tracker.View().Isolated() {
 		return why
 	}
 	return "no other region is reachable to confirm a decision"

@@ -17,7 +17,7 @@ import (
 
 // Two regions are cut off from each other, and a witness reaches both. One of them owns all handles, and the
 // other about none. Afterwards both know the same claimants, and lead again.
-func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
+func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	t.Parallel()
 	var all *topology.Topology
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) { c.Topology = all }})
@@ -30,29 +30,29 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 	time.Sleep(4 * time.Second) // until then both may own their own
-	decider, n := "", 0
+	leader, n := "", 0
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		n++
 		for _, name := range w.Names() {
-			if decider == "" && claimed(t, w, name, fmt.Sprintf("/handle/%s%d", name, n), "user:1") == "" {
-				decider = name
+			if leader == "" && claimed(t, w, name, fmt.Sprintf("/handle/%s%d", name, n), "user:1") == "" {
+				leader = name
 			}
 		}
-		if decider == "" || w.World(t, decider).Homes[0].Owner != w.World(t, decider).Homes[1].Owner {
+		if leader == "" || w.World(t, leader).Homes[0].Owner != w.World(t, leader).Homes[1].Owner {
 			return "no region owns all handles"
 		}
 		return ""
 	})
 	for i := range 8 { // some are of either home
-		if why := claimed(t, w, decider, fmt.Sprintf("/handle/one%d", i), decider); why != "" {
+		if why := claimed(t, w, leader, fmt.Sprintf("/handle/one%d", i), leader); why != "" {
 			t.Error(why)
 		}
 	}
-	w.OK(t, decider, "POST", atomicBatch, accountLine("ada")+claimLine("ada", "ada"))
-	wantRefusal(t, w.Do(t, decider, "POST", atomicBatch, accountLine("bob")+claimLine("bob", "bob"), "X-Ack", "peer"), 504, "not-acknowledged", 0)
+	w.OK(t, leader, "POST", atomicBatch, accountLine("ada")+claimLine("ada", "ada"))
+	wantRefusal(t, w.Do(t, leader, "POST", atomicBatch, accountLine("bob")+claimLine("bob", "bob"), "X-Ack", "peer"), 504, "not-acknowledged", 0)
 	for _, name := range w.Names() {
-		if name != decider && claimed(t, w, name, "/handle/other", "user:1") == "" {
-			t.Errorf("%s leads, and %s too", decider, name)
+		if name != leader && claimed(t, w, name, "/handle/other", "user:1") == "" {
+			t.Errorf("%s leads, and %s too", leader, name)
 		}
 	}
 	w.HealAll(t)
@@ -60,7 +60,7 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 	for i := range 8 {
 		for _, name := range w.Names() {
 			regiontest.Eventually(t, regiontest.Patience, func() string {
-				return shows(t, w, name, fmt.Sprintf("/handle/one%d", i), "claimant", decider)
+				return shows(t, w, name, fmt.Sprintf("/handle/one%d", i), "claimant", leader)
 			})
 		}
 	}

@@ -80,11 +80,11 @@ type LagStatus struct {
 
 // HandleStatus reports which handles this region owns (I10), and how durable an acknowledged claim is.
 type HandleStatus struct {
-	Shards     int    `json:"shards"`           // the total number of shards across all regions
-	Owned      string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
-	Durability string `json:"durability"`       // "peer", or "local" while no peer is registered
-	Decides    bool   `json:"decides"`          // if false, claims are rejected with 503
-	Reason     string `json:"reason,omitempty"` // why claims are rejected
+	Shards        int    `json:"shards"`           // the total number of shards across all regions
+	Owned         string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
+	Durability    string `json:"durability"`       // "peer", or "local" while no peer is registered
+	AcceptsClaims bool   `json:"decides"`          // if false, claims are rejected with 503
+	Reason        string `json:"reason,omitempty"` // why claims are rejected
 }
 
 // Space reports the usage of one growing store: its limit, the peer that delays its cleanup, and when it will be full.

@@ -41,11 +41,11 @@ type WorldStatus struct {
 	Version uint64   `json:"version"` // the version of the agreed assignment; 0 if there has never been one
 	Members []string `json:"members"` // the voting members
 	// Topology is a hash of regions, shards and owners in this region's topology.yaml.
-	Topology string       `json:"topology"`
-	Decides  bool         `json:"decides"` // if false, this region rejects claims with 503
-	Reason   string       `json:"reason,omitempty"`
-	Homes    []HomeStatus `json:"homes"`
-	Problems []Problem    `json:"problems,omitempty"` // set only by the witness, which has no /status
+	Topology      string       `json:"topology"`
+	AcceptsClaims bool         `json:"decides"` // if false, this region rejects claims with 503
+	Reason        string       `json:"reason,omitempty"`
+	Homes         []HomeStatus `json:"homes"`
+	Problems      []Problem    `json:"problems,omitempty"` // set only by the witness, which has no /status
 }
 
 // HomeStatus names the current owner of the handles of one home region.

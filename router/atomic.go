@@ -87,7 +87,7 @@ func (f *flight) isGuardedByClaim() bool {
 
 // isConclusive reports whether the response to a retry may be forwarded: it is a success, or names the holder of a
 // handle. Any other refusal would imply that nothing was written, although the earlier attempt may have committed.
-func (a *response) decides() bool {
+func (a *response) isConclusive() bool {
 	status := a.resp.StatusCode()
 	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.buffered).Name() == "taken"
 }

@@ -83,7 +83,7 @@ func TestAtomic_OnlyABatchWithAClaimIsRepeated(t *testing.T) {
 }
 
 // The first attempt may stand, or may still arrive: no response to its repeat may say that nothing was written.
-func TestAtomic_ARepeatDecidesOrIs504(t *testing.T) {
+func TestAtomic_ARetryIsConclusiveOr504(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.play(hangUp, "us")
 	for name, status := range map[string]int{

@@ -161,7 +161,7 @@ func (f *flight) selectResponse(best, a *response) *response {
 	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
 		return betterResponse(best, a)
 	}
-	if a.outcome != outcomeFinal || !a.decides() {
+	if a.outcome != outcomeFinal || !a.isConclusive() {
 		a.release()
 		return best
 	}

@@ -25,8 +25,8 @@ func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
 	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
 	j.checkHandles()
 	report := j.report()
-	if report.Violated() != 0 || report.Undecided() != 1 {
-		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.Violated(), report.Undecided())
+	if report.Violated() != 0 || report.Inconclusive() != 1 {
+		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.Violated(), report.Inconclusive())
 	}
 	if err := report.Err(); err == nil || !strings.HasPrefix(err.Error(), "inconclusive: ") {
 		t.Errorf("got %v, want that it is inconclusive", err)
@@ -79,7 +79,7 @@ func TestCheck_LinearizesManyClaimsOfUnknownOutcome(t *testing.T) {
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", Start: 50, End: 51, Outcome: measure.OK, Status: 200}
 	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
 	j.checkHandles()
-	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
-		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Undecided())
+	if report := j.report(); report.Violated() != 0 || report.Inconclusive() != 0 {
+		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Inconclusive())
 	}
 }

@@ -25,14 +25,14 @@ type Report struct {
 
 // Property is one guarantee, with the counts of its checks and violations.
 type Property struct {
-	Name      string      `json:"name"`
-	Promise   string      `json:"promise"`
-	Unit      string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
-	Checked   int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
-	Unknown   int         `json:"unanswered"` // the number of checked operations of unknown outcome
-	Violated  int         `json:"violated"`
-	First     []Violation `json:"first,omitempty"`     // the first few violations
-	Undecided []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
+	Name         string      `json:"name"`
+	Promise      string      `json:"promise"`
+	Unit         string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
+	Checked      int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
+	Unknown      int         `json:"unanswered"` // the number of checked operations of unknown outcome
+	Violated     int         `json:"violated"`
+	First        []Violation `json:"first,omitempty"`     // the first few violations
+	Inconclusive []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
 }
 
 // Violation describes one violation of a property and lists the operations that demonstrate it.
@@ -69,7 +69,7 @@ func (p *Property) addViolation(text string, cited ...*operation) {
 }
 
 // addInconclusive records a check that could not be completed.
-func (p *Property) addInconclusive(text string) { p.Undecided = append(p.Undecided, text) }
+func (p *Property) addInconclusive(text string) { p.Inconclusive = append(p.Inconclusive, text) }
 
 // Violated returns the total number of violations of all properties.
 func (r *Report) Violated() (sum int) {
@@ -80,9 +80,9 @@ func (r *Report) Violated() (sum int) {
 }
 
 // Inconclusive returns the total number of checks that could not be completed.
-func (r *Report) Undecided() (sum int) {
+func (r *Report) Inconclusive() (sum int) {
 	for _, p := range r.Properties {
-		sum += len(p.Undecided)
+		sum += len(p.Inconclusive)
 	}
 	return sum
 }
@@ -92,7 +92,7 @@ func (r *Report) Err() error {
 	switch {
 	case r.Violated() > 0:
 		return errors.New("the regions are inconsistent with the responses that clients received")
-	case r.Undecided() > 0:
+	case r.Inconclusive() > 0:
 		return errors.New("inconclusive: too many operations of one handle were under way at once: record a run with more -keys or a lower -rate")
 	}
 	return nil
@@ -105,7 +105,7 @@ func (r *Report) Print(out io.Writer) {
 	t.Style().Format.Header = text.FormatDefault
 	t.AppendHeader(table.Row{"property", "promise", "checked", "no response", "inconclusive", "violated"})
 	for _, p := range r.Properties {
-		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Undecided), p.Violated})
+		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated})
 	}
 	var right []table.ColumnConfig
 	for column := 3; column <= 6; column++ {
@@ -119,15 +119,15 @@ func (r *Report) Print(out io.Writer) {
 	}
 	for _, p := range r.Properties {
 		p.printViolations(out)
-		for _, open := range p.Undecided {
+		for _, open := range p.Inconclusive {
 			fmt.Fprintf(out, "%s, inconclusive: %s\n", p.Name, open)
 		}
 	}
-	switch violated, undecided := r.Violated(), r.Undecided(); {
+	switch violated, inconclusive := r.Violated(), r.Inconclusive(); {
 	case violated > 0:
 		fmt.Fprintf(out, "FAILED: %d violations\n", violated)
-	case undecided > 0:
-		fmt.Fprintf(out, "INCONCLUSIVE: %d handles; all other responses are consistent\n", undecided)
+	case inconclusive > 0:
+		fmt.Fprintf(out, "INCONCLUSIVE: %d handles; all other responses are consistent\n", inconclusive)
 	default:
 		fmt.Fprintln(out, "PASSED: all responses are consistent with the regions' state")
 	}

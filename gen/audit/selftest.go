@@ -76,7 +76,7 @@ func (f *Finding) add(breaks []string, report *Report) {
 	found, wrong := 0, ""
 	for _, p := range report.Properties {
 		switch {
-		case p.Violated == 0 && len(p.Undecided) == 0:
+		case p.Violated == 0 && len(p.Inconclusive) == 0:
 		case slices.Contains(breaks, p.Name):
 			found++
 		default:

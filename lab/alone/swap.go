@@ -145,7 +145,7 @@ func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 	if err := request.GetJSON(ctx, request.DirectClient(), base, "/world", &world); err != nil {
 		return err.Error()
 	}
-	if !world.Decides {
+	if !world.AcceptsClaims {
 		return "it refuses claims of handles: " + world.Reason
 	}
 	for _, h := range world.Homes {

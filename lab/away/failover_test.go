@@ -33,7 +33,7 @@ func TestFailover_Claims(t *testing.T) {
 		{always, func(f *FailoverResult) { f.Rounds[1].Gap = 6 * time.Second }},
 		{told, func(f *FailoverResult) { f.Told.Properties[1].Violated = 1 }},
 		{told, func(f *FailoverResult) { f.Told.Properties[1].Checked = 0 }},
-		{told, func(f *FailoverResult) { f.Told.Properties[1].Undecided = []string{"one"} }},
+		{told, func(f *FailoverResult) { f.Told.Properties[1].Inconclusive = []string{"one"} }},
 		{counts, func(f *FailoverResult) { f.Told.Properties[0].Unknown = 100 }},
 		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Told.SelfTestFailure = "a lost increment" }},
 		{"all regions converge", func(f *FailoverResult) { f.Told.Difference = "they differ" }},

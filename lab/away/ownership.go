@@ -63,7 +63,7 @@ type OwnershipRound struct {
 }
 
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
-const ownerFaultDelay, undecided = time.Second, 6 * time.Second
+const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 
 func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
@@ -74,7 +74,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 		defer bar.End()
 		for i := range f.Rounds {
 			home := w.Topology.Names()[i%len(w.Topology.Regions)]
-			f.Rounds[i].Outage = Outage{Fault: faults()[i%len(faults())], Region: home, FaultDelay: ownerFaultDelay, Downtime: undecided}
+			f.Rounds[i].Outage = Outage{Fault: faults()[i%len(faults())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
 			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err

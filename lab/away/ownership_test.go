@@ -32,7 +32,7 @@ func TestOwnership_Claims(t *testing.T) {
 		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestGap = 11 * time.Second }},
 		{"when a region is stopped, no client waits for more than 1 s", func(f *OwnershipResult) { f.Rounds[5].MaxLatency = 2 * time.Second }},
 		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Violated = 1 }},
-		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Undecided = []string{"one"} }},
+		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Inconclusive = []string{"one"} }},
 		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Checked = 0 }},
 		{"all regions converge", func(f *OwnershipResult) { f.Told.Difference = "they differ" }},
 	} {

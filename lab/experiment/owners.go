@@ -37,7 +37,7 @@ func (w *World) checkOwners(homes []string) error {
 		if err := w.Regions[name].Get("/world", &world); err != nil {
 			return fmt.Errorf("read the owners of handles from %s: %w", name, err)
 		}
-		if !world.Decides {
+		if !world.AcceptsClaims {
 			return fmt.Errorf("%s is not the leader for any handle: %s", name, world.Reason)
 		}
 		for _, h := range world.Homes {

@@ -141,7 +141,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 		for _, name := range names {
 			if p.Name == name {
 				sum.Checked, sum.Unknown = sum.Checked+p.Checked, sum.Unknown+p.Unknown
-				sum.Violated += p.Violated + len(p.Undecided)
+				sum.Violated += p.Violated + len(p.Inconclusive)
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 func (j *CheckResult) ClaimTold(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
-		if p.Checked == 0 || len(p.Undecided) > 0 {
+		if p.Checked == 0 || len(p.Inconclusive) > 0 {
 			open = append(open, p.Name)
 		}
 	}
@@ -177,6 +177,6 @@ func ToldTable(column string) report.Table {
 // AddTo adds a row for each property to t, which must come from PropertiesTable.
 func (j *CheckResult) AddTo(t *report.Table, of any) {
 	for _, p := range j.Properties {
-		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Undecided), p.Violated)
+		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated)
 	}
 }

@@ -27,7 +27,7 @@ type outcome struct {
 	erased        int // the number of persons erased without a trace
 	sales         sales
 	feedStats     feedStats
-	undecided     int            // the number of handles whose linearizability check timed out
+	inconclusive  int            // the number of handles whose linearizability check timed out
 	faults        map[string]int // the number of injected faults, by kind
 	recoveryTime  time.Duration  // the time from the last fault until all regions had converged
 	duration      time.Duration
@@ -47,8 +47,8 @@ func (o *outcome) String() string {
 	if o.erased > 0 {
 		text += fmt.Sprintf(", %d people erased", o.erased)
 	}
-	if o.undecided > 0 {
-		text += fmt.Sprintf("; %d handles are inconclusive", o.undecided)
+	if o.inconclusive > 0 {
+		text += fmt.Sprintf("; %d handles are inconclusive", o.inconclusive)
 	}
 	return text
 }
@@ -182,7 +182,7 @@ func (o *outcome) recordIfBroken(err error) error {
 }
 
 func (o *outcome) recordAudit(told *experiment.CheckResult) {
-	o.operations, o.undecided = told.Operations, told.Undecided()
+	o.operations, o.inconclusive = told.Operations, told.Inconclusive()
 	if told.Difference != "" {
 		o.brokenPromise, o.detail = "all regions hold the same", told.Difference
 		return

@@ -45,7 +45,7 @@ func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report
 		_, err = fresh.Up(ctx, report)
 	}
 	if err == nil {
-		err = fresh.UntilDecided(ctx, report)
+		err = fresh.WaitForLeaders(ctx, report)
 	}
 	if err != nil {
 		return nil, errors.Join(err, fresh.Clean(context.WithoutCancel(ctx), report))

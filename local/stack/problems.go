@@ -93,7 +93,7 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 			found.add("lag", "If the lag does not shrink once all regions are reachable, see PangeaBehind in the runbook.", "is %.0f s behind %s", lag, log)
 		}
 	}
-	if !p.Handles.Decides {
+	if !p.Handles.AcceptsClaims {
 		found.add("handles", "Run `pangea world show` to see which regions the handles wait for.", "claims of handles get 503: %s", p.Handles.Reason)
 	}
 	return found

@@ -138,7 +138,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 // checkHistory compares the regions with the responses that the clients of a load received.
 func (w *world) checkHistory(t *testing.T, h *history.History) {
 	t.Helper()
-	w.decided(t, h)
+	w.checkHandlesAvailable(t, h)
 	state, err := audit.Read(w.ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology()), Wait: time.Minute})
 	if err != nil {
 		t.Fatal(err)
@@ -155,7 +155,7 @@ func (w *world) checkHistory(t *testing.T, h *history.History) {
 
 // checkHandlesAvailable checks that each region could claim handles of each owner all the time, but for
 // restarts.
-func (w *world) decided(t *testing.T, h *history.History) {
+func (w *world) checkHandlesAvailable(t *testing.T, h *history.History) {
 	t.Helper()
 	end, last, longest := int64(0), map[string]int64{}, map[string]int64{}
 	for _, r := range h.Records {

@@ -39,7 +39,7 @@ func (c *call) putHandle() error {
 	if err != nil {
 		return err
 	}
-	return c.decide(region.ClaimHandle, claimant)
+	return c.claimOrRelease(region.ClaimHandle, claimant)
 }
 
 func (c *call) deleteHandle() error {
@@ -54,7 +54,7 @@ func (c *call) deleteHandle() error {
 	if !isValidName(claimant) {
 		return problemInvalid.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 	}
-	return c.decide(region.ReleaseHandle, claimant)
+	return c.claimOrRelease(region.ReleaseHandle, claimant)
 }
 
 func (c *call) query() (url.Values, error) {
@@ -70,10 +70,10 @@ func parseQuery(raw string) (url.Values, error) {
 	return query, nil
 }
 
-func (c *call) decide(op region.Op, claimant string) error {
+func (c *call) claimOrRelease(op region.Op, claimant string) error {
 	c.claim = claim{op, claimant}
 	return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) {
-		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
+		return c.api.Handles.ClaimOrRelease(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
 	})
 }
 
@@ -210,8 +210,8 @@ func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 
 // handleProblem maps the errors that are specific to handles to problems. It returns nil for other errors.
 func handleProblem(err error) *problem {
-	if e, ok := errors.AsType[*handles.Undecided](err); ok {
-		return undecided.withDetail("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
+	if e, ok := errors.AsType[*handles.UnavailableError](err); ok {
+		return problemNotLeader.withDetail("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
 	}
 	if r, ok := errors.AsType[*region.Reservation](err); ok {
 		p := problemHandleReserved.withDetail("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+

@@ -51,7 +51,7 @@ var (
 	problemInternal         = problemType{500, "internal", "The region had an internal error"}
 	problemBusy             = problemType{503, "busy", "Too many concurrent requests"}
 	problemUnavailable      = problemType{503, "unavailable", "The region's database is not available"}
-	undecided               = problemType{503, "unavailable", "The region is not the leader for any handle"}
+	problemNotLeader        = problemType{503, "unavailable", "The region is not the leader for any handle"}
 	problemNotReady         = problemType{503, "not-ready", "The region is not ready"}
 	problemNotYetWritable   = problemType{503, "unavailable", "The region cannot accept this write yet"} // "not-ready" would make routers fail over.
 	problemNotCaughtUp      = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}

@@ -21,9 +21,9 @@ func TestElection_ReplacesALeaderThatIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.members["us"].kill()
-		w.decided(t, 3*time.Second, func(home string) string {
+		w.waitForLeaders(t, 3*time.Second, func(home string) string {
 			if home == "us" {
 				return "ap"
 			}
@@ -34,7 +34,7 @@ func TestElection_ReplacesALeaderThatIsLost(t *testing.T) {
 		if got := w.members["ap"].election.Leader(w.handle("us")); got != "ap" {
 			t.Errorf("%s leads after 28 s", got)
 		}
-		w.decided(t, 4*time.Second, self)
+		w.waitForLeaders(t, 4*time.Second, self)
 	})
 }
 
@@ -43,9 +43,9 @@ func TestElection_ReplacesALeaderThatIsDeaf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.do(func() { w.deaf["us"] = true })
-		w.decided(t, 5*time.Second, func(home string) string {
+		w.waitForLeaders(t, 5*time.Second, func(home string) string {
 			if home == "us" {
 				return "ap"
 			}
@@ -59,13 +59,13 @@ func TestElection_HandsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		begun := time.Now()
 		w.members["eu"].election.Resign(t.Context())
 		if took := time.Since(begun); took > time.Second {
 			t.Errorf("it takes %s", took)
 		}
-		w.decided(t, time.Second, func(home string) string {
+		w.waitForLeaders(t, time.Second, func(home string) string {
 			if home == "eu" {
 				return "us"
 			}
@@ -79,7 +79,7 @@ func TestElection_ACutLinkChangesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "sa", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		version := w.members["ap"].election.Assignment().Version
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(500 * time.Millisecond)
@@ -135,7 +135,7 @@ func storm(t *testing.T, seed uint64) {
 	if chance.IntN(2) == 0 && names[2] != region.Witness { // with that, a region may have been alone
 		w.restart(names[0], true)
 	}
-	w.decided(t, time.Minute, self)
+	w.waitForLeaders(t, time.Minute, self)
 	if w.stale != "" {
 		t.Error(w.stale)
 	}
@@ -147,17 +147,17 @@ func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.do(func() { w.cut["us"] = true })
-		w.decided(t, 5*time.Second, always("eu"))
+		w.waitForLeaders(t, 5*time.Second, always("eu"))
 		w.restart("eu", false)
-		w.decided(t, 10*time.Second, always("eu")) // it waits 5 s for us
+		w.waitForLeaders(t, 10*time.Second, always("eu")) // it waits 5 s for us
 		w.do(func() { w.cut["us"] = false })
-		w.decided(t, 40*time.Second, self)
+		w.waitForLeaders(t, 40*time.Second, self)
 		w.do(func() { w.severed = func(a, b string) bool { return a != region.Witness && b != region.Witness } })
 		time.Sleep(8 * time.Second)
-		if w.undecided(always("eu")) != "" && w.undecided(always("us")) != "" {
-			t.Errorf("both are cut off from each other, and the witness lets neither lead: %s", w.undecided(always("eu")))
+		if w.whyUnavailable(always("eu")) != "" && w.whyUnavailable(always("us")) != "" {
+			t.Errorf("both are cut off from each other, and the witness lets neither lead: %s", w.whyUnavailable(always("eu")))
 		}
 		if w.stale != "" {
 			t.Error(w.stale)
@@ -172,7 +172,7 @@ func TestElection_OneOfTwoProposalsHolds(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
 		for range 60 {
-			w.decided(t, 45*time.Second, self)
+			w.waitForLeaders(t, 45*time.Second, self)
 			w.do(func() { w.severed = func(a, b string) bool { return a != region.Witness && b != region.Witness } })
 			time.Sleep(4 * time.Second)
 			w.heal()
@@ -189,7 +189,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		two := w.topology.World()
 		three := two
 		three.Digest, three.Regions = "three", []string{"ap", "eu", "us"}
@@ -202,7 +202,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			for _, name := range world.Regions {
 				a := w.members[name].election.Assignment()
-				if why := w.members[name].election.Undecided(); why != "" || a.Reconfiguring() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
+				if why := w.members[name].election.WhyUnavailable(); why != "" || a.Reconfiguring() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
 					t.Errorf("with %v, %s has %+v: %s", world.Regions, name, *a, why)
 				}
 			}
@@ -220,7 +220,7 @@ func TestElection_WithoutAMajority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(3 * time.Second)
 		us := w.members["us"].election
@@ -232,8 +232,8 @@ func TestElection_WithoutAMajority(t *testing.T) {
 			}
 			seat.Release()
 		}
-		if us.Undecided() == "" || us.CanElect() {
-			t.Errorf("it says %q, and that this will end by itself: %t", us.Undecided(), us.CanElect())
+		if us.WhyUnavailable() == "" || us.CanElect() {
+			t.Errorf("it says %q, and that this will end by itself: %t", us.WhyUnavailable(), us.CanElect())
 		}
 	})
 }
@@ -244,10 +244,10 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "fr", "sa", "us", "za", "zz")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.sever("sa", "us", "za", "zz")
 		time.Sleep(5 * time.Second)
-		if w.members["ap"].election.Undecided() == "" || w.members["us"].election.Undecided() != "" {
+		if w.members["ap"].election.WhyUnavailable() == "" || w.members["us"].election.WhyUnavailable() != "" {
 			t.Error("not the majority leads")
 		}
 		present := region.World{
@@ -259,8 +259,8 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		for _, name := range present.Regions {
 			c := w.members[name].election
-			if a := c.Assignment(); c.Undecided() != "" || a.PreviousMembers != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
-				t.Errorf("%s leads by %+v: %s", name, a, c.Undecided())
+			if a := c.Assignment(); c.WhyUnavailable() != "" || a.PreviousMembers != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
+				t.Errorf("%s leads by %+v: %s", name, a, c.WhyUnavailable())
 			}
 		}
 		for _, name := range []string{"sa", "us", "za", "sa", "us", "za"} { // each time the others agree on other leaders
@@ -287,7 +287,7 @@ func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.idle.Store(true)
 		time.Sleep(3 * time.Second)
 		ap := w.members["ap"]

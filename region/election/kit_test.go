@@ -206,7 +206,7 @@ func (m *member) store(entries crdt.Vector) {
 }
 
 // appendDecision appends a decision.
-func (m *member) decide() region.Position {
+func (m *member) appendDecision() region.Position {
 	m.disk.mu.Lock()
 	p := region.Position{Origin: m.disk.own, Seq: m.disk.stored[m.disk.own] + 1}
 	m.disk.mu.Unlock()
@@ -231,7 +231,7 @@ func (m *member) ask() {
 	}
 }
 
-func (m *member) request(home string, decides bool) {
+func (m *member) request(home string, leads bool) {
 	ctx, cancel := context.WithTimeout(m.ctx, 300*time.Millisecond)
 	defer cancel()
 	m.world.mu.Lock()
@@ -243,8 +243,8 @@ func (m *member) request(home string, decides bool) {
 	}
 	defer seat.Release()
 	p, had := region.Position{}, m.stored()
-	if decides {
-		p = m.decide()
+	if leads {
+		p = m.appendDecision()
 	}
 	if seat.Confirm(ctx, p) != nil {
 		return
@@ -258,7 +258,7 @@ func (m *member) request(home string, decides bool) {
 	if !had.Covers(responded) && m.world.stale == "" {
 		m.world.stale = fmt.Sprintf("%s owns handles of %s by %v, and lacks some of %v", m.name, home, had, responded)
 	}
-	if decides {
+	if leads {
 		responded.Join(m.world.responded[home])
 		responded.Join(crdt.Vector{p.Origin: p.Seq})
 		m.world.responded[home] = responded
@@ -304,18 +304,18 @@ func (w *world) end() {
 }
 
 // waitForLeaders waits until each home has the wanted owner, and that owner has responded lately.
-func (w *world) decided(t *testing.T, within time.Duration, owner func(home string) string) {
+func (w *world) waitForLeaders(t *testing.T, within time.Duration, owner func(home string) string) {
 	t.Helper()
 	why := ""
 	for begun := time.Now(); time.Since(begun) < within; time.Sleep(50 * time.Millisecond) {
-		if why = w.undecided(owner); why == "" {
+		if why = w.whyUnavailable(owner); why == "" {
 			return
 		}
 	}
 	t.Errorf("not after %s: %s", within, why)
 }
 
-func (w *world) undecided(owner func(home string) string) string {
+func (w *world) whyUnavailable(owner func(home string) string) string {
 	for _, home := range w.topology.Names() {
 		by := owner(home)
 		m := w.members[by]
@@ -324,8 +324,8 @@ func (w *world) undecided(owner func(home string) string) string {
 		}
 		homes := m.election.Homes()
 		i := slices.IndexFunc(homes, func(h region.HomeStatus) bool { return h.Home == home })
-		if homes[i].Owner != by || homes[i].Term == 0 || m.election.Undecided() != "" {
-			return fmt.Sprintf("%s says %+v, %s", by, homes[i], m.election.Undecided())
+		if homes[i].Owner != by || homes[i].Term == 0 || m.election.WhyUnavailable() != "" {
+			return fmt.Sprintf("%s says %+v, %s", by, homes[i], m.election.WhyUnavailable())
 		}
 	}
 	return ""

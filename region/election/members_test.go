@@ -41,11 +41,11 @@ func TestElection_AWitnessLosesItsVote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.restart(region.Witness, true)
 		time.Sleep(5 * time.Second)
 		w.do(func() { w.cut["us"] = true })
-		w.decided(t, 10*time.Second, always("eu"))
+		w.waitForLeaders(t, 10*time.Second, always("eu"))
 	})
 }
 
@@ -55,7 +55,7 @@ func TestElection_TwoRegionsAreAddedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		five := w.five()
 		w.start("sa", w.disk("sa"))
 		w.start("za", w.disk("za"))
@@ -79,7 +79,7 @@ func TestElection_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(seed, "ap", "eu", "fr", "sa", "us", "za", "zz")
 			defer w.end()
-			w.decided(t, 3*time.Second, self)
+			w.waitForLeaders(t, 3*time.Second, self)
 			w.slowTo([]string{"ap", "sa", "us", "za", "zz"}, []string{"eu", "fr"})
 			time.Sleep(time.Second)
 			for _, lost := range []string{"sa", "us", "za", "zz"} {
@@ -93,7 +93,7 @@ func TestElection_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 			w.slowTo(nil, nil)
 			time.Sleep(5 * time.Second)
 			for _, name := range []string{"ap", "eu", "fr"} {
-				if why := w.members[name].election.Undecided(); why != "" {
+				if why := w.members[name].election.WhyUnavailable(); why != "" {
 					t.Errorf("%s: %s", name, why)
 				}
 			}
@@ -109,11 +109,11 @@ func TestElection_OneFileLacksARegion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.believe(region.World{Digest: "next", Regions: []string{"ap", "eu"}, Shards: 3, Owners: map[string]string{"ap": "0", "eu": "1,2"}}, "ap")
 		for range 100 {
-			if time.Sleep(100 * time.Millisecond); w.undecided(self) != "" {
-				t.Fatal(w.undecided(self))
+			if time.Sleep(100 * time.Millisecond); w.whyUnavailable(self) != "" {
+				t.Fatal(w.whyUnavailable(self))
 			}
 		}
 	})
@@ -125,7 +125,7 @@ func TestElection_ARemovedLeaderHasALease(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(uint64(offset/time.Millisecond), "ap", "eu", "fr", "us")
 			defer w.end()
-			w.decided(t, 3*time.Second, self)
+			w.waitForLeaders(t, 3*time.Second, self)
 			without := region.World{Digest: "next", Regions: []string{"eu", "fr", "us"}, Shards: 4, Owners: map[string]string{"eu": "0,1", "fr": "2", "us": "3"}}
 			go func() {
 				for w.members["ap"].ctx.Err() == nil {
@@ -161,7 +161,7 @@ func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(seed, "ap", "eu", "us")
 			defer w.end()
-			w.decided(t, 3*time.Second, self)
+			w.waitForLeaders(t, 3*time.Second, self)
 			w.start("sa", w.disk("sa"))
 			w.start("za", w.disk("za"))
 			before := w.vote("ap").Promised
@@ -214,7 +214,7 @@ func TestElection_OneOfTwoLeavesAWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.members["us"].election.Resign(t.Context())
 		time.Sleep(time.Second)
 		w.members["us"].kill()
@@ -231,7 +231,7 @@ func TestElection_LeavesWhenAMajorityIsInReach(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(3 * time.Second)
 		left := make(chan struct{})
@@ -239,7 +239,7 @@ func TestElection_LeavesWhenAMajorityIsInReach(t *testing.T) {
 			defer close(left)
 			w.members["eu"].election.Leave(t.Context(), region.World{Regions: []string{"ap", "us"}})
 		}()
-		w.decided(t, 10*time.Second, always("ap"))
+		w.waitForLeaders(t, 10*time.Second, always("ap"))
 		time.Sleep(10 * time.Second)
 		select {
 		case <-left:
@@ -257,7 +257,7 @@ func TestElection_AVoteIsLostWhileAnotherIsWithheld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
-		w.decided(t, 3*time.Second, self)
+		w.waitForLeaders(t, 3*time.Second, self)
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(5 * time.Second)
 		w.members["eu"].disk.full.Store(true)
@@ -270,7 +270,7 @@ func TestElection_AVoteIsLostWhileAnotherIsWithheld(t *testing.T) {
 			t.Errorf("ap votes for %s, and eu knows a later assignment: %s", v.Assignment, w.vote("eu").Assignment)
 		}
 		w.members["eu"].disk.full.Store(false)
-		w.decided(t, time.Minute, self)
+		w.waitForLeaders(t, time.Minute, self)
 		if w.stale != "" {
 			t.Error(w.stale)
 		}

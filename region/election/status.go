@@ -54,7 +54,7 @@ func (c *Election) termIsOpen(home string, leader region.Leader) bool {
 }
 
 // WhyUnavailable returns why this region cannot serve claims of handles now, or "" if it can.
-func (c *Election) Undecided() string {
+func (c *Election) WhyUnavailable() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.unavailableReason

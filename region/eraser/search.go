@@ -160,7 +160,7 @@ func (s *search) releaseHandles(ctx context.Context, writes []region.Write) erro
 		all.Go(func() error {
 			switch {
 			case s.Handles.Owns(w.Key):
-				_, _ = s.Handles.Decide(ctx, w, peers)
+				_, _ = s.Handles.ClaimOrRelease(ctx, w, peers)
 			case w.Value != "" && (pins.Keep(region.Profile, w.Key) || pins.Keep(region.Profile, w.Value+"/")):
 				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.Atomic, Lines: []region.Write{w}}, peers)
 			}

@@ -20,7 +20,7 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
 	if !h.parts.Positions.CanSettle() { // reservations that this region cannot resolve would block the handles everywhere
-		return region.Result{}, &Undecided{"this region cannot commit decisions now"}
+		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
 		names, err := h.collectHandles(ctx, batch.Lines)

@@ -18,12 +18,12 @@ func (l electedOwners) owner(name string) string { return l.parts.Election.Leade
 
 func (l electedOwners) whyOwnerUnknown() string {
 	if l.parts.Election.Assignment() == nil {
-		return l.parts.Election.Undecided()
+		return l.parts.Election.WhyUnavailable()
 	}
 	return ""
 }
 
-func (l electedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
 		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.MustRewrite
 		return l.parts.Writer.Do(ctx, w)
@@ -54,13 +54,13 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 	case errors.Is(err, election.ErrNotLeader):
 		return region.Result{}, ErrNotOwner
 	case err != nil:
-		return region.Result{}, &Undecided{cmp.Or(l.parts.Election.Undecided(), err.Error())}
+		return region.Result{}, &UnavailableError{cmp.Or(l.parts.Election.WhyUnavailable(), err.Error())}
 	}
 	defer seat.Release()
 	result, err := op(seat)
 	if later, ok := errors.AsType[*region.StaleTermError](err); ok {
 		seat.ReportLaterTerm(later.Term)
-		return region.Result{}, &Undecided{later.Error()}
+		return region.Result{}, &UnavailableError{later.Error()}
 	}
 	if err != nil {
 		return region.Result{}, err

@@ -16,12 +16,12 @@ func (f fixedOwners) owner(name string) string { return f.cfg.Topology().Handles
 
 func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.TopologyMismatch() }
 
-func (f fixedOwners) decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // read before the ownership check, so that the writer detects a reload in between
 	if c := f.parts.Election; c != nil && c.Assignment() != nil {
 		w.Handle.Term = c.Assignment().Version // higher than the term of any previously elected leader
 	}
-	if err := f.mayDecide(w.Key); err != nil {
+	if err := f.checkOwner(w.Key); err != nil {
 		return region.Result{}, err
 	}
 	if err := f.checkConfirmable(ctx, w); err != nil {
@@ -49,15 +49,15 @@ func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error
 		return err
 	}
 	if w.Op == region.ClaimHandle && held.Value == "" || w.Op == region.ReleaseHandle && held.Value == w.Value {
-		return &Undecided{"no other region is reachable to confirm a decision"}
+		return &UnavailableError{"no other region is reachable to confirm a decision"}
 	}
 	return nil
 }
 
 // checkOwner returns an error unless this region owns the named handle and may currently act as its owner (I10).
-func (f fixedOwners) mayDecide(name string) error {
-	if why := f.parts.Positions.WhyUndecided(); why != "" {
-		return &Undecided{why}
+func (f fixedOwners) checkOwner(name string) error {
+	if why := f.parts.Positions.WhyNotLeading(); why != "" {
+		return &UnavailableError{why}
 	}
 	if f.owner(name) != f.cfg.Region {
 		return ErrNotOwner
@@ -68,12 +68,12 @@ func (f fixedOwners) mayDecide(name string) error {
 // get reads the named handle. It calls checkOwner both before and after the read, because the database may be rolled
 // back in between.
 func (f fixedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
-	if err := f.mayDecide(name); err != nil {
+	if err := f.checkOwner(name); err != nil {
 		return region.Result{}, err
 	}
 	held, err := f.readAsOwner(ctx, name)
 	if err == nil {
-		err = f.mayDecide(name)
+		err = f.checkOwner(name)
 	}
 	if err != nil {
 		return region.Result{}, err

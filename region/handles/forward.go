@@ -94,7 +94,7 @@ const handoverGrace = 500 * time.Millisecond
 func (h *Handles) Forward(ctx context.Context, r ForwardedRequest, name string, wait time.Duration) (Reply, error) {
 	policy := h.policy()
 	if why := policy.whyOwnerUnknown(); why != "" {
-		return Reply{}, &Undecided{why}
+		return Reply{}, &UnavailableError{why}
 	}
 	owner := policy.owner(name)
 	asking, cancel := h.ownerContext(ctx, name, owner, wait)

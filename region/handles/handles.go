@@ -57,8 +57,8 @@ type Positions interface {
 	NumRegistered() int
 	// RoutesTo returns the next hops for a request to the region: the region itself, and peers that can forward to it.
 	RoutesTo(region string) []string
-	// WhyUndecided returns why this region must not act as the owner of handles now, or "" if it may.
-	WhyUndecided() string
+	// WhyNotLeading returns why this region must not act as the owner of handles now, or "" if it may.
+	WhyNotLeading() string
 	// PeersWithout lists the regions whose build lacks a feature.
 	PeersWithout(than region.Feature) []string
 	// Isolated reports whether no peer is reachable that could store a decision.
@@ -87,7 +87,7 @@ type Config struct {
 type Election interface {
 	UsesLeaders() bool
 	Assignment() *region.Assignment
-	Undecided() string
+	WhyUnavailable() string
 	CanElect() bool
 	Leader(name string) string
 	WaitLeaderChange(ctx context.Context, name, from string)
@@ -127,7 +127,7 @@ func New(cfg Config, parts Parts) *Handles {
 type ownershipPolicy interface {
 	owner(name string) string
 	whyOwnerUnknown() string // returns why the owner cannot be determined, or "" if it can
-	decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error)
+	claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error)
 	get(ctx context.Context, name string, peers AckOptions) (region.Result, error)
 	// waitDurable waits until the loss of this region cannot undo an entry. Its error is ErrNotAcknowledged.
 	waitDurable(ctx context.Context, p region.Position, peers AckOptions) error
@@ -156,9 +156,9 @@ type AckOptions struct {
 }
 
 // ClaimOrRelease executes w on a handle that this region owns. The result's Value is the handle's claimant afterwards.
-func (h *Handles) Decide(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+func (h *Handles) ClaimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.allPeersFoldNames()
-	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.decide(ctx, w, peers) })
+	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.claimOrRelease(ctx, w, peers) })
 }
 
 // Get is a linearizable read of a handle that this region owns.
@@ -178,11 +178,11 @@ func (h *Handles) checkPolicyChange(began ownershipPolicy, at time.Time) error {
 }
 
 // UnavailableError explains why a region cannot serve handles now. It wraps region.ErrUnavailable: nothing was written.
-type Undecided struct{ Why string }
+type UnavailableError struct{ Why string }
 
-func (e *Undecided) Error() string { return "no decision about handles: " + e.Why }
+func (e *UnavailableError) Error() string { return "no decision about handles: " + e.Why }
 
-func (e *Undecided) Unwrap() error { return region.ErrUnavailable }
+func (e *UnavailableError) Unwrap() error { return region.ErrUnavailable }
 
 // Peek reads the local copy, which may be stale if another region owns the handle. The outcome is
 // Same if it is held, and Free if not.

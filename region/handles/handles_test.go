@@ -121,7 +121,7 @@ func (s *site) want(t *testing.T, status int, text, do, body string, pairs ...st
 
 const ada, bob = `{"claimant":"ada"}`, `{"claimant":"bob"}`
 
-func TestForward_OwnerDecides(t *testing.T) {
+func TestForward_OwnerExecutes(t *testing.T) {
 	us, eu := twoRegions(t, "")
 	us.SetFaults(fakeregion.Faults{Registered: 1})
 	us.Acknowledge(100, 1)

@@ -90,7 +90,7 @@ func (n *batchHandle) setResult(a ReserveResult) {
 // effect that clients can see, even if the request arrived.
 func (h *Handles) reserveAtOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (response ReserveResponse, err error) {
 	if why := h.policy().whyOwnerUnknown(); why != "" {
-		return response, &Undecided{why}
+		return response, &UnavailableError{why}
 	}
 	if owner == h.cfg.Region {
 		return h.Reserve(ctx, wishes, wait), nil
@@ -132,7 +132,7 @@ func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wai
 	if wish.Release {
 		w.Op = region.ReleaseHandle
 	}
-	result, err := h.Decide(ctx, w, AckOptions{Wait: wait})
+	result, err := h.ClaimOrRelease(ctx, w, AckOptions{Wait: wait})
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
 	case blocked:

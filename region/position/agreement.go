@@ -105,7 +105,7 @@ func (v View) peersWithUnknownDecisions() []string {
 }
 
 // whyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
-func (v View) undecided() string {
+func (v View) whyNotLeading() string {
 	switch disagreement := v.TopologyMismatch(); {
 	case v.local == nil:
 		return "the database is not open"

@@ -16,22 +16,22 @@ func world(digest string, regions ...string) region.World {
 
 // Who has another topology.yaml than before knows what others had decided, before it decides (I10). Each
 // decision is stored by its owner and a peer: one region may be missing, if none is gone besides.
-func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
+func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 	for name, c := range map[string]struct {
 		before    region.World
 		suspicion region.Suspicion
 		missing   int  // of eu, ap and sa
 		lost      bool // the last of them has lost its database
-		decides   bool
+		leads     bool
 	}{
-		"the same":                                     {before: world("new", "ap", "eu", "sa", "us"), missing: 2, decides: true},
-		"a database of the first release":              {missing: 2, decides: true},
+		"the same":                                     {before: world("new", "ap", "eu", "sa", "us"), missing: 2, leads: true},
+		"a database of the first release":              {missing: 2, leads: true},
 		"a new database":                               {before: world("none"), suspicion: region.SuspectEmpty, missing: 1},
-		"owners changed, all answer":                   {before: world("old", "ap", "eu", "sa", "us"), decides: true},
-		"owners changed, one is missing":               {before: world("old", "ap", "eu", "sa", "us"), missing: 1, decides: true},
+		"owners changed, all answer":                   {before: world("old", "ap", "eu", "sa", "us"), leads: true},
+		"owners changed, one is missing":               {before: world("old", "ap", "eu", "sa", "us"), missing: 1, leads: true},
 		"owners changed, one is missing, one was lost": {before: world("old", "ap", "eu", "sa", "us"), missing: 1, lost: true},
 		"owners changed, two are missing":              {before: world("old", "ap", "eu", "sa", "us"), missing: 2},
-		"a region was taken out, all answer":           {before: world("old", "ap", "eu", "sa", "us", "xx"), decides: true},
+		"a region was taken out, all answer":           {before: world("old", "ap", "eu", "sa", "us", "xx"), leads: true},
 		"a region was taken out, and one is absent":    {before: world("old", "ap", "eu", "sa", "us", "xx"), missing: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -47,7 +47,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 					r.MayLackDecisions = c.lost && origin.Region == "sa"
 					tracker.Observe(r)
 				}
-				if why := tracker.WhyUndecided(); (why == "") != c.decides {
+				if why := tracker.WhyNotLeading(); (why == "") != c.leads {
 					t.Errorf("got %q", why)
 				}
 			})
@@ -57,7 +57,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 
 // A new owner has applied what its peers stored when they had all answered; what they store since is
 // decided by itself.
-func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
+func TestWhyNotLeading_UntilEarlierDecisionsAreApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.SetMembership(world("new", "eu", "us"))
@@ -69,11 +69,11 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 		local(3)
 		tracker.Observe(report(eu, 5, nil))
 		tracker.Observe(report(eu, 9, nil))
-		if tracker.WhyUndecided() == "" {
+		if tracker.WhyNotLeading() == "" {
 			t.Error("us decides without entries 4 and 5 of eu")
 		}
 		local(5)
-		if why := tracker.WhyUndecided(); why != "" {
+		if why := tracker.WhyNotLeading(); why != "" {
 			t.Error(why)
 		}
 	})
@@ -91,20 +91,20 @@ func TestDisagreement(t *testing.T) {
 		other := report(eu, 0, crdt.Vector{us: 7})
 		other.WorldDigest, other.Checksums = "new", map[crdt.Origin]region.Checksum{us: {}}
 		tracker.Observe(other)
-		if tracker.WhyUndecided() == "" || tracker.View().TopologyMismatch() == "" {
+		if tracker.WhyNotLeading() == "" || tracker.View().TopologyMismatch() == "" {
 			t.Error("us decides beside another file")
 		}
 		confirmed := waitFor(func() error { return tracker.WaitConfirmed(t.Context(), crdt.Vector{us: 7}, false) })
 		confirmed.want(t, errWaiting)
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) }).want(t, nil)
-		if !tracker.View().Isolated() || tracker.WhyUndecided() != tracker.View().TopologyMismatch() {
-			t.Errorf("nobody in reach agrees, and %s", tracker.WhyUndecided())
+		if !tracker.View().Isolated() || tracker.WhyNotLeading() != tracker.View().TopologyMismatch() {
+			t.Errorf("nobody in reach agrees, and %s", tracker.WhyNotLeading())
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
 		confirmed.want(t, nil)
 		time.Sleep(6 * time.Second)
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7}))
-		if why := tracker.WhyUndecided(); why != "" {
+		if why := tracker.WhyNotLeading(); why != "" {
 			t.Errorf("eu is out of reach, and %s", why)
 		}
 	})
@@ -112,7 +112,7 @@ func TestDisagreement(t *testing.T) {
 
 // A region that is cut off from all others does not answer for its handles: two others may have got another
 // topology.yaml, and have decided. If they were restarted, it first applies what they have (I10).
-func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
+func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		l := has(us, 1, nil)
@@ -127,14 +127,14 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 		for _, step := range []struct {
 			instance string
 			eus      uint64
-			decides  bool
+			leads    bool
 		}{{"first", 0, true}, {"first", 3, true}, {"second", 5, false}} {
 			hear(step.instance, step.eus)
-			if why := tracker.WhyUndecided(); (why == "") != step.decides {
+			if why := tracker.WhyNotLeading(); (why == "") != step.leads {
 				t.Errorf("%+v: %q", step, why)
 			}
 			time.Sleep(6 * time.Second)
-			if tracker.WhyUndecided() == "" {
+			if tracker.WhyNotLeading() == "" {
 				t.Error("it decides while it is cut off")
 			}
 		}
@@ -142,7 +142,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 		caught := has(us, 1, crdt.Vector{eu: 5})
 		caught.Log = recovery.Verified
 		tracker.Advance(caught)
-		if why := tracker.WhyUndecided(); why != "" {
+		if why := tracker.WhyNotLeading(); why != "" {
 			t.Error(why)
 		}
 	})

@@ -106,12 +106,12 @@ func (t *Tracker) SetRegistered(name string, registered bool) {
 }
 
 // WhyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
-func (t *Tracker) WhyUndecided() string {
+func (t *Tracker) WhyNotLeading() string {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
 	t.updateHandover(v) // A peer may have timed out since the last update.
-	return v.undecided()
+	return v.whyNotLeading()
 }
 
 // Leave makes the region refuse writes, because topology.yaml no longer lists it. The writer then stores remaining, the

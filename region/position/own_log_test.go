@@ -158,14 +158,14 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		tracker.Heartbeat()
 		wantReady(t, tracker)
-		if tracker.WhyUndecided() == "" || tracker.View().HasOwnWrites() {
+		if tracker.WhyNotLeading() == "" || tracker.View().HasOwnWrites() {
 			t.Error("us decides about handles")
 		}
 		wantVector(t, "at eu, stable is", peer.View().Stable(), nil)
 		tracker.Salvaged(us2, true)
 		time.Sleep(3 * time.Second)
 		wantVector(t, "at eu, stable is", peer.View().Stable(), crdt.Vector{us: 5, eu: 1})
-		if tracker.WhyUndecided() != "" || !tracker.View().HasOwnWrites() {
+		if tracker.WhyNotLeading() != "" || !tracker.View().HasOwnWrites() {
 			t.Error("us decides about no handle")
 		}
 	})
@@ -242,7 +242,7 @@ func TestSound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
-				if tracker.WhyUndecided() == "" {
+				if tracker.WhyNotLeading() == "" {
 					t.Error("sound without a database")
 				}
 				tracker.Advance(c.local)
@@ -250,7 +250,7 @@ func TestSound(t *testing.T) {
 					tracker.Observe(r)
 				}
 				tracker.Salvaged(us2, c.stream)
-				if (tracker.WhyUndecided() == "") != c.sound {
+				if (tracker.WhyNotLeading() == "") != c.sound {
 					t.Errorf("sound is %t", !c.sound)
 				}
 			})

@@ -111,7 +111,7 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		connect(t, here, there, 50*time.Millisecond, 50*time.Millisecond)
 		time.Sleep(500 * time.Millisecond)
 		wantReady(t, here)
-		if here.WhyUndecided() != "" {
+		if here.WhyNotLeading() != "" {
 			t.Error("us decides about no handle")
 		}
 	})

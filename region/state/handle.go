@@ -65,13 +65,13 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 	case w.Handle.OnlyIfHeld && (held.Empty() || held.Null):
 		return region.Result{}, fmt.Errorf("%w: handle %q has just been released", region.ErrUnavailable, w.Key)
 	case held.Empty() || held.Null:
-		result, err := p.decide(w, held, region.Event{Value: w.Value})
+		result, err := p.emitHandleChange(w, held, region.Event{Value: w.Value})
 		result.Outcome, result.Value = region.Created, w.Value
 		return result, err
 	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return decided(region.AlreadyHeld, p.reconfirm(w, held)), nil
+		return resultFromRow(region.AlreadyHeld, p.reconfirm(w, held)), nil
 	default:
-		return decided(region.Taken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.Taken, p.reconfirm(w, held)), nil
 	}
 }
 
@@ -79,7 +79,7 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 // term. It returns the resulting register. Without this, a write from an intermediate term that this region has not yet
 // received would override the claim after a client had been shown it (I10).
 func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
-	stamp := held.Stamp.Decided(w.Handle.Term)
+	stamp := held.Stamp.NextInTerm(w.Handle.Term)
 	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
 		return held
 	}
@@ -93,17 +93,17 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	case held.Empty():
 		return region.Result{Outcome: region.Free}, nil
 	case held.Null:
-		return decided(region.Free, held), nil
+		return resultFromRow(region.Free, held), nil
 	case held.Value != w.Value:
-		return decided(region.Taken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.Taken, p.reconfirm(w, held)), nil
 	default:
-		return p.decide(w, held, region.Event{Null: true})
+		return p.emitHandleChange(w, held, region.Event{Null: true})
 	}
 }
 
 // emitHandleChange emits the claim or release ev, or a reservation instead if w reserves the handle for a batch. Terms
 // act as fencing tokens: the write fails if the handle was already written in a later term (I10).
-func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
+func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
 		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Value()}
 	}
@@ -112,13 +112,13 @@ func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (reg
 		if held.Stamp.After(w.Handle.Term) {
 			return region.Result{}, &region.StaleTermError{Name: w.Key, Term: held.Stamp.Term()}
 		}
-		ev.Stamp = held.Stamp.Decided(w.Handle.Term)
+		ev.Stamp = held.Stamp.NextInTerm(w.Handle.Term)
 	}
 	return p.emit(ev), nil
 }
 
 // resultFromRow returns a result that the existing register r determines. The result carries the log position of r, so
 // that the caller can wait until r is durable before it responds (I10).
-func decided(o region.Outcome, r crdt.Register) region.Result {
+func resultFromRow(o region.Outcome, r crdt.Register) region.Result {
 	return region.Result{Outcome: o, Value: r.Value, Position: region.Position{Origin: r.Origin, Seq: r.Seq}}
 }

@@ -153,14 +153,14 @@ func TestTx_PreviousLogIsRecordedAsItWas(t *testing.T) {
 func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 	now := time.Now()
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
-	decide := func(op region.Op, who string, term uint64) region.Write {
+	writeInTerm := func(op region.Op, who string, term uint64) region.Write {
 		return region.Write{Op: op, Key: "h", Value: who, Handle: region.HandleArgs{Term: term}}
 	}
 	for range 3 { // the more often it changes, the later is its stamp
-		us.write(now.Add(time.Hour), decide(region.ClaimHandle, "a", 6), decide(region.ReleaseHandle, "a", 6))
+		us.write(now.Add(time.Hour), writeInTerm(region.ClaimHandle, "a", 6), writeInTerm(region.ReleaseHandle, "a", 6))
 	}
-	us.write(now.Add(time.Hour), decide(region.ClaimHandle, "a", 6))
-	eu.write(now, decide(region.ClaimHandle, "b", 7))
+	us.write(now.Add(time.Hour), writeInTerm(region.ClaimHandle, "a", 6))
+	eu.write(now, writeInTerm(region.ClaimHandle, "b", 7))
 	deliver(us, eu)
 	deliver(eu, us)
 	for _, r := range []*replica{us, eu} {
@@ -168,8 +168,8 @@ func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 			t.Errorf("%s gives the handle to %q", r.origin, got)
 		}
 	}
-	us.write(now, decide(region.ReleaseHandle, "b", 7))
-	if _, errs := us.write(now, decide(region.ClaimHandle, "a", 6)); !errors.Is(errs[0], region.ErrUnavailable) {
+	us.write(now, writeInTerm(region.ReleaseHandle, "b", 7))
+	if _, errs := us.write(now, writeInTerm(region.ClaimHandle, "a", 6)); !errors.Is(errs[0], region.ErrUnavailable) {
 		t.Errorf("a leader whose term is over accepts a write: %v", errs[0])
 	}
 }

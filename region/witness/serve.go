@@ -30,7 +30,7 @@ func writeJSON(out http.ResponseWriter, page any) {
 
 func (w *Witness) worldStatus() region.WorldStatus {
 	world := w.voter.tracker.View().World()
-	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.Undecided(), Homes: w.voter.election.Homes()}
+	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.WhyUnavailable(), Homes: w.voter.election.Homes()}
 	if a := w.voter.election.Assignment(); a != nil {
 		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
 	}

@@ -309,7 +309,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	second := rigWithPeer(t, r.dsn)
 	stop = second.start(t, second.writer)
 	waitSuspicion(t, second, region.SuspectRollback)
-	if second.tracker.WhyUndecided() == "" {
+	if second.tracker.WhyNotLeading() == "" {
 		t.Error("the next process decides about handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest

@@ -124,7 +124,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 
 // A claim may have been let in just before the database turned out to be an older copy. It is not
 // decided by that (I10).
-func TestOutcome_AnOlderDatabaseDecidesNoHandle(t *testing.T) {
+func TestOutcome_AnOlderDatabaseLeadsNoHandle(t *testing.T) {
 	t.Parallel()
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})

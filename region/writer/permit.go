@@ -64,5 +64,5 @@ func (w *Writer) whyUnavailable(view position.View, write *region.Write) string 
 	case write.Handle.WorldDigest != view.World().Digest:
 		return "topology.yaml has changed"
 	}
-	return w.tracker.WhyUndecided()
+	return w.tracker.WhyNotLeading()
 }

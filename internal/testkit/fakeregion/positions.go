@@ -85,8 +85,8 @@ func (r *Region) PeersWithout(region.Feature) []string {
 	return nil
 }
 
-// WhyUndecided always returns "": the fake region can always lead its handles.
-func (r *Region) WhyUndecided() string { return "" }
+// WhyNotLeading always returns "": the fake region can always lead its handles.
+func (r *Region) WhyNotLeading() string { return "" }
 
 // Isolated always returns false.
 func (r *Region) Isolated() bool { return false }

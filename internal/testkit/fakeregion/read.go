@@ -127,7 +127,7 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 	ok, reason := r.Ready()
 	return region.Status{
 		Region: r.self.Region, Epoch: r.self.Epoch, Ready: ok, Reason: reason, Vector: r.Vector().String(),
-		Clock: region.Clock{Mode: string(state.HLC)}, Handles: region.HandleStatus{Durability: "local", Decides: true},
+		Clock: region.Clock{Mode: string(state.HLC)}, Handles: region.HandleStatus{Durability: "local", AcceptsClaims: true},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 	}, nil

@@ -120,7 +120,7 @@ func (w *World) whyNotElected() string {
 		if err := w.getJSON(name, "/world", &is); err != nil {
 			return err.Error()
 		}
-		ok := is.Agreed && is.Decides && slices.Equal(is.Members, world.Voters()) && len(is.Homes) == len(world.Owners)
+		ok := is.Agreed && is.AcceptsClaims && slices.Equal(is.Members, world.Voters()) && len(is.Homes) == len(world.Owners)
 		for _, h := range is.Homes {
 			ok = ok && h.Owner == h.Home && h.Shards == world.Owners[h.Home]
 		}

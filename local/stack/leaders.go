@@ -16,16 +16,16 @@ import (
 
 // electionTimeout bounds the wait for the regions to elect the leaders of handles. During a partition they may never
 // succeed.
-const decideWithin = 10 * time.Second
+const electionTimeout = 10 * time.Second
 
 // WaitForLeaders waits until all regions agree on the leaders of handles and accept claims. The regions must already be
 // ready. On a timeout, the error gives the reason.
-func (s *Stack) UntilDecided(ctx context.Context, report ProgressFunc) error {
-	waiting, cancel := context.WithTimeout(ctx, decideWithin)
+func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
+	waiting, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	said := ""
 	err := poll.Until(waiting, 50*time.Millisecond, func() (bool, error) {
-		why := s.undecided(waiting)
+		why := s.checkLeaders(waiting)
 		if why != nil && waiting.Err() == nil {
 			if said == "" {
 				report("handles", "waiting for the regions to elect the owners of handles")
@@ -42,7 +42,7 @@ func (s *Stack) UntilDecided(ctx context.Context, report ProgressFunc) error {
 
 // checkLeaders returns an error if any region might currently refuse a claim of a handle. It returns nil if a region
 // runs an old build without /world, because no election takes place then.
-func (s *Stack) undecided(ctx context.Context) error {
+func (s *Stack) checkLeaders(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
 		var w region.WorldStatus
@@ -53,7 +53,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%s does not respond: %w", r.Name, err)
 		}
-		if !w.Decides {
+		if !w.AcceptsClaims {
 			return fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason)
 		}
 		said = append(said, w)
