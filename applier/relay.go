@@ -96,7 +96,7 @@ func (r *Relay) nextLog() (w position.RelayRequest, ok bool) {
 	wanted, now := r.tracker.View().LogsToRelay(r.cfg.UnreachableAfter), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, log := range r.schedule.forget(wanted, now) {
+	for _, log := range r.schedule.prune(wanted, now) {
 		r.markRecovered(log)
 	}
 	return r.schedule.beginTurn(wanted, now)

@@ -43,13 +43,13 @@ func (t relaySchedule) endTurn(log crdt.Origin, due time.Time) {
 
 // prune removes and returns the idle logs that are not in wanted. It keeps a log that is not due yet, so that the log's
 // retry delay still applies if it is needed again.
-func (t relaySchedule) forget(wanted []position.RelayRequest, now time.Time) (forgotten []crdt.Origin) {
+func (t relaySchedule) prune(wanted []position.RelayRequest, now time.Time) (removed []crdt.Origin) {
 	for log, turn := range t {
 		idle := !turn.busy && !now.Before(turn.due)
 		if idle && !slices.ContainsFunc(wanted, func(w position.RelayRequest) bool { return w.Origin == log }) {
 			delete(t, log)
-			forgotten = append(forgotten, log)
+			removed = append(removed, log)
 		}
 	}
-	return forgotten
+	return removed
 }

@@ -56,20 +56,20 @@ func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
 }
 
 // What is no longer wanted is pruned, but not while it is read, or is backing off.
-func TestTurns_Forget(t *testing.T) {
+func TestSchedule_Prune(t *testing.T) {
 	a, now, logs := wanted("a"), time.Now(), relaySchedule{}
 	due := now.Add(time.Second)
-	forget := func(wanted []position.RelayRequest, at time.Time, want int) {
+	prune := func(wanted []position.RelayRequest, at time.Time, want int) {
 		t.Helper()
-		if got := logs.forget(wanted, at); len(got) != want {
+		if got := logs.prune(wanted, at); len(got) != want {
 			t.Errorf("pruned: %v, want %d", got, want)
 		}
 	}
 	logs.beginTurn(a, now)
-	forget(nil, now, 0)
+	prune(nil, now, 0)
 	logs.endTurn(a[0].Origin, due)
-	forget(nil, due.Add(-1), 0)
-	forget(a, due, 0)
-	forget(nil, due, 1)
-	forget(nil, due, 0)
+	prune(nil, due.Add(-1), 0)
+	prune(a, due, 0)
+	prune(nil, due, 1)
+	prune(nil, due, 0)
 }

@@ -31,7 +31,7 @@ func (r route) before(t *testing.T, m mishap) *client.Session {
 	if _, err := s.Counter(t.Context(), "a"); err != nil { // by which the client knows which region responds there
 		t.Fatal(err)
 	}
-	s.Forget()
+	s.Reset()
 	if mishap(r.next.Swap(int32(m))) != none {
 		t.Fatal("the last batch went another way")
 	}

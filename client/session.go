@@ -38,7 +38,7 @@ func (s *Session) Seen() string {
 }
 
 // Reset clears the session's version vector, so that later reads may return older data than earlier ones.
-func (s *Session) Forget() {
+func (s *Session) Reset() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = crdt.Vector{}

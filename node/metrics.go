@@ -28,7 +28,7 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
 		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", boolToFloat(job.WaitsFor != ""), task)
 	}
-	if written := c.node.keeper.space.Load().walBytesWritten; written > 0 {
+	if written := c.node.monitor.space.Load().walBytesWritten; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",
 			"What the database has written to its write-ahead log, since its cluster was made.", nil, nil), prometheus.CounterValue, float64(written))
 	}
@@ -83,7 +83,7 @@ func (c metricsCollector) collectLogs(gauge gaugeFunc) {
 }
 
 func (c metricsCollector) collectSpace(gauge gaugeFunc) {
-	space := c.node.keeper.space.Load()
+	space := c.node.monitor.space.Load()
 	for peer, bytes := range space.heldBytes {
 		gauge("peer_held_bytes", "Bytes of the logs that are retained because the peer has not applied them.", float64(bytes), prometheus.Labels{"peer": peer})
 	}

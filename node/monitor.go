@@ -17,7 +17,7 @@ import (
 
 // The monitor is the region's periodic maintenance loop. It measures storage, de-registers peers for which too much log
 // is retained, saves the peers' progress, and aborts abandoned handle reservations.
-type keeper struct {
+type monitor struct {
 	node                *Node
 	growth              map[string]growthWindow  // recent sizes, by store name
 	peerBacklogs        map[string]backlogGrowth // growth of the retained log bytes, by peer name
@@ -42,8 +42,8 @@ type spaceUsage struct {
 	walBytesWritten int64            // total bytes written to the database's write-ahead log
 }
 
-func newKeeper(n *Node) *keeper {
-	k := &keeper{node: n, growth: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
+func newMonitor(n *Node) *monitor {
+	k := &monitor{node: n, growth: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
 	k.space.Store(&spaceUsage{})
 	k.appliedByAll.Store(&crdt.Vector{})
 	return k
@@ -52,7 +52,7 @@ func newKeeper(n *Node) *keeper {
 // roundsPerMeasurement is the number of monitor rounds between two storage measurements.
 const roundsPerMeasurement = 10
 
-func (k *keeper) run(ctx context.Context) error {
+func (k *monitor) run(ctx context.Context) error {
 	if !k.node.waitOpen(ctx) {
 		return nil
 	}
@@ -71,7 +71,7 @@ func (k *keeper) run(ctx context.Context) error {
 }
 
 // logFailure logs the first of consecutive failed rounds, and the first successful round after them.
-func (k *keeper) logFailure(ctx context.Context, err error) {
+func (k *monitor) logFailure(ctx context.Context, err error) {
 	if err != nil && !k.lastRoundFailed && ctx.Err() == nil {
 		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
 	}
@@ -82,7 +82,7 @@ func (k *keeper) logFailure(ctx context.Context, err error) {
 }
 
 // logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
-func (k *keeper) logTopologyMismatch() {
+func (k *monitor) logTopologyMismatch() {
 	was, now := k.lastMismatch, k.node.tracker.View().TopologyMismatch()
 	k.lastMismatch = now
 	switch {
@@ -99,7 +99,7 @@ func (k *keeper) logTopologyMismatch() {
 
 // runRound saves the completeness times and, if it has changed, the peers' progress. If full is true, it also measures
 // storage and aborts abandoned reservations. It continues after an error, and returns all errors.
-func (k *keeper) runRound(ctx context.Context, full bool) error {
+func (k *monitor) runRound(ctx context.Context, full bool) error {
 	errs := []error{k.saveCompleteness(ctx)}
 	if full {
 		errs = append(errs, k.measure(ctx))
@@ -116,7 +116,7 @@ func (k *keeper) runRound(ctx context.Context, full bool) error {
 }
 
 // deletable implements gc.Retention.Deletable. A peer is saved as de-registered before the logs that it needs are deleted.
-func (k *keeper) deletable() (entries crdt.Vector, full bool) {
+func (k *monitor) deletable() (entries crdt.Vector, full bool) {
 	var size, limit int64
 	for _, store := range k.space.Load().stores {
 		if store.Name == "outbox" || store.Name == "inbox" {
@@ -128,7 +128,7 @@ func (k *keeper) deletable() (entries crdt.Vector, full bool) {
 
 // saveCompleteness records, for the SQL view report.complete, the time up to which each region's writes are applied. It
 // does nothing while the disk is full.
-func (k *keeper) saveCompleteness(ctx context.Context) error {
+func (k *monitor) saveCompleteness(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if view.Local().DiskFull {
 		return nil
@@ -138,7 +138,7 @@ func (k *keeper) saveCompleteness(ctx context.Context) error {
 
 // preparePeerSave reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
 // when a log has grown, when a peer has reported progress, after a failure, and at least once a minute.
-func (k *keeper) preparePeerSave() bool {
+func (k *monitor) preparePeerSave() bool {
 	peers, local := k.peers(), k.node.tracker.Local()
 	if !k.lastRoundFailed && local == k.savedLocal && slices.EqualFunc(peers, k.savedPeers, samePosition) && time.Since(k.savedAt) < time.Minute {
 		return false
@@ -147,7 +147,7 @@ func (k *keeper) preparePeerSave() bool {
 	return true
 }
 
-func (k *keeper) peers() (peers []store.Peer) {
+func (k *monitor) peers() (peers []store.Peer) {
 	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
 			Region: p.Region, Registered: p.Registered, Reported: p.Reported, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
@@ -165,7 +165,7 @@ func samePosition(now, saved store.Peer) bool {
 // abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It does nothing
 // unless all registered peers are reachable: if this region was restored from a backup, a peer may have the batch's
 // commit.
-func (k *keeper) abortAbandonedReservations(ctx context.Context) error {
+func (k *monitor) abortAbandonedReservations(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
 		return nil

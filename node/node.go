@@ -48,7 +48,7 @@ type Node struct {
 	relay       *applier.Relay
 	seeder      *bootstrap.Seeder
 	shipper     *shipper.Shipper
-	keeper      *keeper
+	monitor     *monitor
 	gc          *gc.Collector
 	handles     *handles.Handles
 	eraser      *eraser.Eraser
@@ -82,7 +82,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openStore(ctx); err != nil {
 		return nil, err
 	}
-	n.keeper = newKeeper(n)
+	n.monitor = newMonitor(n)
 	n.openWriter()
 	for _, open := range []func() error{n.openStream, func() error { return n.applyTopology(cfg.Topology) }, n.openCatchUp, n.openAPI} {
 		if err := open(); err != nil {
@@ -103,7 +103,7 @@ func (n *Node) Run(ctx context.Context) error {
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
 		n.writer.Run, n.runShipper, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
-		n.keeper.run, n.runRetention,
+		n.monitor.run, n.runRetention,
 		n.election.Run,
 		n.runLinks,
 		n.trust.Watch,

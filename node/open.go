@@ -90,7 +90,7 @@ func (n *Node) openWriterAndGC(c writer.Config) {
 // disk may be the cause.
 func (n *Node) runRetention(ctx context.Context) error {
 	if n.waitOpen(ctx) {
-		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.MonitorInterval, Deletable: n.keeper.deletable})
+		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.MonitorInterval, Deletable: n.monitor.deletable})
 	}
 	return nil
 }

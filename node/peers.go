@@ -13,7 +13,7 @@ import (
 
 // updateRegistrations de-registers peers that exceed a retention limit, and registers peers again that can resume from
 // the retained log.
-func (k *keeper) updateRegistrations(m *measurement) {
+func (k *monitor) updateRegistrations(m *measurement) {
 	for _, p := range m.peers {
 		registered, why := m.shouldRegister(k.node.cfg.Topology.Retention, p)
 		if registered == p.Registered {

@@ -35,7 +35,7 @@ func (n *Node) clockProblems() []region.Problem {
 }
 
 // logClockProblem logs when clockProblems starts or stops reporting a problem.
-func (k *keeper) logClockProblem() {
+func (k *monitor) logClockProblem() {
 	problems := k.node.clockProblems()
 	switch {
 	case problems != nil && !k.clockWarned:

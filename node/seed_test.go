@@ -189,7 +189,7 @@ func estrange(t *testing.T, w *regiontest.World, b *clientLedger) {
 		}
 	}
 	for _, at := range []struct{ name, peer string }{{"us", "eu"}, {"ap", "eu"}, {"eu", "us"}, {"eu", "ap"}} {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return forgotten(t, w, at.name, at.peer) })
+		regiontest.Eventually(t, regiontest.Patience, func() string { return logsPurged(t, w, at.name, at.peer) })
 	}
 	for _, name := range w.Names() {
 		deleteStream(t, w, name) // it begins again with what the outbox still has
@@ -226,7 +226,7 @@ func servedBySomebody(t *testing.T, w *regiontest.World) func(context.Context) {
 }
 
 // logsPurged describes a region that still keeps what a peer lacks.
-func forgotten(t *testing.T, w *regiontest.World, name, peer string) string {
+func logsPurged(t *testing.T, w *regiontest.World, name, peer string) string {
 	for _, p := range w.Status(t, name).Peers {
 		if p.Region == peer && p.Registered {
 			return name + " still has " + peer + " registered"

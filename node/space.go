@@ -32,7 +32,7 @@ type measurement struct {
 }
 
 // measure measures storage, updates the peers' registrations, and publishes the result for /status and the metrics.
-func (k *keeper) measure(ctx context.Context) error {
+func (k *monitor) measure(ctx context.Context) error {
 	m, err := k.takeMeasurement(ctx)
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func (k *keeper) measure(ctx context.Context) error {
 	return nil
 }
 
-func (k *keeper) takeMeasurement(ctx context.Context) (_ *measurement, err error) {
+func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err error) {
 	local := k.node.tracker.Local()
 	m := &measurement{
 		ownLog: local.Origin, stored: local.Stored, logBytes: map[crdt.Origin]int64{},
@@ -80,7 +80,7 @@ func (k *keeper) takeMeasurement(ctx context.Context) (_ *measurement, err error
 
 // describeStores returns the size, limit and forecast of each growing store. Only the logs, which are retained for
 // peers, and the disk can run out of space.
-func (k *keeper) describeStores(m *measurement) ([]region.Space, error) {
+func (k *monitor) describeStores(m *measurement) ([]region.Space, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
 		unsettled = k.node.tracker.View().PeerDelaying(k.lastMeasuredApplied)
@@ -142,7 +142,7 @@ func diskUsage(dir string) (region.Space, error) {
 }
 
 // describeLogs returns the space used by the store name, which consists of the logs for which belongs returns true.
-func (k *keeper) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
+func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
 	limits := k.node.cfg.Topology.Retention
 	s := region.Space{
 		Name: name, Unit: "bytes", Limit: limits.PeerBytes, BlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
@@ -173,7 +173,7 @@ func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin
 }
 
 // forecast sets the growth rate of s, and the time until s reaches its limit.
-func (k *keeper) forecast(s *region.Space, m *measurement) {
+func (k *monitor) forecast(s *region.Space, m *measurement) {
 	growth := k.growth[s.Name]
 	s.GrowthPerSecond, s.RunsOutSeconds = growth.add(time.Now(), s.Size), -1
 	k.growth[s.Name] = growth

@@ -198,7 +198,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 }
 
 // A key is known for as long as was said, then its row goes.
-func TestSpace_IdempotencyKeysAreForgotten(t *testing.T) {
+func TestSpace_IdempotencyKeysArePurged(t *testing.T) {
 	t.Parallel()
 	const ttl = 4 * time.Second
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {

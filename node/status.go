@@ -45,7 +45,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		}
 	}
 	s.Seed = n.seeder.Status()
-	space := n.keeper.space.Load()
+	space := n.monitor.space.Load()
 	s.Space = append(s.Space, space.stores...)
 	for _, p := range view.Peers() {
 		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.heldBytes[p.Region]))

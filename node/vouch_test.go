@@ -53,8 +53,8 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			release := stall(t, w, "ap", "eu")
 			return func() {
 				regiontest.Throughout(t, 11*time.Second, func() string { // us looks for tombstones each 10 s
-					forgotten := w.QueryInt(t, "us", "select count(*) from prefs where removed") == 0
-					if forgotten && stalled(t, w, "ap") { // a region gives a commit up after 30 s
+					purged := w.QueryInt(t, "us", "select count(*) from prefs where removed") == 0
+					if purged && stalled(t, w, "ap") { // a region gives a commit up after 30 s
 						return "us has garbage-collected the removal"
 					}
 					return ""

@@ -67,7 +67,7 @@ func TestChange_DoesNotAskForeverForWhatWasLost(t *testing.T) {
 }
 
 // A region that comes back into the world is not drained.
-func TestChange_ForgetsTheDrainOfARegionThatLeaves(t *testing.T) {
+func TestChange_DiscardsTheDrainOfARegionThatLeaves(t *testing.T) {
 	s := newStage(t)
 	s.do("POST", "/router/drain/ap", "")
 	s.change("us", "eu")

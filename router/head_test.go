@@ -98,7 +98,7 @@ func TestHead_AbsoluteFormOfAHandle(t *testing.T) {
 		if got := s.router.table.seen["us"].String(); got != want {
 			t.Errorf("after %s clients have seen %q of us, want %q", target, got, want)
 		}
-		s.router.table.forget("us")
+		s.router.table.discardVector("us")
 		s.router.table.mu.Unlock()
 	}
 }

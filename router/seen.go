@@ -39,4 +39,4 @@ func (s seenVectors) record(region string, v crdt.Vector) {
 }
 
 // discard drops the vector of a lost region, whose last entries may never reach the other regions.
-func (s seenVectors) forget(region string) { delete(s, region) }
+func (s seenVectors) discard(region string) { delete(s, region) }

@@ -28,7 +28,7 @@ func TestSeen_LateResponseOpensTheDemandAgain(t *testing.T) {
 	if got := s.requiredFor("ap").String(); got != "eu=7,us=2" {
 		t.Fatalf("a third region must cover %q, want eu=7,us=2", got)
 	}
-	s.forget("eu")
+	s.discard("eu")
 	if got := s.requiredFor("us"); got != nil {
 		t.Fatalf("eu is lost, and %v is demanded", got)
 	}
@@ -38,7 +38,7 @@ func TestSeen_LateResponseOpensTheDemandAgain(t *testing.T) {
 func TestMemory_TheSameVectorAgain(t *testing.T) {
 	m := newSharedState()
 	m.recordVector("eu", []byte("eu=5"))
-	m.forget("eu")
+	m.discardVector("eu")
 	m.recordVector("eu", []byte("eu=5"))
 	if got := m.seen.requiredFor("us").String(); got != "eu=5" {
 		t.Errorf("us must cover %q, want eu=5", got)

@@ -32,8 +32,8 @@ func (m *sharedState) recordVector(region string, vector []byte) {
 	}
 }
 
-func (m *sharedState) forget(region string) {
-	m.seen.forget(region)
+func (m *sharedState) discardVector(region string) {
+	m.seen.discard(region)
 	m.lastRecorded = servedVector{}
 }
 

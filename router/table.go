@@ -143,7 +143,7 @@ func (w *regionTable) abortMove(t destination) {
 	defer w.mu.Unlock()
 	t.heldDownUntil = now.Add(w.cfg.HoldDown)
 	for _, name := range w.removedRegions {
-		w.forget(name) // the remaining regions may never receive the last entries of a removed region
+		w.discardVector(name) // the remaining regions may never receive the last entries of a removed region
 	}
 	w.updateCurrent(now)
 }
@@ -180,7 +180,7 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 	}
 	w.beginOutage(i, now)
 	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.reason)
-	w.forget(r.name)
+	w.discardVector(r.name)
 	r.feedUpstream.markUnreachable(true)
 	if v == checkNoResponse {
 		r.upstream.markUnreachable(false)

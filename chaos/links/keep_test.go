@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// TestKeep_LaysAgainWhatToxiproxyForgot: with its latency, and without ending a cut.
-func TestKeep_LaysAgainWhatToxiproxyForgot(t *testing.T) {
+// TestMaintainLinks_RecreatesLostLinks: with its latency, and without ending a cut.
+func TestMaintainLinks_RecreatesLostLinks(t *testing.T) {
 	n, topo := serve(t)
 	ctx, stop := context.WithCancel(t.Context())
 	kept := make(chan error, 1)
@@ -25,9 +25,9 @@ func TestKeep_LaysAgainWhatToxiproxyForgot(t *testing.T) {
 		t.Fatal(err)
 	}
 	cut := inHealth(t, n, links.Refused)
-	forget(t, topo, "us_ap_http")
-	forget(t, topo, "ap_us_nats")
-	forget(t, topo, "eu_ap_http")
+	deleteLink(t, topo, "us_ap_http")
+	deleteLink(t, topo, "ap_us_nats")
+	deleteLink(t, topo, "eu_ap_http")
 	if _, err := toxiproxy.NewClient(topo.Links.API).Populate([]toxiproxy.Proxy{{Name: "eu_ap_http", Listen: "127.0.0.1:0", Upstream: "127.0.0.1:1"}}); err != nil {
 		t.Fatal(err) // as one that ended while it was laying leaves it
 	}
@@ -52,7 +52,7 @@ func TestKeep_LaysAgainWhatToxiproxyForgot(t *testing.T) {
 }
 
 // deleteLink deletes a link as a toxiproxy that restarts does.
-func forget(t *testing.T, topo *topology.Topology, link string) {
+func deleteLink(t *testing.T, topo *topology.Topology, link string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "http://"+topo.Links.API+"/proxies/"+link, nil)
 	if err != nil {

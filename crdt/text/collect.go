@@ -87,7 +87,7 @@ func (d *Document) collectBlock(b *block) {
 			b.collected = false // the placeholder can be dropped once its log inserts a later character
 		case d.isGarbage(n) || d.mergeIntoPrev(n):
 			d.dropRun(n)
-		case !d.forget(n):
+		case !d.clearOrderingData(n):
 			b.collected = false
 		}
 		n = next
@@ -178,7 +178,7 @@ func (d *Document) mergeIntoPrev(n *node) bool {
 
 // clearOrderingData clears n.After and n.Seen if the position of n is final. It reports whether n has nothing left to
 // collect.
-func (d *Document) forget(n *node) bool {
+func (d *Document) clearOrderingData(n *node) bool {
 	if !d.isStable(n) || n.removed() {
 		return false
 	}

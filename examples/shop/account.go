@@ -94,7 +94,7 @@ func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	if err = v.Profile(brief, key, new(string)); err != nil && !errors.Is(err, client.ErrNotFound) {
-		v.Forget() // this region is behind the visitor's session: show older data, with a notice
+		v.Reset() // this region is behind the visitor's session: show older data, with a notice
 		w.Header().Set("Shop-Behind", "true")
 		err = v.Profile(ctx, key, new(string))
 	}

@@ -40,7 +40,7 @@ func (j *checker) checkSessions() {
 		for _, m := range events {
 			if m.start {
 				j.bar.Step()
-				j.forget(s, m.operation)
+				j.resetAfterDiskLoss(s, m.operation)
 				j.checkReadYourWrites(s, m.operation)
 				j.checkMonotonicReads(s, m.operation)
 			} else {
@@ -53,7 +53,7 @@ func (j *checker) checkSessions() {
 // resetAfterDiskLoss drops what session s has observed at o's region if that region has lost its disks since its last
 // response. While cut off, such a region serves the data that it has, possibly in the same epoch. The minimum vector
 // that a client sends must still be honoured.
-func (j *checker) forget(s *session, o *operation) {
+func (j *checker) resetAfterDiskLoss(s *session, o *operation) {
 	last, known := s.logs[o.ServedBy]
 	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
 	if _, lost := j.lost[last.origin]; !known || same || !lost {

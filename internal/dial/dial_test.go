@@ -43,7 +43,7 @@ func TestDialer_TriesEveryAddress(t *testing.T) {
 }
 
 // A name that is taken away is no longer known, unlike one that nobody can be asked about.
-func TestDialer_ForgetsANameThatIsGone(t *testing.T) {
+func TestDialer_EvictsANameThatIsGone(t *testing.T) {
 	t.Parallel()
 	server := nameServer(t, [4]byte{127, 0, 0, 1})
 	port := listen(t, "127.0.0.1:0")

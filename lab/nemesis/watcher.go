@@ -32,9 +32,9 @@ func (w write) String() string {
 
 // certainWrites returns the acknowledged writes whose responses identify their entries, if applied covers those
 // entries. It skips regions for which mayRollBack is true, because they may have reused a sequence number.
-func certainWrites(h *history.History, applied crdt.Vector, forgetful func(region string) bool) (writes []write, err error) {
+func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
-		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || forgetful(r.ServedBy) || slices.ContainsFunc(r.Lines, workload.Line.UsesHandle) {
+		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.Lines, workload.Line.UsesHandle) {
 			continue
 		}
 		lines, err := r.Split()

@@ -14,7 +14,7 @@ import (
 
 // A removed region ends when the others have its log. If it dies before, it has to come back first, however often
 // somebody repeats the command.
-func TestUpForgetsNoRegionThatDiedWhileItWasLeaving(t *testing.T) {
+func TestUpReportsARegionThatDiedWhileItWasLeaving(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
 	up(t, s, s.PartNames())

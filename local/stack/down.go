@@ -102,7 +102,7 @@ func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	if err := s.removeState(); err != nil {
 		return err
 	}
-	return s.forgetTrust()
+	return s.removeTrustKey()
 }
 
 // removeState deletes everything in .pangea except the executables, the results of fault searches and the lock file.

@@ -40,7 +40,7 @@ func EnableTLS(root string) error {
 }
 
 // removeTrustKey removes the "trust" key from topology.yaml if its value is localTrustDir.
-func (s *Stack) forgetTrust() error {
+func (s *Stack) removeTrustKey() error {
 	if s.topo.Trust != localTrustDir {
 		return nil
 	}

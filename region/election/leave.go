@@ -65,9 +65,9 @@ func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !voting {
 		return someGone
 	}
-	forgot := func(name string) bool { return name != v.self && v.reachable(name) && v.Peers[name].Vote == nil }
+	lostVote := func(name string) bool { return name != v.self && v.reachable(name) && v.Peers[name].Vote == nil }
 	a := v.vote.Assignment
-	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !forgot(name) })
+	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !lostVote(name) })
 }
 
 func staysIn(world region.World, name string) bool {

@@ -14,7 +14,7 @@ import (
 func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	if v.DBReplacements != c.dbReplacements {
 		c.dbReplacements = v.DBReplacements
-		c.forget()
+		c.discardVote()
 	}
 	if c.voting && c.cycle > 0 {
 		return true
@@ -27,7 +27,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 		return false
 	}
 	if c.voteLost = cycle == 0 || v.peerSawLaterPromise(vote); c.voteLost {
-		c.forget()
+		c.discardVote()
 		if !c.recoverVote(v, &vote) {
 			return false
 		}
@@ -43,7 +43,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 
 // discardVote stops this region from voting until loadVote succeeds. It also ends all terms of this process, because
 // the database may have lost decisions that were made in them.
-func (c *Election) forget() {
+func (c *Election) discardVote() {
 	c.cycle, c.ballot, c.proposal = 0, region.Ballot{}, nil
 	if !c.voting {
 		return

@@ -66,7 +66,7 @@ func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
 	}
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, t := range due {
-			if cycle.ForgetField(t.Field, t.Meta) {
+			if cycle.CollectFieldTombstone(t.Field, t.Meta) {
 				floor = max(floor, t.Stamp)
 			}
 		}

@@ -29,7 +29,7 @@ type Store interface {
 	FirstRetained(ctx context.Context) (crdt.Vector, error)
 	DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
 	DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
-	Forget(ctx context.Context, age time.Duration, limit int64) (int64, error)
+	PurgeIdempotencyKeys(ctx context.Context, age time.Duration, limit int64) (int64, error)
 	PurgeConflicts(ctx context.Context, keep, limit int64) (int64, error)
 }
 

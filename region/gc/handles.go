@@ -51,7 +51,7 @@ func (j *handleJob) drop(ctx context.Context, due []store.LifecyclePart) error {
 	}
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, p := range due {
-			cycle.ForgetName(p.Key, p.Meta)
+			cycle.CollectReleasedHandle(p.Key, p.Meta)
 		}
 		return 0, len(due)
 	})

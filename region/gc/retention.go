@@ -25,7 +25,7 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	c.scheduler.run(ctx, []Job{
 		{Name: "logs", Every: r.Every, Step: (&logJob{Collector: c, retention: r}).step},
 		{Name: "idempotency_keys", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.Forget(ctx, r.Idempotency, retentionRows))
+			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.Idempotency, retentionRows))
 		}},
 		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
 			return retentionProgress(c.Store.PurgeConflicts(ctx, r.Conflicts, retentionRows))

@@ -93,11 +93,11 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Lifecyc
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	rows := state.NewRows()
 	for _, ref := range refs {
-		rows.WantForget(ref)
+		rows.AddCollectionReads(ref)
 	}
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
-			floor = max(floor, cycle.Forget(ref, horizon))
+			floor = max(floor, cycle.CollectTombstones(ref, horizon))
 			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
 				if ref.Class == region.Prefs && len(lifecycle.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {

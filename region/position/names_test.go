@@ -56,7 +56,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		return func(r *region.Report) { r.Echoes[name] = region.Echo{ReceivedAt: r.SentAt.Add(-ago)} }
 	}
 	neverHeard := func(r *region.Report) { delete(r.Echoes, "ap") }
-	forget := func(names ...string) func(*position.Tracker) {
+	deregister := func(names ...string) func(*position.Tracker) {
 		return func(t *position.Tracker) {
 			for _, name := range names {
 				t.SetRegistered(name, false)
@@ -70,20 +70,20 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		eu     func(*region.Report) // nil: silent
 		want   error
 	}{
-		"registered":                              {[]string{"eu", "ap"}, lost, forget(), hears("ap", time.Hour), errWaiting},
-		"de-registered":                           {[]string{"eu", "ap"}, lost, forget("ap"), hears("ap", time.Hour), nil},
-		"de-registered, and eu hears it":          {[]string{"eu", "ap"}, lost, forget("ap"), hears("ap", time.Second), errWaiting},
-		"de-registered, and eu is silent":         {[]string{"eu", "ap"}, lost, forget("ap"), nil, errWaiting},
-		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, forget("ap", "eu"), nil, errWaiting},
-		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, forget("ap", "af"), hears("ap", time.Hour), nil},
-		"removed, and eu is silent":               {[]string{"eu"}, lost, forget(), nil, errWaiting},
-		"removed, and eu is de-registered":        {[]string{"eu"}, lost, forget("eu"), nil, errWaiting},
-		"removed":                                 {[]string{"eu"}, lost, forget(), neverHeard, nil},
-		"removed, and eu has the old file still":  {[]string{"eu"}, lost, forget(), hears("ap", time.Hour), errWaiting},
-		"removed, and eu has another file":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.WorldDigest = "another" }, errWaiting},
-		"removed, and eu has just started":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.Ready = false }, errWaiting},
-		"removed, as are all others":              {nil, lost, forget(), nil, nil},
-		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, forget(), neverHeard, errWaiting},
+		"registered":                              {[]string{"eu", "ap"}, lost, deregister(), hears("ap", time.Hour), errWaiting},
+		"de-registered":                           {[]string{"eu", "ap"}, lost, deregister("ap"), hears("ap", time.Hour), nil},
+		"de-registered, and eu hears it":          {[]string{"eu", "ap"}, lost, deregister("ap"), hears("ap", time.Second), errWaiting},
+		"de-registered, and eu is silent":         {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
+		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, deregister("ap", "eu"), nil, errWaiting},
+		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), hears("ap", time.Hour), nil},
+		"removed, and eu is silent":               {[]string{"eu"}, lost, deregister(), nil, errWaiting},
+		"removed, and eu is de-registered":        {[]string{"eu"}, lost, deregister("eu"), nil, errWaiting},
+		"removed":                                 {[]string{"eu"}, lost, deregister(), neverHeard, nil},
+		"removed, and eu has the old file still":  {[]string{"eu"}, lost, deregister(), hears("ap", time.Hour), errWaiting},
+		"removed, and eu has another file":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverHeard(r); r.WorldDigest = "another" }, errWaiting},
+		"removed, and eu has just started":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverHeard(r); r.Ready = false }, errWaiting},
+		"removed, as are all others":              {nil, lost, deregister(), nil, nil},
+		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverHeard, errWaiting},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -120,7 +120,7 @@ func TestLeft_OfWhatIsUnderWay(t *testing.T) {
 }
 
 // How fast a snapshot is joined says nothing of how fast a log is applied.
-func TestLeft_ForgetsASnapshot(t *testing.T) {
+func TestLeft_IgnoresASnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &catchUp{tracker: track("us", 0, "eu"), head: 1_000_000, writing: 300, merging: 300}
 		c.run(2 * time.Second)

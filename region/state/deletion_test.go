@@ -18,7 +18,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 	} {
 		for seen, want := range map[bool]int{true: 0, false: 1} {
 			w := newLifecycleWorld(t, 0)
-			ap, eu := w.keepers[0], w.keepers[1]
+			ap, eu := w.regions[0], w.regions[1]
 			write.Key = "k"
 			if w.do(ap, write); seen {
 				w.catchUp(eu)
@@ -40,7 +40,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 // Otherwise an extension that is on its way would bring the tag back.
 func TestEnded_IsDeletedByARemoval(t *testing.T) {
 	w := newLifecycleWorld(t, 0)
-	ap := w.keepers[0]
+	ap := w.regions[0]
 	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
 	w.now = w.now.Add(time.Second)
 	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.Comparable()) > 0 {
@@ -56,7 +56,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 		want    error
 	}{{10, false, region.ErrNotFound}, {10, true, nil}, {1200, true, region.ErrUnavailable}} {
 		w := newLifecycleWorld(t, 0)
-		ap := w.keepers[0]
+		ap := w.regions[0]
 		var writes []region.Write
 		for i := range c.deleted {
 			writes = append(writes, region.Write{Op: region.AddTag, Key: "k", Member: fmt.Sprint(i)})

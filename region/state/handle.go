@@ -33,14 +33,14 @@ func (handleRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vec
 	// An event that causally follows a release but has a lower stamp shows that the owner has collected the release's
 	// tombstone. Collect it here too, or it would win against the newer event.
 	if was := cell.New; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
-		c.ForgetName(ev.Key, was.Meta)
+		c.CollectReleasedHandle(ev.Key, was.Meta)
 	}
 	c.putRegister(&Lifecycle{}, cell, ev, at, deps)
 	return true
 }
 
 // CollectReleasedHandle drops the tombstone of a released handle, unless the handle was written after release.
-func (c *Cycle) ForgetName(name string, release crdt.Meta) {
+func (c *Cycle) CollectReleasedHandle(name string, release crdt.Meta) {
 	if cell := c.Rows.Handle[name]; cell.New.Meta == release {
 		c.RecordRemoval(region.Handle, cell.New)
 		cell.New = crdt.Register{}

@@ -34,7 +34,7 @@ func newHistory(mode state.ClockMode) *history {
 func (h *history) actions() map[string]func(*rapid.T) {
 	return map[string]func(*rapid.T){
 		"write": h.write, "deliver": h.deliver, "catch up": h.catchUp, "meet": h.meet,
-		"sweep": h.sweep, "empty": h.forget,
+		"sweep": h.sweep, "empty": h.emptyObject,
 		"join": h.join, "copy": h.copy, "restore": h.restore, "laws": h.laws,
 	}
 }
@@ -78,7 +78,7 @@ func (h *history) sweep(t *rapid.T) {
 
 // emptyObject removes an object's fields where all is known everywhere, and collects the
 // tombstones in one region alone.
-func (h *history) forget(t *rapid.T) {
+func (h *history) emptyObject(t *rapid.T) {
 	if h.mode == state.WallClock {
 		return
 	}

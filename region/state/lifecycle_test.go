@@ -28,15 +28,15 @@ func TestLifecycles_ConvergeAndLeaveNothing(t *testing.T) {
 	}
 	for _, seed := range seeds {
 		w := newLifecycleWorld(t, seed)
-		for _, k := range w.keepers {
+		for _, k := range w.regions {
 			if seed%4 == 0 { // the regions learn one after the other that all are upgraded
 				k.format = format.Stock
 			}
 		}
-		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.sweep, w.join, w.backUp, w.restore}
+		steps := []func(*memRegion){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.collectStable, w.collectStable, w.sweep, w.join, w.backUp, w.restore}
 		for range 120 {
 			w.now = w.now.Add(time.Duration(w.IntN(3)) * time.Second / 2)
-			k := w.keepers[w.IntN(3)]
+			k := w.regions[w.IntN(3)]
 			if w.IntN(20) == 0 {
 				k.format = format.Newest
 			}
@@ -54,7 +54,7 @@ func histories(usual uint64) uint64 {
 }
 
 // memRegion is a region whose rows are in memory.
-type keeper struct {
+type memRegion struct {
 	origin     crdt.Origin
 	rows       memrows.Rows
 	applied    crdt.Vector
@@ -64,7 +64,7 @@ type keeper struct {
 	skew       time.Duration
 	syncTarget crdt.Vector // what an unsynced region has to apply
 	claim      struct{ applied, heads crdt.Vector }
-	backup     *keeper
+	backup     *memRegion
 	format     format.Version // that it takes all regions to read
 	stable     crdt.Vector
 }
@@ -73,13 +73,13 @@ type lifecycleWorld struct {
 	*rand.Rand
 	t       *testing.T
 	now     time.Time
-	keepers []*keeper
+	regions []*memRegion
 	logs    map[crdt.Origin][]*region.Entry
 	shown   map[string][]string // by vector
 	class   region.Class
-	story   []func() string // formatted only for a failure
-	applied func(*keeper)   // checks a region after each entry of a catch-up
-	reclaim func(*keeper, ...region.Write)
+	story   []func() string  // formatted only for a failure
+	applied func(*memRegion) // checks a region after each entry of a catch-up
+	reclaim func(*memRegion, ...region.Write)
 }
 
 func newLifecycleWorld(t *testing.T, seed uint64) *lifecycleWorld {
@@ -88,7 +88,7 @@ func newLifecycleWorld(t *testing.T, seed uint64) *lifecycleWorld {
 	w.reclaim, w.applied = w.do, w.check
 	w.tell("seed %d, %s", seed, w.class)
 	for _, name := range []string{"ap", "eu", "us"} {
-		w.keepers = append(w.keepers, &keeper{
+		w.regions = append(w.regions, &memRegion{
 			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.LedgerKey]int64{},
 			format: format.Newest, skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
 		})
@@ -115,13 +115,13 @@ func (w *lifecycleWorld) fail(format string, args ...any) {
 }
 
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
-func (k *keeper) newRows() *state.Rows {
+func (k *memRegion) newRows() *state.Rows {
 	rows := state.NewRows()
 	rows.Context = state.TxContext{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxDropped: 2}
 	return rows
 }
 
-func (k *keeper) commit(rows *state.Rows, account *state.LedgerDelta) {
+func (k *memRegion) commit(rows *state.Rows, account *state.LedgerDelta) {
 	for _, c := range memrows.Changes(rows) {
 		k.rows.Apply(c)
 	}
@@ -131,7 +131,7 @@ func (k *keeper) commit(rows *state.Rows, account *state.LedgerDelta) {
 	}
 }
 
-func (w *lifecycleWorld) draw(k *keeper) region.Write {
+func (w *lifecycleWorld) draw(k *memRegion) region.Write {
 	write := region.Write{Key: "k", Value: fmt.Sprint(len(w.story)), Member: fmt.Sprint(w.IntN(2)), By: int64(w.IntN(5) - 1), MustExist: w.IntN(8) == 0}
 	write.Fields = []region.Field{{Name: write.Member, Value: write.Value}, {Name: "x", Null: w.IntN(2) == 0}}[:1+w.IntN(2)]
 	write.Op = map[region.Class]region.Op{
@@ -153,7 +153,7 @@ func (w *lifecycleWorld) draw(k *keeper) region.Write {
 	return write
 }
 
-func (w *lifecycleWorld) write(k *keeper) {
+func (w *lifecycleWorld) write(k *memRegion) {
 	if k.syncTarget != nil && k.applied.Covers(k.syncTarget) {
 		k.syncTarget, k.origin.Epoch = nil, k.origin.Epoch+1
 	}
@@ -163,7 +163,7 @@ func (w *lifecycleWorld) write(k *keeper) {
 }
 
 // do commits a group as the writer does.
-func (w *lifecycleWorld) do(k *keeper, writes ...region.Write) {
+func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	rows := k.newRows()
 	for i := range writes {
 		rows.Want(&writes[i])
@@ -205,7 +205,7 @@ func (w *lifecycleWorld) heads() crdt.Vector {
 }
 
 // receive applies one entry, if there is one whose dependencies are applied.
-func (w *lifecycleWorld) receive(k *keeper) {
+func (w *lifecycleWorld) receive(k *memRegion) {
 	logs := w.heads().Origins()
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
@@ -222,7 +222,7 @@ func (w *lifecycleWorld) receive(k *keeper) {
 	}
 }
 
-func (w *lifecycleWorld) catchUp(k *keeper) {
+func (w *lifecycleWorld) catchUp(k *memRegion) {
 	for !k.applied.Covers(w.heads()) {
 		w.receive(k)
 		w.applied(k)
@@ -230,10 +230,10 @@ func (w *lifecycleWorld) catchUp(k *keeper) {
 }
 
 // collectStable collects what is stable, as package position finds that out: all had applied it, and what they had written by then is here.
-func (w *lifecycleWorld) forget(k *keeper) {
+func (w *lifecycleWorld) collectStable(k *memRegion) {
 	if k.claim.applied == nil {
 		k.claim.applied, k.claim.heads = w.heads(), w.heads()
-		for _, other := range w.keepers {
+		for _, other := range w.regions {
 			for log, seq := range k.claim.applied {
 				k.claim.applied[log] = min(seq, other.applied[log])
 			}
@@ -245,14 +245,14 @@ func (w *lifecycleWorld) forget(k *keeper) {
 		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
 			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
 		}
-		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
+		k.collectTombstones(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
 	}
 }
 
-func (k *keeper) forget(ref region.Ref, h state.Horizon) {
+func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
 	rows := state.NewRows()
-	rows.WantForget(ref)
+	rows.AddCollectionReads(ref)
 	for id := range k.rows {
 		if id.Name != "" {
 			rows.WantMember(id.Class, state.Member{Key: id.Key, Name: id.Name})
@@ -262,9 +262,9 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	}
 	k.rows.Fill(rows)
 	c := state.NewCycle(k.origin.Region, rows)
-	k.floor = max(k.floor, c.Forget(ref, h))
+	k.floor = max(k.floor, c.CollectTombstones(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.ForgetField(x, cell.New.Meta) {
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.CollectFieldTombstone(x, cell.New.Meta) {
 		k.floor = max(k.floor, cell.Old.Stamp)
 	}
 	for _, doc := range rows.Text {
@@ -274,7 +274,7 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 }
 
 // sweep drops all hidden rows of the record.
-func (w *lifecycleWorld) sweep(k *keeper) {
+func (w *lifecycleWorld) sweep(k *memRegion) {
 	ref := region.Ref{Class: w.class, Key: "k"}
 	if len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 {
 		return
@@ -289,12 +289,12 @@ func (w *lifecycleWorld) sweep(k *keeper) {
 	k.commit(rows, &c.Ledger)
 }
 
-func (k *keeper) side() state.JoinInput {
+func (k *memRegion) side() state.JoinInput {
 	return state.JoinInput{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
 }
 
-func (w *lifecycleWorld) join(k *keeper) {
-	donor := w.keepers[w.IntN(3)]
+func (w *lifecycleWorld) join(k *memRegion) {
+	donor := w.regions[w.IntN(3)]
 	w.tell("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
 	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
 		k.commit(rows, account)
@@ -307,26 +307,26 @@ func (w *lifecycleWorld) join(k *keeper) {
 	k.floor, k.open = max(k.floor, donor.floor), k.rows.Live()
 }
 
-func (w *lifecycleWorld) backUp(k *keeper) {
+func (w *lifecycleWorld) backUp(k *memRegion) {
 	if k.backup == nil {
-		k.backup = &keeper{rows: maps.Clone(k.rows), applied: k.applied.Clone(), floor: k.floor, deletes: k.deletes, open: maps.Clone(k.open)}
+		k.backup = &memRegion{rows: maps.Clone(k.rows), applied: k.applied.Clone(), floor: k.floor, deletes: k.deletes, open: maps.Clone(k.open)}
 	}
 }
 
 // restore puts a backup in place, unless a region that was restored has not caught up. Others have what the backup lacks.
-func (w *lifecycleWorld) restore(k *keeper) {
-	if k.backup == nil || slices.ContainsFunc(w.keepers, func(k *keeper) bool { return k.syncTarget != nil }) {
+func (w *lifecycleWorld) restore(k *memRegion) {
+	if k.backup == nil || slices.ContainsFunc(w.regions, func(k *memRegion) bool { return k.syncTarget != nil }) {
 		return
 	}
 	b := k.backup
 	b.format = k.format
 	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnsynced)}, k.skew
-	b.syncTarget = w.keepers[(slices.Index(w.keepers, k)+1+w.IntN(2))%3].applied.Clone()
+	b.syncTarget = w.regions[(slices.Index(w.regions, k)+1+w.IntN(2))%3].applied.Clone()
 	*k = *b
 	w.tell("%s is restored to %s", k.origin, k.applied)
 }
 
-func (w *lifecycleWorld) check(k *keeper) {
+func (w *lifecycleWorld) check(k *memRegion) {
 	at, is := k.applied.Canonical(), k.rows.Comparable()
 	if was, known := w.shown[at]; known && !slices.Equal(was, is) {
 		w.fail("at %s a region had\n%q, and %s has\n%q\n%+v", at, was, k.origin, is, k.rows.Sorted())
@@ -344,23 +344,23 @@ func (w *lifecycleWorld) check(k *keeper) {
 func (w *lifecycleWorld) deleteAll() {
 	w.now = w.now.Add(time.Minute)
 	for round := range 7 {
-		for _, k := range w.keepers {
+		for _, k := range w.regions {
 			if w.catchUp(k); round > 1 {
 				k.syncTarget = nil
 				w.sweep(k)
-				w.forget(k)
+				w.collectStable(k)
 			}
 		}
-		if lifecycle := w.keepers[0].rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); round == 1 && lifecycle.Expires() != "" {
-			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: w.heads()})
+		if lifecycle := w.regions[0].rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); round == 1 && lifecycle.Expires() != "" {
+			w.do(w.regions[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: w.heads()})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 		if round == 0 {
-			w.do(w.keepers[0], region.Write{Op: region.DeleteRecord, RecordClass: w.class, Key: "k"})
+			w.do(w.regions[0], region.Write{Op: region.DeleteRecord, RecordClass: w.class, Key: "k"})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 	}
-	for _, k := range w.keepers {
+	for _, k := range w.regions {
 		if len(k.rows) > 0 {
 			w.fail("%s is left with %+v", k.origin, k.rows)
 		}

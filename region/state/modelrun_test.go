@@ -44,17 +44,17 @@ func TestExpiry_TheModelFindsTheRulesOfFormat6(t *testing.T) {
 type modelRun struct {
 	*lifecycleWorld
 	writes     []*modelWrite
-	away       *keeper // it exchanges nothing with the others
+	away       *memRegion // it exchanges nothing with the others
 	difference string
 }
 
 func newModelRun(t *testing.T, seed uint64, format format.Version) *modelRun {
 	h := &modelRun{lifecycleWorld: newLifecycleWorld(t, seed)}
-	for _, k := range h.keepers {
+	for _, k := range h.regions {
 		k.skew, k.format = 0, format
 	}
-	h.applied = func(*keeper) {}
-	h.reclaim = func(k *keeper, writes ...region.Write) {
+	h.applied = func(*memRegion) {}
+	h.reclaim = func(k *memRegion, writes ...region.Write) {
 		if record := evaluate(h.appliedIn(k.applied)); len(record.parts) > 0 {
 			h.difference = fmt.Sprintf("%s removes the expiry of a record that has %v", k.origin, record.parts)
 		}
@@ -69,12 +69,12 @@ func (h *modelRun) appliedIn(v crdt.Vector) []*modelWrite {
 
 // play returns the first difference between a region and the model, or "".
 func (h *modelRun) play() string {
-	steps := []func(*keeper){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.forget, h.forget, h.sweep, h.join, h.partition}
+	steps := []func(*memRegion){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.collectStable, h.collectStable, h.sweep, h.join, h.partition}
 	for i := range 48 {
 		h.now = h.now.Add(time.Duration(1+h.IntN(2)*h.IntN(600)) * time.Millisecond)
-		k, step := h.keepers[h.IntN(3)], h.IntN(len(steps))
+		k, step := h.regions[h.IntN(3)], h.IntN(len(steps))
 		if i >= 45 {
-			k, step, h.away = h.keepers[i-45], 7, nil
+			k, step, h.away = h.regions[i-45], 7, nil
 		}
 		if k == h.away {
 			step = min(step, 3)
@@ -91,9 +91,9 @@ func (h *modelRun) play() string {
 	return ""
 }
 
-func (h *modelRun) partition(k *keeper) { h.away = []*keeper{k, nil, nil}[h.IntN(3)] }
+func (h *modelRun) partition(k *memRegion) { h.away = []*memRegion{k, nil, nil}[h.IntN(3)] }
 
-func (h *modelRun) compare(k *keeper) {
+func (h *modelRun) compare(k *memRegion) {
 	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
 	if got, want := shownOf(item, h.now), evaluate(h.appliedIn(k.applied)).shown(h.now); got != want {
 		h.difference = fmt.Sprintf("%s shows %s, and the model %s", k.origin, got, want)
@@ -101,7 +101,7 @@ func (h *modelRun) compare(k *keeper) {
 }
 
 // write commits one write, or a group of two.
-func (h *modelRun) write(k *keeper) {
+func (h *modelRun) write(k *memRegion) {
 	if first := h.drawWrite(k, 0); h.IntN(5) > 0 {
 		h.commit(k, first)
 	} else {
@@ -110,7 +110,7 @@ func (h *modelRun) write(k *keeper) {
 }
 
 // commit makes writes in a region and in the model. Those that make no entry must change nothing in the model either.
-func (h *modelRun) commit(k *keeper, writes ...region.Write) {
+func (h *modelRun) commit(k *memRegion, writes ...region.Write) {
 	at, applied := region.Position{Origin: k.origin, Seq: k.applied[k.origin] + 1}, h.appliedIn(k.applied)
 	before := len(applied)
 	for _, w := range writes {
@@ -126,7 +126,7 @@ func (h *modelRun) commit(k *keeper, writes ...region.Write) {
 	}
 }
 
-func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
+func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	record := evaluate(h.appliedIn(k.applied))
 	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), Text: region.TextArgs{At: region.EndOfText}, MustExist: h.IntN(8) == 0}
 	removes := h.IntN(4) == 0

@@ -52,7 +52,7 @@ func TestExpiry_Properties(t *testing.T) {
 			for step := range strings.SplitSeq(c.story, ", ") {
 				h.step(start, strings.Fields(step))
 			}
-			for _, k := range h.keepers {
+			for _, k := range h.regions {
 				if h.compare(k); h.difference != "" || h.summary(k, start) != c.want {
 					t.Errorf("property %s, %s: %s shows %q, want %q. %s", name, class, k.origin, h.summary(k, start), c.want, h.difference)
 				}
@@ -67,7 +67,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 		return start.Add(d)
 	}
 	if words[0] == "heal" {
-		for _, k := range h.keepers {
+		for _, k := range h.regions {
 			h.catchUp(k)
 		}
 		return
@@ -80,8 +80,8 @@ func (h *modelRun) step(start time.Time, words []string) {
 	case name == "read":
 		return
 	case name == "collect":
-		for _, k := range slices.Repeat(h.keepers, 10) {
-			h.forget(k)
+		for _, k := range slices.Repeat(h.regions, 10) {
+			h.collectStable(k)
 		}
 		return
 	case name == "delete":
@@ -94,11 +94,11 @@ func (h *modelRun) step(start time.Time, words []string) {
 	if expires {
 		w.Expires = region.ExpiryAt(after(expiry))
 	}
-	h.commit(h.keepers[strings.Index("ap eu us", words[1])/3], w)
+	h.commit(h.regions[strings.Index("ap eu us", words[1])/3], w)
 }
 
 // summary is the characters that a region shows, and the expiry.
-func (h *modelRun) summary(k *keeper, start time.Time) (shown string) {
+func (h *modelRun) summary(k *memRegion, start time.Time) (shown string) {
 	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
 	if item.Expires.Passed(h.now) {
 		return ""

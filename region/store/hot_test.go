@@ -190,7 +190,7 @@ func TestSession_AJoinLeavesNothingToReaders(t *testing.T) {
 }
 
 // What readers saw while a join ran is not what it left.
-func TestSession_WhatWasReadDuringAJoinIsForgotten(t *testing.T) {
+func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	remembered(t, dsn, s, session, "1")

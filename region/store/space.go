@@ -127,7 +127,7 @@ func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
 }
 
 // PurgeIdempotencyKeys deletes at most limit idempotency keys older than age.
-func (s *Store) Forget(ctx context.Context, age time.Duration, limit int64) (int64, error) {
+func (s *Store) PurgeIdempotencyKeys(ctx context.Context, age time.Duration, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `delete from idempotency where ctid = any(array(
 		select ctid from idempotency where at < clock_timestamp() - $1::interval order by at limit $2))`, age, limit)
 	return tag.RowsAffected(), wrapUnavailable("purge old idempotency keys", err)

@@ -60,13 +60,13 @@ func TestSizes_GrowWithWhatIsWritten(t *testing.T) {
 }
 
 // A key is purged when it is old enough, not before.
-func TestForget_ByAge(t *testing.T) {
+func TestPurgeIdempotencyKeys_ByAge(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 0)
 	exec(t, dsn, `insert into idempotency (key, hash, outcome, value, vector, position, seq, at)
 		select n::text, '', 1, '', '', '', 1, now() - make_interval(hours => n) from generate_series(1, 30) n`)
 	for _, want := range []int64{4, 3, 0} { // 24 to 30
-		if n, err := s.Forget(t.Context(), 24*time.Hour, 4); err != nil || n != want {
+		if n, err := s.PurgeIdempotencyKeys(t.Context(), 24*time.Hour, 4); err != nil || n != want {
 			t.Errorf("purged %d, %v; want %d", n, err, want)
 		}
 	}

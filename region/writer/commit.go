@@ -76,7 +76,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	for log, p := range positions {
 		stored[log], ordinals[log], sums[log] = p.Stored, p.Ordinal, p.Checksum
 	}
-	waiting := w.forget()
+	waiting := w.pruneWaiting()
 	rests := w.rests(waiting, stored)
 	if rests[head.Origin] > head.Seq {
 		w.noteEvent(recovery.RollbackHinted, w.session)

@@ -136,7 +136,7 @@ func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time
 }
 
 // pruneWaiting drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
-func (w *Writer) forget() map[crdt.Origin]position.Waiting {
+func (w *Writer) pruneWaiting() map[crdt.Origin]position.Waiting {
 	waiting := map[crdt.Origin]position.Waiting{}
 	for origin, log := range w.waiting {
 		for len(log.entries) > 0 && log.entries[0].Seq <= w.applied[origin] {

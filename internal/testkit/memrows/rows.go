@@ -110,9 +110,9 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 // omitted, except that a removed field still shows that its prefs exist.
 func (r Rows) Comparable() (shown []string) {
 	rows := r.Sorted()
-	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
+	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
 	for _, row := range rows {
-		if forgets && IsRelease(row) {
+		if purgesReleases && IsRelease(row) {
 			continue
 		}
 		if object := "prefs " + row.Key; row.Class == region.Prefs && row.Part == "" && !slices.Contains(shown, object) {

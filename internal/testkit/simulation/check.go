@@ -21,7 +21,7 @@ import (
 // and claims.
 func (w *World) checkAvailability() error {
 	w.record.running.Wait()
-	w.withLock(w.forget)
+	w.withLock(w.trimClientVectors)
 	for i, name := range w.regions() {
 		for _, who := range slices.Sorted(maps.Keys(w.clients)) {
 			if len(w.clients[who].seen) == 0 {

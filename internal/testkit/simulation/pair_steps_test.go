@@ -161,7 +161,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	tags, errTags := p.store.ListMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
 	w.tell("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
-		rows.WantForget(part.Ref)
+		rows.AddCollectionReads(part.Ref)
 	}
 	rows.WantSweep(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
@@ -169,7 +169,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	c := &store.Commit{Rows: rows, Account: &cycle.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
+			c.Floor = max(c.Floor, cycle.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
 	cycle.Sweep()

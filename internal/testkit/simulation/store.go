@@ -231,8 +231,8 @@ func (d *simStore) edit(change func(*tables)) error {
 	return nil
 }
 
-// Forget implements gc.Store.
-func (d *simStore) Forget(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
+// PurgeIdempotencyKeys implements gc.Store.
+func (d *simStore) PurgeIdempotencyKeys(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
 	if t, err := d.readLatest(); err != nil || len(t.keyStoredAt) == 0 {
 		return 0, err
 	}

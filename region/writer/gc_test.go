@@ -11,7 +11,7 @@ import (
 
 // A region starts with removed fields, long texts and prefixes to pin, as after a peer was away for a day. Postgres has no
 // statistics of the tables. All of it is done, and meanwhile no write waits for it.
-func TestHousekeeping_HoldsUpNobody(t *testing.T) {
+func TestGarbageCollection_DelaysNoClient(t *testing.T) {
 	const fields, pieces, prefixes = 60_000, 60_000, 2000
 	r := &rig{dsn: newDatabase(t), editable: time.Second}
 	open := func() (stop func()) {
