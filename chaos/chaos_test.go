@@ -205,19 +205,19 @@ func TestWorld_StartOfARegionStartsItsPostgres(t *testing.T) {
 }
 
 // signalWriter closes ready at the first word of progress.
-type told struct {
+type signalWriter struct {
 	strings.Builder
 	ready chan struct{}
 	once  sync.Once
 }
 
-func (w *told) Write(p []byte) (int, error) {
+func (w *signalWriter) Write(p []byte) (int, error) {
 	defer w.once.Do(func() { close(w.ready) })
 	return w.Builder.Write(p)
 }
 
-func TestWorld_StartTellsWhatItWaitsFor(t *testing.T) {
-	w, progress := world(t), &told{ready: make(chan struct{})}
+func TestWorld_StartReportsWhatItWaitsFor(t *testing.T) {
+	w, progress := world(t), &signalWriter{ready: make(chan struct{})}
 	w.Progress = progress
 	w.Processes.(*parts).ready = progress.ready
 	fault, err := w.Kill(words("eu"))

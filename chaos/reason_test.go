@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func TestReason_TellsHowFarASnapshotIs(t *testing.T) {
+func TestReason_ReportsSnapshotProgress(t *testing.T) {
 	seed := func(s region.SeedStatus) *region.SeedStatus { return &s }
 	const joins = "it joins the snapshot of us"
 	for want, status := range map[string]region.Status{

@@ -42,7 +42,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		if ctx.Err() != nil {
 			return response, false, nil
 		}
-		last, told := i == len(t.endpoints)-1, (*Problem)(nil)
+		last, problem := i == len(t.endpoints)-1, (*Problem)(nil)
 		response, outcome, err := t.attempt(ctx, e, last)
 		if i == 0 || response.RetryAfter < t.retryAfter {
 			t.retryAfter = response.RetryAfter
@@ -60,9 +60,9 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			return response, true, &unknownOutcomeError{err}
 		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == outcomeFinal && !t.resolvesOutcome(err):
 			return response, true, &unknownOutcomeError{err}
-		case errors.As(err, &told) && errors.Is(err, ErrPinned):
-			t.client.pins.learn(told, t.keys...)
-			if last && !t.redirectToHome(e, told.Home) {
+		case errors.As(err, &problem) && errors.Is(err, ErrPinned):
+			t.client.pins.learn(problem, t.keys...)
+			if last && !t.redirectToHome(e, problem.Home) {
 				return response, true, err
 			}
 		case errors.Is(err, ErrOlderBuild):

@@ -62,11 +62,11 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 	if err != nil {
 		return Matched{}, err
 	}
-	var told Erasure
-	if err := json.Unmarshal(response.Value, &told); err != nil || told.Matched == nil {
+	var preview Erasure
+	if err := json.Unmarshal(response.Value, &preview); err != nil || preview.Matched == nil {
 		return Matched{}, fmt.Errorf("client: the response is not a preview: %.200q", response.Value)
 	}
-	return *told.Matched, nil
+	return *preview.Matched, nil
 }
 
 // Erase orders all regions to erase a subject, and returns the id of the erasure. It needs the role operator. It
@@ -159,13 +159,13 @@ func parseErasure(response request.Response, err error) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err
 	}
-	var told struct {
+	var parsed struct {
 		Erasure
 		Status string `json:"status"`
 	}
-	if err := json.Unmarshal(response.Value, &told); err != nil || told.ID == "" {
+	if err := json.Unmarshal(response.Value, &parsed); err != nil || parsed.ID == "" {
 		return Erasure{}, fmt.Errorf("client: the response is not about an erasure: %.200q", response.Value)
 	}
-	told.Done = told.Status == "done"
-	return told.Erasure, nil
+	parsed.Done = parsed.Status == "done"
+	return parsed.Erasure, nil
 }

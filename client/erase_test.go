@@ -122,16 +122,16 @@ func TestErasure_IsAskedOfTheNextAddress(t *testing.T) {
 	}
 }
 
-func TestAwaitErasure_TellsEachChangeAndOutlastsSilence(t *testing.T) {
+func TestAwaitErasure_ReportsEachChangeAndOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	const waiting = `{"id":"a","status":"waiting","stage":"aging","waits_for":["eu"],"detail":"Logs."}`
 	cfg := client.Config{Timeout: 400 * time.Millisecond} // shorter than the pause after a 503
-	var told []string
+	var reported []string
 	err := clientOf(t, cfg, inTurn(t, waiting, waiting, 503, `{"id":"a","status":"done"}`)).AwaitErasure(t.Context(), "a", func(e client.Erasure) {
-		told = append(told, e.Detail)
+		reported = append(reported, e.Detail)
 	})
-	if want := []string{"Logs.", "No region says how far the erasure has come.", ""}; err != nil || !slices.Equal(told, want) {
-		t.Errorf("got %q, %v, want %q", told, err, want)
+	if want := []string{"Logs.", "No region says how far the erasure has come.", ""}; err != nil || !slices.Equal(reported, want) {
+		t.Errorf("got %q, %v, want %q", reported, err, want)
 	}
 	if err := clientOf(t, cfg, inTurn(t, 403)).AwaitErasure(t.Context(), "a", nil); !errors.Is(err, client.ErrForbidden) {
 		t.Errorf("without the role: %v", err)

@@ -16,18 +16,18 @@ type pinCache struct {
 
 // learn records the pinned prefix and the home region that problem names. It drops cached longer prefixes of the
 // request's keys, which the response shows to be stale.
-func (p *pinCache) learn(told *Problem, keys ...string) {
+func (p *pinCache) learn(problem *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.homes == nil {
 		p.homes = map[string]string{}
 	}
 	for _, key := range keys {
-		for n := len(key); n > len(told.Prefix) && strings.HasPrefix(key, told.Prefix); n-- {
+		for n := len(key); n > len(problem.Prefix) && strings.HasPrefix(key, problem.Prefix); n-- {
 			delete(p.homes, key[:n])
 		}
 	}
-	p.homes[told.Prefix] = told.Home
+	p.homes[problem.Prefix] = problem.Home
 }
 
 // home returns the home region of the first of keys that is known to be pinned, by longest prefix match, or "" if there

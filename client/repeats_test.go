@@ -34,7 +34,7 @@ func script(t *testing.T, format string, responses ...string) (url string, asked
 }
 
 // What a caller learns about a batch with a claim, after responses that a healthy world does not give.
-func TestAtomic_TellsNoMoreThanItKnows(t *testing.T) {
+func TestAtomic_ReportsNoMoreThanItKnows(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first, second []string

@@ -90,7 +90,7 @@ func (w *watchState) run(ctx context.Context) error {
 // follow yields the changes from f until the connection ends, and then closes f.
 func (w *watchState) follow(f *feedConn) error {
 	defer f.close()
-	if w.lastEventID != "" && f.servesPinnedKeys && !w.tell(Change{Start: true, Version: w.lastEventID}, f.vector) {
+	if w.lastEventID != "" && f.servesPinnedKeys && !w.emit(Change{Start: true, Version: w.lastEventID}, f.vector) {
 		return errStopped
 	}
 	for e, err := range request.Events(f) {
@@ -103,7 +103,7 @@ func (w *watchState) follow(f *feedConn) error {
 				return fmt.Errorf("read an event of %s: %w", f.endpoint.address, err)
 			}
 		}
-		if (change.Start || change.Key != "") && !w.tell(change, e.ID) {
+		if (change.Start || change.Key != "") && !w.emit(change, e.ID) {
 			return errStopped
 		}
 		if e.ID != "" {
@@ -117,7 +117,7 @@ func (w *watchState) follow(f *feedConn) error {
 }
 
 // emit merges vector into the session and yields c. It reports whether the caller wants more changes.
-func (w *watchState) tell(c Change, vector string) bool {
+func (w *watchState) emit(c Change, vector string) bool {
 	if shown, err := crdt.ParseVector(vector); err == nil {
 		w.session.mergeVector(shown)
 	}

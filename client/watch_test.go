@@ -18,7 +18,7 @@ import (
 func TestWatch(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
-	t.Run("reads follow", func(t *testing.T) { readWhatIsTold(t, w) })
+	t.Run("reads follow", func(t *testing.T) { readReportedChanges(t, w) })
 	t.Run("within a batch", func(t *testing.T) { resumeWithinABatch(t, w) })
 	t.Run("refused", func(t *testing.T) { endAtARefusal(t, w) })
 	t.Run("pinned", func(t *testing.T) { watchAtHome(t, w) })
@@ -54,7 +54,7 @@ func (w watcher) expect(key string) client.Change {
 	return c
 }
 
-func readWhatIsTold(t *testing.T, w *regiontest.World) {
+func readReportedChanges(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""))
 	opts := watchState(t, s, "", "visits:", "cart:")
 	opts.expect("")

@@ -36,7 +36,7 @@ func TestStamp_FullCounterCarries(t *testing.T) {
 // A key was written while a clock was ahead. Two regions whose clocks are right again, or
 // nearly, replace that without knowing of each other, one of them many times: the later write
 // wins. The key gets no further ahead by it.
-func TestStamp_NextTellsTheTimeOnAKeyThatIsAhead(t *testing.T) {
+func TestStamp_NextOrdersByTimeOnAKeyThatIsAhead(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for _, lead := range []time.Duration{2 * time.Second, time.Minute, time.Hour, 1000 * time.Hour} {
 		shared := crdt.StampAt(now.Add(lead))

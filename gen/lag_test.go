@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestSampler_TellsRisingFromFlat(t *testing.T) {
+func TestSampler_DistinguishesRisingFromFlat(t *testing.T) {
 	asked := 0
 	us := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		asked++

@@ -102,7 +102,7 @@ func newLoad(t *testing.T, cfg Config) *Load {
 	return l
 }
 
-func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
+func TestLoad_CountsOutcomes(t *testing.T) {
 	r := startRegion(t)
 	result := newLoad(t, counters(t, 1000, time.Second, r.URL, r.URL, r.URL)).Run(t.Context())
 	total := result.Report.Total

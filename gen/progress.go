@@ -20,7 +20,7 @@ func (l *Load) showProgress(ctx context.Context, start time.Time) {
 			return
 		case <-tick.C:
 			p := l.recorder.Progress()
-			bar.Tell(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
+			bar.Update(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
 				float64(p.Done)/time.Since(start).Seconds(), p.Errors, p.P99.Seconds()*1000))
 		}
 	}

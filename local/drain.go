@@ -194,7 +194,7 @@ var errNoResponse = errors.New("does not respond")
 func callRouter(ctx context.Context, via *http.Client, r topology.Region, method, path string) (status routerStatus, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	err = request.Tell(ctx, via, method, "http://"+r.Router, path, &status)
+	err = request.CallJSON(ctx, via, method, "http://"+r.Router, path, &status)
 	transport, problem := (*url.Error)(nil), (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &transport):

@@ -11,7 +11,7 @@ import (
 
 // All routers of a real stack pass a drained region over, and none of them is left without
 // any: the second drain is refused everywhere.
-func TestDrain_TellsAllRouters(t *testing.T) {
+func TestDrain_NotifiesAllRouters(t *testing.T) {
 	t.Parallel()
 	root, s := startWorld(t, t.Output())
 	var out bytes.Buffer

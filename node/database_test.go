@@ -72,7 +72,7 @@ func unavailable(t *testing.T, w *regiontest.World, method, path, body string) s
 
 // A commit of us waits for a standby that is away, and somebody ends its connection: the database shows
 // it from then on. Neither clients nor peers learn of it before the standby has it (I1).
-func TestDatabase_ACommitThatNoStandbyHasIsToldToNobody(t *testing.T) {
+func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
 	b := newClientLedger()

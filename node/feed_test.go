@@ -91,17 +91,17 @@ func (w *watcher) until(want string) {
 }
 
 // A watcher is notified of every change, in whichever region it resumes (I19).
-func TestFeed_TellsEveryChange(t *testing.T) {
+func TestFeed_ReportsEveryChange(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		c.Heartbeat = 200 * time.Millisecond
 	}})
 	router := streamEndpoint(t, w.Topology)
-	t.Run("each class", func(t *testing.T) { tellEachClass(t, w) })
-	t.Run("deletions", func(t *testing.T) { tellDeletions(t, w) })
-	t.Run("pinned", func(t *testing.T) { tellPinned(t, w, router) })
+	t.Run("each class", func(t *testing.T) { reportsEachClass(t, w) })
+	t.Run("deletions", func(t *testing.T) { reportsDeletions(t, w) })
+	t.Run("pinned", func(t *testing.T) { reportsPinned(t, w, router) })
 	t.Run("bad requests", func(t *testing.T) { refuseBadWatches(t, w) })
-	t.Run("relayed", func(t *testing.T) { tellRelayed(t, w) })
+	t.Run("relayed", func(t *testing.T) { reportsRelayed(t, w) })
 	t.Run("by a router", func(t *testing.T) { followTheRouter(t, w, router) })
 	t.Run("after a snapshot", func(t *testing.T) { resumeAfterASnapshot(t, w) })
 	t.Run("after a loss", func(t *testing.T) { resumeAfterALoss(t, w) })
@@ -131,10 +131,10 @@ func resumeAfterALoss(t *testing.T, w *regiontest.World) {
 }
 
 // reportsEachClass reads each record as soon as it is reported, and allows no wait.
-func tellEachClass(t *testing.T, w *regiontest.World) {
+func reportsEachClass(t *testing.T, w *regiontest.World) {
 	live := watch(t, w.URL("us", "/changes?prefix=own:&prefix=each:")).want("start")
 	begun := live.id
-	var told []string
+	var reported []string
 	for _, write := range [][4]string{
 		{"PUT", "profile", "", `"x"`},
 		{"POST", "counter", "/incr", `{"by":7}`},
@@ -151,14 +151,14 @@ func tellEachClass(t *testing.T, w *regiontest.World) {
 			return ""
 		})
 		live.until(write[1] + " each:1")
-		told = append(told, write[1]+" each:1")
+		reported = append(reported, write[1]+" each:1")
 		list := w.OK(t, "us", "GET", "/"+write[1]+"?prefix=each:", "", "X-Min-Version-Vector", live.id, "Prefer", "wait=0")
 		if !strings.Contains(list.Body, `"each:1"`) {
 			t.Errorf("%s was reported at %s, and us lists %s", write[1], live.id, list.Body)
 		}
 	}
 	again := watch(t, w.URL("ap", "/changes?prefix=each:&after=us=999999"), "Last-Event-ID", begun)
-	for missing := told; len(missing) > 0; {
+	for missing := reported; len(missing) > 0; {
 		got := again.change()
 		if missing = slices.DeleteFunc(missing, func(c string) bool { return c == got }); got == "start" || got == "end" {
 			t.Fatalf("ap has sent %s before %v", got, missing)
@@ -166,7 +166,7 @@ func tellEachClass(t *testing.T, w *regiontest.World) {
 	}
 }
 
-func tellDeletions(t *testing.T, w *regiontest.World) {
+func reportsDeletions(t *testing.T, w *regiontest.World) {
 	live := watch(t, w.URL("eu", "/changes?prefix=mortal")).want("start")
 	gone := func(key string) {
 		t.Helper()
@@ -185,7 +185,7 @@ func tellDeletions(t *testing.T, w *regiontest.World) {
 	gone("mortal/erased")
 }
 
-func tellPinned(t *testing.T, w *regiontest.World, router string) {
+func reportsPinned(t *testing.T, w *regiontest.World, router string) {
 	home, away := watch(t, w.URL("eu", "/changes?prefix=g")).want("start"), watch(t, router+"/changes?prefix=g")
 	if e, _, _ := away.next(); !strings.Contains(e.Data, `"pinned":{"gdpr:":"eu"}`) || away.Header.Get("X-Pinned-To") != "eu" {
 		t.Errorf("us begins with %+v and %v", e, away.Header)
@@ -207,7 +207,7 @@ func refuseBadWatches(t *testing.T, w *regiontest.World) {
 	w.OK(t, "us", "HEAD", "/changes", "")
 }
 
-func tellRelayed(t *testing.T, w *regiontest.World) {
+func reportsRelayed(t *testing.T, w *regiontest.World) {
 	live := watch(t, w.URL("ap", "/changes?prefix=relayed")).want("start")
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	defer w.HealAll(t)

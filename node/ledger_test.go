@@ -50,7 +50,7 @@ type clientLedger struct {
 	mu       sync.Mutex
 	counters map[string]*bounds
 	events   map[string]*bounds // by region and class
-	told     [3]int             // by outcome
+	outcomes [3]int             // by outcome
 }
 
 // bounds are what a sum is without, and with, all writes whose outcome is unknown.
@@ -88,7 +88,7 @@ func (b *clientLedger) send(t testing.TB, w *regiontest.World, name string, x wr
 	o := outcomeOf(a, err)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.told[o]++
+	b.outcomes[o]++
 	if x.counter != "" {
 		entry(b.counters, x.counter).add(x.by, o)
 	}
@@ -113,7 +113,7 @@ func incr(key string) write {
 // check compares the ledger with every region, once all of them have converged.
 func (b *clientLedger) check(t testing.TB, w *regiontest.World) {
 	t.Helper()
-	t.Logf("writes acknowledged %d, refused %d, without a response %d", b.told[done], b.told[refused], b.told[unknown])
+	t.Logf("writes acknowledged %d, refused %d, without a response %d", b.outcomes[done], b.outcomes[refused], b.outcomes[unknown])
 	for _, name := range w.Names() {
 		w.WaitReady(t, name) // one whose writer stood still asks its peers again
 		for key, want := range b.counters {

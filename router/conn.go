@@ -19,16 +19,16 @@ const maxResponseHeaderBytes = 16 << 10
 
 // conn is one connection to a region, used by one request at a time.
 type conn struct {
-	net.Conn  // the socket, or TLS over it
-	socket    *socket.Conn
-	reader    *bufio.Reader
-	retryable bool           // the current request may be retried in another region
-	expired   bool           // expire has aborted the current round trip
-	writeErr  error          // the error that interrupted writing the request
-	sawEOF    bool           // Read has returned io.EOF
-	told      bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
-	format    format.Version // the format that the region advertised on this connection; 0 if unknown
-	idleSince time.Time
+	net.Conn   // the socket, or TLS over it
+	socket     *socket.Conn
+	reader     *bufio.Reader
+	retryable  bool           // the current request may be retried in another region
+	expired    bool           // expire has aborted the current round trip
+	writeErr   error          // the error that interrupted writing the request
+	sawEOF     bool           // Read has returned io.EOF
+	pendingEOF bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
+	format     format.Version // the format that the region advertised on this connection; 0 if unknown
+	idleSince  time.Time
 }
 
 func newConn(dialed net.Conn) *conn {
@@ -41,7 +41,7 @@ func newConn(dialed net.Conn) *conn {
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
-		c.told = err != nil
+		c.pendingEOF = err != nil
 		return n, nil
 	}
 	c.sawEOF = errors.Is(err, io.EOF)
@@ -56,7 +56,7 @@ func (c *conn) Close() error { return c.socket.Close() }
 func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.writeErr = c.socket.SendAndWait(request)
-	} else if quiet = c.socket.NothingToRead() && !c.told && !trust.IsStale(c.Conn); quiet {
+	} else if quiet = c.socket.NothingToRead() && !c.pendingEOF && !trust.IsStale(c.Conn); quiet {
 		_, c.writeErr = c.Write(request)
 	}
 	return quiet

@@ -152,7 +152,7 @@ func (p *feedBody) recheck() error {
 // includes pinned keys is never resumed, because the client must notice when changes of those keys start or stop
 // arriving.
 func (p *feedBody) resume() bool {
-	if p.source.tellsPinned() || len(p.lastEventID) == 0 {
+	if p.source.includesPinnedKeys() || len(p.lastEventID) == 0 {
 		return false
 	}
 	p.source.releaseConn(false)
@@ -166,7 +166,7 @@ func (p *feedBody) resume() bool {
 		if next := p.fly(); next != nil {
 			p.source.release()
 			if p.source = next; next.outcome == outcomeFinal {
-				return next.isFeed() && !next.tellsPinned()
+				return next.isFeed() && !next.includesPinnedKeys()
 			}
 		}
 	}
@@ -178,7 +178,7 @@ func (a *response) isFeed() bool {
 	return a.resp.StatusCode() == http.StatusOK && string(a.resp.Header.ContentType()) == "text/event-stream"
 }
 
-func (a *response) tellsPinned() bool {
+func (a *response) includesPinnedKeys() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 

@@ -23,9 +23,9 @@ func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 		return nil
 	}
 	w := p.table
-	var told struct{ Pins data.Pins }
+	var reported struct{ Pins data.Pins }
 	if digest == w.topology.Pins.Digest() {
-		told.Pins = w.topology.Pins
+		reported.Pins = w.topology.Pins
 	} else if digest != "" {
 		ctx, cancel := dial.WithSoftTimeout(ctx, w.cfg.Timeout)
 		defer cancel()
@@ -33,13 +33,13 @@ func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 		if err != nil {
 			return err
 		}
-		if resp.StatusCode != http.StatusOK || json.Unmarshal(body, &told) != nil {
+		if resp.StatusCode != http.StatusOK || json.Unmarshal(body, &reported) != nil {
 			return fmt.Errorf("does not list its pins: /world responds with %d", resp.StatusCode)
 		}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p.pinsDigest, w.regions[p.index].pins = new(told.Pins.Digest()), told.Pins
+	p.pinsDigest, w.regions[p.index].pins = new(reported.Pins.Digest()), reported.Pins
 	w.mergePins()
 	return nil
 }

@@ -124,7 +124,7 @@ func (f *flight) route(console bool) {
 	switch {
 	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateOwnRequest(f.req):
 	case !own:
-		if stale := f.wakeCheckers(); stale || !f.tellReady() {
+		if stale := f.wakeCheckers(); stale || !f.serveCachedReady() {
 			f.proxy()
 		}
 	case strings.HasPrefix(path, drainPath):

@@ -16,7 +16,7 @@ func BenchmarkShip(b *testing.B) {
 	for _, n := range bench.Sizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			l := openLog(b, serve(b, b.TempDir()), us)
-			shipped := &telling{Stream: l, batches: make(chan int)}
+			shipped := &countingStream{Stream: l, batches: make(chan int)}
 			s := start(b, newOutbox(us), shipped, us)
 			eventually(b, "it follows", func() bool {
 				tail, err := l.Tail(context.Background())
@@ -39,12 +39,12 @@ func BenchmarkShip(b *testing.B) {
 }
 
 // countingStream is a stream that says how many entries it has taken.
-type telling struct {
+type countingStream struct {
 	shipper.Stream
 	batches chan int
 }
 
-func (t *telling) Publish(ctx context.Context, records []region.EncodedEntry) error {
+func (t *countingStream) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	err := t.Stream.Publish(ctx, records)
 	t.batches <- len(records)
 	return err

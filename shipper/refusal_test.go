@@ -116,7 +116,7 @@ func (s *halfwayStream) Recreate(ctx context.Context, first uint64) error {
 }
 
 // Why a stream is rebuilt is logged once, and right, however often that is tried.
-func TestShipper_TellsWhatWasWrongAtFirst(t *testing.T) {
+func TestShipper_LogsWhatWasWrongAtFirst(t *testing.T) {
 	srv := serve(t, t.TempDir())
 	l := openLog(t, srv, us)
 	nc, err := nats.Connect("nats://" + srv.Address())

@@ -61,7 +61,7 @@ func clock(t *testing.T) string {
 			if err != nil {
 				return
 			}
-			serving.Go(func() { tell(conn) })
+			serving.Go(func() { sendTime(conn) })
 		}
 	})
 	t.Cleanup(func() {
@@ -71,7 +71,7 @@ func clock(t *testing.T) string {
 	return listener.Addr().String()
 }
 
-func tell(conn net.Conn) {
+func sendTime(conn net.Conn) {
 	defer conn.Close()
 	for b := make([]byte, 1); ; {
 		if _, err := conn.Read(b); err != nil {

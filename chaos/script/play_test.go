@@ -110,13 +110,13 @@ func watch(t *testing.T, conditions map[string]func() bool) func() map[string]bo
 }
 
 // triggerWriter calls then once text was written to it.
-type told struct {
+type triggerWriter struct {
 	strings.Builder
 	text string
 	then func()
 }
 
-func (w *told) Write(p []byte) (int, error) {
+func (w *triggerWriter) Write(p []byte) (int, error) {
 	n, err := w.Builder.Write(p)
 	if strings.Contains(w.String(), w.text) {
 		w.then()
@@ -140,7 +140,7 @@ at 1h heal`), w)
 	for range 2 {
 		ctx, interrupt := context.WithCancel(t.Context())
 		var broken string
-		out := &told{text: "next in 3", then: func() {
+		out := &triggerWriter{text: "next in 3", then: func() {
 			if broken == "" {
 				broken = w.Status(t.Context()).String()
 			}

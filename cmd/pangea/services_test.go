@@ -46,9 +46,9 @@ func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 			ended := make(chan error, 1)
 			go func() { ended <- rootCommand().Run(ctx, args) }()
 			_ = systemd.SetReadDeadline(time.Now().Add(30 * time.Second))
-			told := make([]byte, 100)
-			if n, err := systemd.Read(told); string(told[:n]) != "READY=1" {
-				t.Errorf("systemd received %q, %v", told[:n], err)
+			notification := make([]byte, 100)
+			if n, err := systemd.Read(notification); string(notification[:n]) != "READY=1" {
+				t.Errorf("systemd received %q, %v", notification[:n], err)
 			}
 			if err := probe.Get(t.Context(), "http://"+own+"/metrics"); err != nil && strings.Contains(err.Error(), "refused") {
 				t.Errorf("nobody listens on %s: %v", own, err)

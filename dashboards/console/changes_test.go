@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-func TestChanges_TellEachChangeOnce(t *testing.T) {
+func TestChanges_ReportEachChangeOnce(t *testing.T) {
 	world := func(change func(*Snapshot)) *Snapshot {
 		s := &Snapshot{
 			Regions: []Region{{Name: "us", Ready: true}, {Name: "eu", Ready: true}},
@@ -49,7 +49,7 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 	for i, c := range cases {
 		var known changeDetector
 		known.detect(world(c.before))
-		if got := tell(known.detect(world(c.after))); got != c.want {
+		if got := formatEvents(known.detect(world(c.after))); got != c.want {
 			t.Errorf("case %d: got %q, want %q", i, got, c.want)
 		}
 	}
@@ -58,12 +58,12 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 	}
 }
 
-func tell(events []Event) string {
-	var told []string
+func formatEvents(events []Event) string {
+	var reported []string
 	for _, e := range events {
-		told = append(told, e.Kind+": "+e.Text)
+		reported = append(reported, e.Kind+": "+e.Text)
 	}
-	return strings.Join(told, "; ")
+	return strings.Join(reported, "; ")
 }
 
 // TestChanges_WhileNothingWasKnown are reported when it is known again.
@@ -84,7 +84,7 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 	}
 	var known changeDetector
 	for i, s := range steps {
-		if got := tell(known.detect(&s.now)); got != s.want {
+		if got := formatEvents(known.detect(&s.now)); got != s.want {
 			t.Errorf("step %d: got %q, want %q", i, got, s.want)
 		}
 	}

@@ -133,7 +133,7 @@ func (w *watcher) until(what string, wanted func(console.Snapshot) bool) console
 }
 
 // hasEvent reports whether an event of that kind, with that text in it, was seen.
-func (w *watcher) told(kind, text string) bool {
+func (w *watcher) hasEvent(kind, text string) bool {
 	for _, e := range w.events {
 		if e.Kind == kind && strings.Contains(e.Text, text) {
 			return true
@@ -142,10 +142,10 @@ func (w *watcher) told(kind, text string) bool {
 	return false
 }
 
-// toldBoth is of what happens to both directions of a link, one after the other: a look
+// hasEventsBothWays is of what happens to both directions of a link, one after the other: a look
 // that comes in between reports each.
-func (w *watcher) toldBoth(kind, together, there, back string) bool {
-	return w.told(kind, together) || w.told(kind, there) && w.told(kind, back)
+func (w *watcher) hasEventsBothWays(kind, together, there, back string) bool {
+	return w.hasEvent(kind, together) || w.hasEvent(kind, there) && w.hasEvent(kind, back)
 }
 
 func link(s console.Snapshot, from, to string) console.Link {
@@ -178,7 +178,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 			link(s, "eu", "us").Writes == 1 && link(s, "us", "ap").State == console.Healthy
 	})
 	page.until("vectors differ", func(s console.Snapshot) bool { return s.Convergence.Verdict == console.VerdictBehind })
-	if !page.toldBoth(console.EventCut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
+	if !page.hasEventsBothWays(console.EventCut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
 		t.Errorf("the cut is not reported: %+v", page.events)
 	}
 
@@ -186,7 +186,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	page.until("all agree again", func(s console.Snapshot) bool {
 		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").Entries == 0 && *link(s, "us", "eu").LagSeconds == 0
 	})
-	if !page.toldBoth(console.EventHealed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.told(console.EventConverged, "") {
+	if !page.hasEventsBothWays(console.EventHealed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.hasEvent(console.EventConverged, "") {
 		t.Errorf("the heal is not reported: %+v", page.events)
 	}
 	page.until("the lost write is shown", func(console.Snapshot) bool { return len(page.lost) > 0 })
@@ -218,7 +218,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	page.until("eu serves and lacks nothing", func(s console.Snapshot) bool {
 		return s.Regions[1].Ready && link(s, "us", "eu").Entries == 0
 	})
-	if !page.told(console.EventDown, "eu is unreachable") || !page.told(console.EventUp, "eu") {
+	if !page.hasEvent(console.EventDown, "eu is unreachable") || !page.hasEvent(console.EventUp, "eu") {
 		t.Errorf("eu's absence is not reported: %+v", page.events)
 	}
 }
@@ -244,9 +244,9 @@ func TestConsole_MeasuresOverTheWindow(t *testing.T) {
 
 func is(known *float64, want float64) bool { return known != nil && *known == want }
 
-// TestConsole_TellsALostWriteOnce: a region that restarts counts from zero again, and has
+// TestConsole_ReportsALostWriteOnce: a region that restarts counts from zero again, and has
 // lost nothing new.
-func TestConsole_TellsALostWriteOnce(t *testing.T) {
+func TestConsole_ReportsALostWriteOnce(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	page := watch(t, serve(t, w))
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)

@@ -46,7 +46,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 	page.until("both rows are named", func(s console.Snapshot) bool {
 		return s.Convergence.Verdict == console.VerdictDiverged && slices.Equal(s.Convergence.Differences, want)
 	})
-	if !page.told(console.EventDiverged, `profile "`) {
+	if !page.hasEvent(console.EventDiverged, `profile "`) {
 		t.Errorf("the difference is not reported: %+v", page.events)
 	}
 
@@ -105,7 +105,7 @@ func TestLinks_SayWhoRelays(t *testing.T) {
 		l := link(s, "us", "eu")
 		return l.NoContact && !l.Relayed && *l.LagSeconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
 	})
-	if page.told(console.EventCut, "ap") {
+	if page.hasEvent(console.EventCut, "ap") {
 		t.Errorf("a region that stops is reported as a cut: %+v", page.events)
 	}
 }

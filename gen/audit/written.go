@@ -129,7 +129,7 @@ func (sc *fixture) addOperation(words []string, response string) error {
 		r.DeletedText = edit.Taken
 	}
 	if response != "" {
-		if err := sc.tell(&r, response); err != nil {
+		if err := sc.setResponse(&r, response); err != nil {
 			return err
 		}
 	}
@@ -178,7 +178,7 @@ func parseKindAndHeaders(r *history.Record, text string) error {
 }
 
 // setResponse parses text as the response of r. For an acknowledged write it also adds an event to the region's ledger.
-func (sc *fixture) tell(r *history.Record, text string) error {
+func (sc *fixture) setResponse(r *history.Record, text string) error {
 	vector, body, _ := strings.Cut(text, " ")
 	seen, err := crdt.ParseVector(vector)
 	if err != nil {

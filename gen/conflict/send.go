@@ -78,9 +78,9 @@ func (c *Runner) write(s *SentPair, side int, seen string) (vector string) {
 	response, err := c.clients[s.Pair.Sides[side].Region].Do(request, &body)
 	s.Done[side] = time.Now()
 	s.Outcome[side] = measure.OutcomeOf(kind, response.Status, err)
-	var told struct {
+	var parsed struct {
 		Vector string `json:"version_vector"`
 	}
-	_ = json.Unmarshal(body.Bytes(), &told) // a response without a vector already counts as a failure
-	return told.Vector
+	_ = json.Unmarshal(body.Bytes(), &parsed) // a response without a vector already counts as a failure
+	return parsed.Vector
 }

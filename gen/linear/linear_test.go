@@ -7,7 +7,7 @@ import (
 )
 
 // The checker is no use unless it refuses histories that no single owner can produce.
-func TestModel_TellsHistoriesApart(t *testing.T) {
+func TestModel_DistinguishesHistories(t *testing.T) {
 	t.Parallel()
 	op := func(from, to int64, kind Kind, claimant string, status int, holder string) porcupine.Operation {
 		return porcupine.Operation{Input: Request{kind, claimant}, Output: Response{status, holder}, Call: from, Return: to}

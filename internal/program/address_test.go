@@ -35,9 +35,9 @@ func TestWaitAddresses_UntilTheNameServerIsBack(t *testing.T) {
 	go func() {
 		ended <- program.WaitAddresses(t.Context(), slog.New(slog.DiscardHandler), "eu.example.com:8101")
 	}()
-	told := make([]byte, 100)
-	if n, _, err := systemd.ReadFrom(told); err != nil || string(told[:n]) != "READY=1" {
-		t.Errorf("systemd received %q, %v", told[:n], err)
+	received := make([]byte, 100)
+	if n, _, err := systemd.ReadFrom(received); err != nil || string(received[:n]) != "READY=1" {
+		t.Errorf("systemd received %q, %v", received[:n], err)
 	}
 	select {
 	case err := <-ended:

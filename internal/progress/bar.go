@@ -21,9 +21,9 @@ type Bar struct {
 	total       int
 	bar         *progressbar.ProgressBar // nil unless out is a terminal
 
-	mu   sync.Mutex
-	done int
-	told time.Time
+	mu          sync.Mutex
+	done        int
+	lastPrinted time.Time
 }
 
 // Start returns a progress bar for total steps. If out is nil, the bar prints nothing.
@@ -31,7 +31,7 @@ func Start(out io.Writer, what string, total int) *Bar {
 	if out == nil {
 		out = io.Discard
 	}
-	b := &Bar{out: out, description: what, total: total, told: time.Now()}
+	b := &Bar{out: out, description: what, total: total, lastPrinted: time.Now()}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(what),
 			progressbar.OptionClearOnFinish(), progressbar.OptionShowCount(), progressbar.OptionSetPredictTime(true),
@@ -48,21 +48,21 @@ func (b *Bar) Step() {
 		return
 	}
 	b.done++
-	if time.Since(b.told) >= lineInterval {
-		b.told = time.Now()
+	if time.Since(b.lastPrinted) >= lineInterval {
+		b.lastPrinted = time.Now()
 		fmt.Fprintf(b.out, "%s: %d of %d\n", b.description, b.done, b.total)
 	}
 }
 
 // Update sets the number of completed steps and the status text.
-func (b *Bar) Tell(done int, how string) {
+func (b *Bar) Update(done int, how string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.bar != nil {
 		b.bar.Describe(how)
 		_ = b.bar.Set(done)
-	} else if time.Since(b.told) >= lineInterval {
-		b.told = time.Now()
+	} else if time.Since(b.lastPrinted) >= lineInterval {
+		b.lastPrinted = time.Now()
 		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.total, how)
 	}
 }
@@ -74,7 +74,7 @@ func (b *Bar) Printf(format string, args ...any) {
 	if b.bar != nil {
 		_ = b.bar.Clear()
 	}
-	b.told = time.Now()
+	b.lastPrinted = time.Now()
 	fmt.Fprintf(b.out, format+"\n", args...)
 }
 

@@ -69,11 +69,11 @@ func Do(ctx context.Context, via *http.Client, base string, r Request) (Response
 
 // GetJSON fetches a JSON route of a region or router, such as /status, and decodes the response.
 func GetJSON(ctx context.Context, via *http.Client, base, path string, into any) error {
-	return Tell(ctx, via, http.MethodGet, base, path, into)
+	return CallJSON(ctx, via, http.MethodGet, base, path, into)
 }
 
 // CallJSON is like GetJSON, but uses the given method. It is for routes that change a router's state.
-func Tell(ctx context.Context, via *http.Client, method, base, path string, into any) error {
+func CallJSON(ctx context.Context, via *http.Client, method, base, path string, into any) error {
 	r := Request{Method: method, Path: path}
 	resp, body, err := r.Send(ctx, via, base)
 	if err != nil {

@@ -46,7 +46,7 @@ func TestHistogram_Quantile(t *testing.T) {
 	}
 }
 
-func TestHistogram_TellsWhatWasAdded(t *testing.T) {
+func TestHistogram_ReportsWhatWasAdded(t *testing.T) {
 	before, after := observed(t, .5, .5), observed(t, .5, .5, 3)
 	if got := after.Since(before); got.Count() != 1 || got.Quantile(.5) != 3 || got.Mean() != 3 {
 		t.Errorf("one value of 3: got %+v", got)

@@ -90,12 +90,12 @@ func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 
 // runUnderLoad runs the outage while sending loads, and calls meanwhile, if not nil, while the region is down. The
 // outage's number i seeds the loads, so that outages send different operations to the same keys.
-func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, told experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
+func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
 	}
-	_, err := told.SendDuring(ctx, func(ctx context.Context) error {
+	_, err := recording.SendDuring(ctx, func(ctx context.Context) error {
 		if err := a.inject(ctx, w); err != nil {
 			return err
 		}

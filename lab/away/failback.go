@@ -75,7 +75,7 @@ type FailbackResult struct {
 	CatchUpTime       time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
 	Missing           []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
 	Reads             Reads                   `json:"reads"`
-	Told              *experiment.CheckResult `json:"told"`
+	Check             *experiment.CheckResult `json:"told"`
 
 	target crdt.Vector // vector that the other regions had applied when the victim restarted
 }
@@ -83,19 +83,19 @@ type FailbackResult struct {
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
 	f = &FailbackResult{Readiness: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victim, FaultDelay: 3 * time.Second}}
 	load := w.LoadConfig("failback", workload.DefaultMix)
-	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
+	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		n := 12 * w.Int("subjects")
-		if _, err := told.Send(ctx, updateLoad(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
+		if _, err := recording.Send(ctx, updateLoad(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
 			return err
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		_, err := told.SendDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, told) }, load)
+		_, err := recording.SendDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, recording) }, load)
 		return err
 	})
 	if err == nil {
-		f.Reads, err = f.countReads(f.Told.History)
+		f.Reads, err = f.countReads(f.Check.History)
 	}
 	return f, err
 }
@@ -113,7 +113,7 @@ func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, r
 
 // runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
 // recovers.
-func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, told experiment.Recording) error {
+func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, recording experiment.Recording) error {
 	before, err := w.Applied(victim)
 	if err != nil {
 		return err
@@ -128,7 +128,7 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, tol
 	}
 	f.EntriesBeforeKill = before.Missing(meter.FilterByRegion(had, victim))
 	w.Logf("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
-	changed, err := told.Send(ctx, updateLoad(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
+	changed, err := recording.Send(ctx, updateLoad(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,7 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, tol
 	if f.target, err = w.AppliedByAny(others...); err != nil {
 		return err
 	}
-	_, err = told.SendDuring(ctx, func(ctx context.Context) error {
+	_, err = recording.SendDuring(ctx, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return f.trackCatchUp(ctx, w, had) })
 		both.Go(func() error { return f.heal(ctx) })
@@ -184,7 +184,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
 	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.Names(workload.DefaultClasses())...)}
-	left := experiment.ToldTable("readiness guard")
+	left := experiment.PropertiesTable("readiness guard")
 	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
 		guard := report.OnOff(f.Readiness)
@@ -197,10 +197,10 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 			row = append(row, f.Reads.Stale[class])
 		}
 		stale.Add(row)
-		f.Told.AddTo(&left, guard)
+		f.Check.AddTo(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
+		r.Writes += uint64(f.Check.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
@@ -216,8 +216,8 @@ func (f *FailbackResult) claim(of report.ClaimGroup) {
 	}
 	of.Headline().ClaimTiming(f.Backlog > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Backlog, f.CatchUpTime.Seconds())
 	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
-	left := f.Told.SumProperties("counters", "tags", "registers")
+	left := f.Check.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
-	of.Claim(f.Told.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
-	of.ClaimConverged(f.Told.Difference)
+	of.Claim(f.Check.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Check.SelfTestFailure, "true"))
+	of.ClaimConverged(f.Check.Difference)
 }

@@ -67,7 +67,7 @@ type FailoverResult struct {
 	Rounds   []FailoverRound         `json:"rounds"`
 	Outcomes map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
 	Writes   uint64                  `json:"writes"`   // number of successful writes
-	Told     *experiment.CheckResult `json:"told"`
+	Check    *experiment.CheckResult `json:"told"`
 }
 
 // FailoverRound is one kill. Gap is the longest time in which clients near the victim got no successful response.
@@ -79,7 +79,7 @@ type FailoverRound struct {
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
 	f = &FailoverResult{Policy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
 	load := w.LoadConfig("failover-"+f.Policy, workload.MixWithHandles)
-	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
+	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -87,7 +87,7 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 			if err := awaitRoutedToVictim(ctx, w.Topology); err != nil {
 				return err
 			}
-			if err := f.Rounds[i].runUnderLoad(ctx, w, told, i, nil, load); err != nil {
+			if err := f.Rounds[i].runUnderLoad(ctx, w, recording, i, nil, load); err != nil {
 				return err
 			}
 			bar.Step()
@@ -95,7 +95,7 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 		return nil
 	})
 	if err == nil {
-		f.analyseHistory(f.Told.History)
+		f.analyseHistory(f.Check.History)
 	}
 	return f, err
 }
@@ -152,7 +152,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		Caption: "Operations of all rounds.",
 		Header:  []string{"policy", "succeeded", "refused", "503, no effect", "unknown outcome"},
 	}
-	kept := experiment.ToldTable("policy")
+	kept := experiment.PropertiesTable("policy")
 	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
 		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.Gap.Seconds() })
@@ -165,7 +165,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		}
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += f.Writes
-		f.Told.AddTo(&kept, f.Policy)
+		f.Check.AddTo(&kept, f.Policy)
 		f.claim(r.Group(f.Policy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
@@ -175,12 +175,12 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 func (f *FailoverResult) claim(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
-	c := f.Told.SumProperties("counters")
+	c := f.Check.SumProperties("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
-	f.Told.ClaimTold(of)
-	of.Claim(f.Told.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.SelfTestFailure, "so is a planted write of every class"))
-	of.ClaimConverged(f.Told.Difference)
+	f.Check.ClaimNoViolations(of)
+	of.Claim(f.Check.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Check.SelfTestFailure, "so is a planted write of every class"))
+	of.ClaimConverged(f.Check.Difference)
 }
 
 // seconds formats times in seconds as table cells.

@@ -10,7 +10,7 @@ import (
 
 // kills are three, after which everything is as it should be.
 func kills() *FailoverResult {
-	f := &FailoverResult{Policy: "static", Told: flawless()}
+	f := &FailoverResult{Policy: "static", Check: flawless()}
 	for _, gap := range []time.Duration{200 * time.Millisecond, 4 * time.Second, 300 * time.Millisecond} {
 		f.Rounds = append(f.Rounds, FailoverRound{Gap: gap})
 	}
@@ -20,10 +20,10 @@ func kills() *FailoverResult {
 func TestFailover_Claims(t *testing.T) {
 	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{kills()}, 500))
 	const (
-		half   = "a killed region's clients are served again within 2 s (median)"
-		always = "and within 5 s, always"
-		counts = "no acknowledged increment is lost, and none counts twice"
-		told   = "the client history has no violation"
+		half      = "a killed region's clients are served again within 2 s (median)"
+		always    = "and within 5 s, always"
+		counts    = "no acknowledged increment is lost, and none counts twice"
+		recording = "the client history has no violation"
 	)
 	for _, test := range []struct {
 		want  string
@@ -31,23 +31,23 @@ func TestFailover_Claims(t *testing.T) {
 	}{
 		{half, func(f *FailoverResult) { f.Rounds[0].Gap = 2 * time.Second; f.Rounds[2].Gap = 3 * time.Second }},
 		{always, func(f *FailoverResult) { f.Rounds[1].Gap = 6 * time.Second }},
-		{told, func(f *FailoverResult) { f.Told.Properties[1].Violated = 1 }},
-		{told, func(f *FailoverResult) { f.Told.Properties[1].Checked = 0 }},
-		{told, func(f *FailoverResult) { f.Told.Properties[1].Inconclusive = []string{"one"} }},
-		{counts, func(f *FailoverResult) { f.Told.Properties[0].Unknown = 100 }},
-		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Told.SelfTestFailure = "a lost increment" }},
-		{"all regions converge", func(f *FailoverResult) { f.Told.Difference = "they differ" }},
+		{recording, func(f *FailoverResult) { f.Check.Properties[1].Violated = 1 }},
+		{recording, func(f *FailoverResult) { f.Check.Properties[1].Checked = 0 }},
+		{recording, func(f *FailoverResult) { f.Check.Properties[1].Inconclusive = []string{"one"} }},
+		{counts, func(f *FailoverResult) { f.Check.Properties[0].Unknown = 100 }},
+		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Check.SelfTestFailure = "a lost increment" }},
+		{"all regions converge", func(f *FailoverResult) { f.Check.Difference = "they differ" }},
 	} {
 		f := kills()
 		test.spoil(f)
 		reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
-	f.Told.Properties[0].Violated = 1
-	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+told)
+	f.Check.Properties[0].Violated = 1
+	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+recording)
 }
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Told: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Check: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
 }

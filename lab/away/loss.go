@@ -62,7 +62,7 @@ func Loss() experiment.Experiment {
 					if err != nil {
 						return err
 					}
-					if findings = append(findings, f); f.Told.Difference != "" {
+					if findings = append(findings, f); f.Check.Difference != "" {
 						break
 					}
 				}
@@ -99,7 +99,7 @@ type LossResult struct {
 	Fault  string                  `json:"fault"`
 	Rounds []LossRound             `json:"rounds"`
 	Acks   map[WriteKind]Acks      `json:"own_acks"` // writes that the failed regions acknowledged before their faults
-	Told   *experiment.CheckResult `json:"told"`
+	Check  *experiment.CheckResult `json:"told"`
 
 	Unchecked int `json:"unchecked"` // (round, region, class) combinations without a peer-acknowledged write
 }
@@ -125,12 +125,12 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		w.LostDisks = nil
 	}
 	loads := lossLoads(w, fault)
-	f.Told, err = w.RecordAndCheck(ctx, loads[0], func(told experiment.Recording) error {
+	f.Check, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			f.Rounds[i].Outage = randomOutage(w.Seed(), i, strings.TrimSuffix(fault, "ed"), regions...)
-			if err := f.Rounds[i].run(ctx, w, told, i, loads); err != nil {
+			if err := f.Rounds[i].run(ctx, w, recording, i, loads); err != nil {
 				return err
 			}
 			bar.Step()
@@ -142,7 +142,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		return nil
 	})
 	if err == nil {
-		f.countAcks(f.Told.History, f.Told.LostWrites)
+		f.countAcks(f.Check.History, f.Check.LostWrites)
 	}
 	return f, err
 }
@@ -160,11 +160,11 @@ func lossLoads(w *experiment.World, fault string) []gen.Config {
 }
 
 // run runs the outage, and then compares all regions with what the survivors had stored during it.
-func (r *LossRound) run(ctx context.Context, w *experiment.World, told experiment.Recording, i int, loads []gen.Config) error {
+func (r *LossRound) run(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
 	var had survivorState
-	err := r.runUnderLoad(ctx, w, told, i, func() (err error) {
+	err := r.runUnderLoad(ctx, w, recording, i, func() (err error) {
 		if had, err = survivorsOf(w, r.Region); err == nil { // peers do not trim a region's log while that region is down
 			r.SelfTest, err = had.corrupted().compare(w, w.Topology.Peers(r.Region))
 		}

@@ -14,7 +14,7 @@ import (
 
 // losses are an experiment of which every claim holds.
 func losses() *LossResult {
-	f := &LossResult{Fault: destroyed, Rounds: []LossRound{{SelfTest: EntryComparison{3, 2, 2}}}, Told: flawless(), Acks: map[WriteKind]Acks{}}
+	f := &LossResult{Fault: destroyed, Rounds: []LossRound{{SelfTest: EntryComparison{3, 2, 2}}}, Check: flawless(), Acks: map[WriteKind]Acks{}}
 	for _, k := range kinds() {
 		f.Acks[k] = Acks{Total: 2}
 	}
@@ -30,16 +30,16 @@ func TestLoss_Claims(t *testing.T) {
 		spoil func(*LossResult)
 		want  []string
 	}{
-		{func(f *LossResult) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *LossResult) { f.Check.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
 		{func(f *LossResult) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
 		{func(f *LossResult) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
 		{func(f *LossResult) { f.Rounds[0].SelfTest.Missing = 0 }, []string{madeUp}},
 		{func(f *LossResult) { f.Rounds[0].SelfTest.Changed = 1 }, []string{madeUp}},
 		{func(f *LossResult) { f.Rounds[0].SelfTest = EntryComparison{Missing: 3} }, []string{madeUp}},
 		{func(f *LossResult) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.Check.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *LossResult) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
-		{func(f *LossResult) { f.Told.SelfTestFailure = "a lost tag" }, []string{planted}},
+		{func(f *LossResult) { f.Check.SelfTestFailure = "a lost tag" }, []string{planted}},
 		{func(f *LossResult) { f.Acks[WriteKind{workload.Tags, ackLocal}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
@@ -50,7 +50,7 @@ func TestLoss_Claims(t *testing.T) {
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Told: &experiment.CheckResult{SelfTestFailure: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Check: &experiment.CheckResult{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.

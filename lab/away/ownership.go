@@ -52,7 +52,7 @@ type OwnershipResult struct {
 	Rounds  []OwnershipRound        `json:"rounds"`
 	Handles int                     `json:"handles"`
 	Writes  uint64                  `json:"writes"` // claims and releases that were granted
-	Told    *experiment.CheckResult `json:"told"`
+	Check   *experiment.CheckResult `json:"told"`
 }
 
 // OwnershipRound is one outage of an owner, and its effect on clients in other regions.
@@ -69,7 +69,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
 	load.Rate, load.Workload.Releases = 150, true
-	f.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
+	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -80,7 +80,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 				return err
 			}
 			load.Targets = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
-			if err := f.Rounds[i].runUnderLoad(ctx, w, told, i, nil, load); err != nil {
+			if err := f.Rounds[i].runUnderLoad(ctx, w, recording, i, nil, load); err != nil {
 				return err
 			}
 			bar.Step()
@@ -89,7 +89,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 		return err
 	})
 	if err == nil {
-		f.analyseHistory(f.Told.History, w.Topology.Handles)
+		f.analyseHistory(f.Check.History, w.Topology.Handles)
 	}
 	return f, err
 }
@@ -140,10 +140,10 @@ func (f *OwnershipResult) claim(of report.ClaimGroup) {
 	if _, waited := f.summarise("stop"); waited.Count > 0 {
 		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
-	told := f.Told.SumProperties("handles")
-	of.Claim(told.Checked > told.Unknown && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
-		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unknown)
-	of.ClaimConverged(f.Told.Difference)
+	handles := f.Check.SumProperties("handles")
+	of.Claim(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
+		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.Handles, handles.Checked, handles.Unknown)
+	of.ClaimConverged(f.Check.Difference)
 }
 
 // summarise summarises LongestGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds

@@ -10,7 +10,7 @@ import (
 
 // owners are a round of each fault after which everything is as it should be.
 func owners() *OwnershipResult {
-	f := &OwnershipResult{Told: flawless()}
+	f := &OwnershipResult{Check: flawless()}
 	for _, fault := range faults() {
 		f.Rounds = append(f.Rounds, OwnershipRound{Outage: Outage{Fault: fault}, LongestGap: 2 * time.Second, MaxLatency: 900 * time.Millisecond})
 	}
@@ -31,10 +31,10 @@ func TestOwnership_Claims(t *testing.T) {
 		}},
 		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestGap = 11 * time.Second }},
 		{"when a region is stopped, no client waits for more than 1 s", func(f *OwnershipResult) { f.Rounds[5].MaxLatency = 2 * time.Second }},
-		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Violated = 1 }},
-		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Inconclusive = []string{"one"} }},
-		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Checked = 0 }},
-		{"all regions converge", func(f *OwnershipResult) { f.Told.Difference = "they differ" }},
+		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Violated = 1 }},
+		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Inconclusive = []string{"one"} }},
+		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Checked = 0 }},
+		{"all regions converge", func(f *OwnershipResult) { f.Check.Difference = "they differ" }},
 	} {
 		f := owners()
 		test.spoil(f)
@@ -44,5 +44,5 @@ func TestOwnership_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Told: &experiment.CheckResult{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Check: &experiment.CheckResult{Difference: "?"}}))
 }

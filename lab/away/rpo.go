@@ -115,7 +115,7 @@ func lossRecord(findings []*LossResult) *report.Record {
 		Header:  []string{"fault", "class", "X-Ack", "acknowledged", "gone", "age ms"},
 	}
 	rounds := report.Table{Header: []string{"fault", "round", "region", "at s", "away s", "serves after s", "whole after s", "gone", "age ms", "entries missing"}}
-	told := experiment.ToldTable("fault")
+	properties := experiment.PropertiesTable("fault")
 	axis := report.Axis{Label: "round"}
 	back := report.Chart{Title: "From the start of the lost region until it serves, and until all hold the same", X: axis, Y: report.Axis{Label: "s"}}
 	gone := report.Chart{Title: "Age of the oldest acknowledged write that is gone", X: axis, Y: report.Axis{Label: "ms"}}
@@ -130,11 +130,11 @@ func lossRecord(findings []*LossResult) *report.Record {
 		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
 		back.Curves = append(back.Curves, f.curve(" serves", recoverySeconds), f.curve(" whole", convergenceSeconds))
 		gone.Curves = append(gone.Curves, f.curve("", oldestLostMillis))
-		f.Told.AddTo(&told, f.Fault)
-		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
+		f.Check.AddTo(&properties, f.Fault)
+		r.Writes += uint64(f.Check.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group(f.Fault + ": "))
 	}
-	r.Tables, r.Charts = []report.Table{classes, spread, told, rounds}, []report.Chart{back, gone}
+	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}
 	return r
 }
 
@@ -152,18 +152,18 @@ func (f *LossResult) curve(what string, of func(LossRound) float64) report.Curve
 }
 
 func (f *LossResult) claim(of report.ClaimGroup) {
-	equal, n, difference := 0, len(f.Rounds), f.Told.Difference
+	equal, n, difference := 0, len(f.Rounds), f.Check.Difference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.Difference); r.Difference == "" {
 			equal++
 		}
 	}
-	left := f.Told.SumProperties("counters", "tags", "registers", "handles")
+	left := f.Check.SumProperties("counters", "tags", "registers", "handles")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	f.claimEntries(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)
-	of.Claim(f.Told.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
+	of.Claim(f.Check.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Check.SelfTestFailure, "true"))
 	if f.Fault == destroyed {
 		var alone Acks
 		for _, class := range workload.DefaultClasses() {
@@ -199,6 +199,6 @@ func (f *LossResult) claimKind(of report.ClaimGroup, k WriteKind) {
 		of.ClaimTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	wrong := f.Told.SumProperties(audit.PropertyOf(k.Class)).Violated
+	wrong := f.Check.SumProperties(audit.PropertyOf(k.Class)).Violated
 	of.Claim(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }

@@ -80,7 +80,7 @@ type findings struct {
 	Expected        int                     `json:"sought"`    // records and handles of retained people expected in tables and snapshots
 	Missing         []string                `json:"missing"`   // expected records and handles that were not found
 	Conflicts       [2]int                  `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
-	Told            *experiment.CheckResult `json:"told"`
+	Check           *experiment.CheckResult `json:"told"`
 	Logs            []*logUsage             `json:"logs"`
 }
 
@@ -124,8 +124,8 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.Keys, others.Ack = 1000, "peer"
-		t.Told, err = w.RecordAndCheck(ctx, others, func(told experiment.Recording) error {
-			_, err := told.SendDuring(ctx, t.measure, others)
+		t.Check, err = w.RecordAndCheck(ctx, others, func(recording experiment.Recording) error {
+			_, err := recording.SendDuring(ctx, t.measure, others)
 			return err
 		})
 		return err

@@ -29,8 +29,8 @@ func (t *trial) record() *report.Record {
 		"%d sought; missing: %s", t.Expected, people.Summarize(t.Missing))
 	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
-	t.Told.ClaimTold(r.Group(""))
-	r.Group("").ClaimConverged(t.Told.Difference)
+	t.Check.ClaimNoViolations(r.Group(""))
+	r.Group("").ClaimConverged(t.Check.Difference)
 	return r
 }
 

@@ -149,7 +149,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 }
 
 // ClaimNoViolations adds the claim that every property was checked conclusively and none was violated.
-func (j *CheckResult) ClaimTold(of report.ClaimGroup) {
+func (j *CheckResult) ClaimNoViolations(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.Checked == 0 || len(p.Inconclusive) > 0 {
@@ -167,7 +167,7 @@ func (j *CheckResult) ClaimTold(of report.ClaimGroup) {
 }
 
 // PropertiesTable returns an empty table for CheckResult.AddTo. column is the heading of its first column.
-func ToldTable(column string) report.Table {
+func PropertiesTable(column string) report.Table {
 	return report.Table{
 		Caption: "The history of all operations, checked against the final state of the regions. Clients send no version vector, so session guarantees are checked per responding region.",
 		Header:  []string{column, "property", "promise", "checked", "unknown outcome", "inconclusive", "violated"},

@@ -83,8 +83,8 @@ func (r *Round) runSteadyStage(ctx context.Context, w *experiment.World) error {
 // newRegionClients manages the clients that write directly to newly added regions.
 type newRegionClients struct {
 	*experiment.World
-	told  experiment.Recording
-	stops map[string]func() error // idempotent function that stops the clients of each region
+	recording experiment.Recording
+	stops     map[string]func() error // idempotent function that stops the clients of each region
 }
 
 // ratePerAckMode is the number of operations per second sent directly to a new region with each X-Ack mode.
@@ -100,7 +100,7 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 		load.Rate, load.Ack, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
-			_, err := n.told.Send(ctx, load)
+			_, err := n.recording.Send(ctx, load)
 			return err
 		})
 	}

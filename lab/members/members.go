@@ -77,7 +77,7 @@ type Round struct {
 	LostRegion        string                  `json:"lost,omitempty"` // name of the destroyed region
 	LostRegionAcks    int                     `json:"taken"`          // writes that the destroyed region had acknowledged
 	FinalStageWrites  map[string]int          `json:"served"`         // writes that each region acknowledged in the last stage
-	Told              *experiment.CheckResult `json:"told"`
+	Check             *experiment.CheckResult `json:"told"`
 
 	steadyDuration time.Duration // duration of each stage without a membership change
 	joining        []string
@@ -94,9 +94,9 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
 		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]
 		load.Targets = load.Targets[:initialRegions]
-		r.Told, err = w.RecordAndCheck(ctx, load, func(told experiment.Recording) error {
-			_, err := told.SendDuring(ctx, func(ctx context.Context) error {
-				n := &newRegionClients{World: w, told: told, stops: map[string]func() error{}}
+		r.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+			_, err := recording.SendDuring(ctx, func(ctx context.Context) error {
+				n := &newRegionClients{World: w, recording: recording, stops: map[string]func() error{}}
 				defer n.stopAll()
 				if r.ChangesMembership {
 					return r.changeMembership(ctx, n)
@@ -109,7 +109,7 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 			return err
 		})
 		if err == nil {
-			r.analyseHistory(r.Told.History, stay, w.Topology.Names())
+			r.analyseHistory(r.Check.History, stay, w.Topology.Names())
 		}
 		return err
 	})

@@ -27,36 +27,36 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*ratePerAckMode, baselineCPU(rounds)),
 		Network: network, Figures: rounds,
 	}
-	told := experiment.ToldTable("round")
+	properties := experiment.PropertiesTable("round")
 	for i, one := range rounds {
 		name := fmt.Sprint(i/2 + 1)
 		if !one.ChangesMembership {
 			name += ", nothing changes"
 		}
-		one.Told.AddTo(&told, name)
-		writes := one.Told.SumProperties("counters", "tags", "registers")
+		one.Check.AddTo(&properties, name)
+		writes := one.Check.SumProperties("counters", "tags", "registers")
 		r.Writes += uint64(writes.Checked - writes.Unknown)
 		one.claim(r.Group("round " + name + ": "))
 	}
 	claimSpeed(r.Group(""), rounds)
-	r.Tables, r.Charts = []report.Table{stagesTable(rounds), lostWritesTable(rounds), told}, charts(rounds)
+	r.Tables, r.Charts = []report.Table{stagesTable(rounds), lostWritesTable(rounds), properties}, charts(rounds)
 	return r
 }
 
 func (r *Round) claim(of report.ClaimGroup) {
-	r.Told.ClaimTold(of.Headline())
+	r.Check.ClaimNoViolations(of.Headline())
 	if !r.ChangesMembership {
 		return
 	}
-	of.Claim(r.Told.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.SelfTestFailure, "true"))
-	of.Claim(r.LostRegionAcks > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.LostRegionAcks, len(r.Told.LostWrites))
-	of.Headline().ClaimConverged(r.Told.Difference)
+	of.Claim(r.Check.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Check.SelfTestFailure, "true"))
+	of.Claim(r.LostRegionAcks > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.LostRegionAcks, len(r.Check.LostWrites))
+	of.Headline().ClaimConverged(r.Check.Difference)
 	served, all := []string{}, len(r.FinalStageWrites) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.FinalStageWrites)) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0
 	}
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
-	handles := r.Told.SumProperties("handles")
+	handles := r.Check.SumProperties("handles")
 	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }

@@ -14,9 +14,9 @@ import (
 func sound() (changing, still *Round) {
 	begun := time.Now()
 	of := func(changes bool, took float64) *Round {
-		r := &Round{ChangesMembership: changes, Told: &experiment.CheckResult{}}
+		r := &Round{ChangesMembership: changes, Check: &experiment.CheckResult{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
-			r.Told.Properties = append(r.Told.Properties, audit.Property{Name: name, Checked: 10})
+			r.Check.Properties = append(r.Check.Properties, audit.Property{Name: name, Checked: 10})
 		}
 		for i, what := range []string{"2 regions", "ap is added"} {
 			r.Stages = append(r.Stages, &Stage{
@@ -38,17 +38,17 @@ func TestRecord_Claims(t *testing.T) {
 		return buildRecord([]*Round{changing, still}, 200, report.Network{})
 	}
 	reporttest.WantBroken(t, of(func(_, _ *Round) {}))
-	const told = "the client history has no violation"
+	const recording = "the client history has no violation"
 	const slow = "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change"
 	for _, test := range []struct {
 		spoil func(changing, still *Round)
 		want  []string
 	}{
-		{func(c, _ *Round) { c.Told.Properties[1].Violated = 1 }, []string{"round 1: " + told}},
-		{func(_, s *Round) { s.Told.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + told}},
-		{func(c, _ *Round) { c.Told.Properties[3].Violated = 1 }, []string{"round 1: " + told, "round 1: no handle has two claimants"}},
-		{func(c, _ *Round) { c.Told.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
-		{func(c, _ *Round) { c.Told.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
+		{func(c, _ *Round) { c.Check.Properties[1].Violated = 1 }, []string{"round 1: " + recording}},
+		{func(_, s *Round) { s.Check.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + recording}},
+		{func(c, _ *Round) { c.Check.Properties[3].Violated = 1 }, []string{"round 1: " + recording, "round 1: no handle has two claimants"}},
+		{func(c, _ *Round) { c.Check.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
+		{func(c, _ *Round) { c.Check.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.LostRegionAcks = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
 		{func(c, _ *Round) { c.FinalStageWrites["us"] = 0 }, []string{"round 1: and all of them serve"}},
 		{func(c, _ *Round) { c.Stages[1].writes[0].elapsed = 15.1 }, []string{slow}},
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{ChangesMembership: changes, Told: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, Check: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

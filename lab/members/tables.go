@@ -57,8 +57,8 @@ func lostWritesTable(rounds []*Round) report.Table {
 	}
 	for _, r := range rounds {
 		if r.LostRegion != "" {
-			oldest := trend.SummariseBy(r.Told.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
-			t.Add(r.LostRegion, r.LostRegionAcks, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
+			oldest := trend.SummariseBy(r.Check.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
+			t.Add(r.LostRegion, r.LostRegionAcks, len(r.Check.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
 		}
 	}
 	return t

@@ -24,9 +24,9 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-// TestMeter_TellsWhatARunCost writes to one region, and asks for each figure that must
+// TestMeter_ReportsWhatARunCost writes to one region, and asks for each figure that must
 // follow from it.
-func TestMeter_TellsWhatARunCost(t *testing.T) {
+func TestMeter_ReportsWhatARunCost(t *testing.T) {
 	s := start(t)
 	m := meter.New(s.Topology(), s, 200*time.Millisecond, s.Database)
 	ctx, cancel := context.WithCancel(t.Context())

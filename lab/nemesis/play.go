@@ -106,11 +106,11 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	if err != nil {
 		return err
 	}
-	told, err := o.runWithWatchers(ctx, w, p, func() (*experiment.CheckResult, error) {
-		return w.RecordAndCheck(ctx, loads[0], func(told experiment.Recording) error {
+	result, err := o.runWithWatchers(ctx, w, p, func() (*experiment.CheckResult, error) {
+		return w.RecordAndCheck(ctx, loads[0], func(result experiment.Recording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
-					_, err := told.SendDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
+					_, err := result.SendDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
 					return o.recordIfBroken(err)
 				})
 			})
@@ -122,7 +122,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	case err != nil:
 		return err
 	}
-	if o.recordAudit(told); o.brokenPromise != "" {
+	if o.recordAudit(result); o.brokenPromise != "" {
 		return nil
 	}
 	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.EndedAt))
@@ -181,13 +181,13 @@ func (o *outcome) recordIfBroken(err error) error {
 	return err
 }
 
-func (o *outcome) recordAudit(told *experiment.CheckResult) {
-	o.operations, o.inconclusive = told.Operations, told.Inconclusive()
-	if told.Difference != "" {
-		o.brokenPromise, o.detail = "all regions hold the same", told.Difference
+func (o *outcome) recordAudit(result *experiment.CheckResult) {
+	o.operations, o.inconclusive = result.Operations, result.Inconclusive()
+	if result.Difference != "" {
+		o.brokenPromise, o.detail = "all regions hold the same", result.Difference
 		return
 	}
-	for _, p := range told.Properties {
+	for _, p := range result.Properties {
 		if p.Violated > 0 {
 			o.brokenPromise, o.detail = p.Promise, p.First[0].Text
 			return

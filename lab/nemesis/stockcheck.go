@@ -170,14 +170,14 @@ func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) 
 	var regions errgroup.Group
 	for at := range t.world.Regions {
 		regions.Go(func() error {
-			var told reply
+			var result reply
 			return patiently(ctx, "what is on sale can be sold", func() (string, error) {
-				by := max(1, told.Here)
-				told = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
-				if told.soldOut && told.Left == 0 {
+				by := max(1, result.Here)
+				result = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
+				if result.soldOut && result.Left == 0 {
 					return "", nil
 				}
-				return fmt.Sprintf("%s: %s has %d of %d left", t.Key, at, told.Here, told.Left), nil
+				return fmt.Sprintf("%s: %s has %d of %d left", t.Key, at, result.Here, result.Left), nil
 			})
 		})
 	}

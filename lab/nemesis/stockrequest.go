@@ -55,57 +55,57 @@ type reply struct {
 
 // send sends e and records its outcome, unless the shop is closed. Like the other loads, it retries a request of
 // unknown outcome with the same idempotency key.
-func (s *shop) send(ctx context.Context, e *stockRequest) (told reply) {
+func (s *shop) send(ctx context.Context, e *stockRequest) (result reply) {
 	if !s.beginRequest(e) {
-		return told
+		return result
 	}
 	defer s.endRequest(e)
 	for _, l := range e.lines {
 		end := l.Begin(l.verb == "add", l.units)
-		defer func() { end(told.outcome) }()
+		defer func() { end(result.outcome) }()
 	}
 	r, loses := e.request(), s.plan.regionsLosingDisks()[e.region]
 	if !loses && s.plan.load.erasing.people == 0 {
 		r.IdempotencyKey = fmt.Sprintf("stock-%x", rand.Uint64())
 	}
-	told = s.sendOnce(e.region, r)
-	for until := time.Now().Add(retryPeriod); told.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {
+	result = s.sendOnce(e.region, r)
+	for until := time.Now().Add(retryPeriod); result.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {
 		if chaos.Sleep(ctx, 300*time.Millisecond) != nil || s.closures.Load() > 0 {
 			break
 		}
 		if again := s.sendOnce(e.region, r); again.outcome == audit.Durable {
-			told.outcome = audit.Durable
+			result.outcome = audit.Durable
 		} else if again.insufficient { // the first attempt may still take effect
 			break
 		}
 	}
-	if told.outcome == audit.Durable && loses && e.ack == "local" {
-		told.outcome = audit.Losable
+	if result.outcome == audit.Durable && loses && e.ack == "local" {
+		result.outcome = audit.Losable
 	}
-	return told
+	return result
 }
 
 // sendOnce sends r to region at without retrying, and classifies the response.
-func (s *shop) sendOnce(at string, r request.Request) (told reply) {
+func (s *shop) sendOnce(at string, r request.Request) (result reply) {
 	var body bytes.Buffer
 	begun := time.Now()
 	response, err := s.regions[at].Do(r, &body)
 	if err == nil {
 		_, err = r.ParseBody(response.Status, body.Bytes())
-		_ = json.Unmarshal(body.Bytes(), &told.StockLevel) // responses to batches and most errors have no top-level stock level
+		_ = json.Unmarshal(body.Bytes(), &result.StockLevel) // responses to batches and most errors have no top-level stock level
 	}
-	told.soldOut = errors.Is(err, request.SoldOut)
-	told.insufficient = told.soldOut || errors.Is(err, request.RightsAway)
+	result.soldOut = errors.Is(err, request.SoldOut)
+	result.insufficient = result.soldOut || errors.Is(err, request.RightsAway)
 	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.IdempotencyKey, time.Since(begun).Milliseconds(), response.Status, body.Bytes(), err)
 	switch {
 	case err == nil:
-		told.outcome = audit.Durable
-	case told.insufficient, errors.Is(err, client.ErrNotSent), response.Status == http.StatusServiceUnavailable:
+		result.outcome = audit.Durable
+	case result.insufficient, errors.Is(err, client.ErrNotSent), response.Status == http.StatusServiceUnavailable:
 	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, response.Status):
-		told.outcome = audit.Unknown
+		result.outcome = audit.Unknown
 	default:
 		s.unexpected.CompareAndSwap(nil, &text)
 	}
 	s.log.Print(text)
-	return told
+	return result
 }

@@ -23,7 +23,7 @@ import (
 const maxWatchers = 16
 
 // feedPromise names the guarantee of the change feed.
-const toldAll = "a watcher is notified of every change"
+const feedPromise = "a watcher is notified of every change"
 
 // watcherGroup is the set of clients that watch the change feed during a run.
 type watcherGroup struct {
@@ -63,11 +63,11 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 		a.watchers = append(a.watchers, one)
 		watching.Go(func() { a.watchAndMove(ctx, base, one, r) })
 	}
-	told, err := play()
-	if err != nil || told.Difference != "" || told.Err() != nil {
-		return told, err
+	result, err := play()
+	if err != nil || result.Difference != "" || result.Err() != nil {
+		return result, err
 	}
-	return told, o.checkWatchers(ctx, a, p, told)
+	return result, o.checkWatchers(ctx, a, p, result)
 }
 
 func urls(endpoints []gen.Endpoint) (all []string) {
@@ -122,12 +122,12 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
-func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, told *experiment.CheckResult) error {
+func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, result *experiment.CheckResult) error {
 	all, err := a.world.AppliedByAny(a.world.Topology.Names()...)
 	if err != nil {
 		return err
 	}
-	writes, err := certainWrites(told.History, all, func(region string) bool { return p.regionsLosingDisks()[region] || p.mayGetOldDisks(region) })
+	writes, err := certainWrites(result.History, all, func(region string) bool { return p.regionsLosingDisks()[region] || p.mayGetOldDisks(region) })
 	if err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, to
 			}
 		}
 		if detail := strings.TrimSpace(v.missed + " " + v.awaited); detail != "" {
-			return o.fail(toldAll, detail+" See feed.log.")
+			return o.fail(feedPromise, detail+" See feed.log.")
 		}
 		o.feedStats = feedStats{o.feedStats.changes + v.changes, o.feedStats.moves + v.moves, o.feedStats.restarts + v.restarts}
 	}

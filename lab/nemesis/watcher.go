@@ -91,7 +91,7 @@ type watcher struct {
 	region      string         // the region that responded last
 	moves       int            // how often the responding region changed
 	spans       []span         // one span for each Start event of the feed
-	told        map[write]bool // each changed record, paired with the last entry of every log in the change's ID
+	notified    map[write]bool // each changed record, paired with the last entry of every log in the change's ID
 	unexpected  error
 }
 
@@ -101,7 +101,7 @@ type span struct{ after, upTo crdt.Vector }
 // newWatcher returns watcher number i. Even-numbered watchers watch all keys of the load, and odd-numbered ones a
 // subset.
 func newWatcher(i int) *watcher {
-	w := &watcher{name: fmt.Sprint("watcher ", i), prefixes: []string{keyPrefix}, told: map[write]bool{}}
+	w := &watcher{name: fmt.Sprint("watcher ", i), prefixes: []string{keyPrefix}, notified: map[write]bool{}}
 	if i%2 == 1 {
 		w.prefixes = []string{keyPrefix + "1", keyPrefix + "10", keyPrefix + "2", keyPrefix + "b"}
 	}
@@ -141,7 +141,7 @@ func (w *watcher) recordChange(c client.Change) error {
 		w.spans[len(w.spans)-1].upTo.Join(whole)
 		id, _ := crdt.ParseVector(c.Version) // ParseID has validated the version
 		for log, seq := range id {
-			w.told[write{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
+			w.notified[write{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
 		}
 	}
 	w.lastVersion = c.Version
@@ -171,7 +171,7 @@ func (w *watcher) check(writes []write) (v verdict) {
 		passed := func(s span) bool { return s.after[x.Origin] < x.Seq && x.Seq <= s.upTo[x.Origin] }
 		switch {
 		case !w.watches(x.Key):
-		case w.told[x]:
+		case w.notified[x]:
 			v.changes++
 		case slices.ContainsFunc(w.spans, passed):
 			return verdict{missed: fmt.Sprintf("%s has gone beyond %v, and was not notified of it.", w.name, x)}

@@ -71,7 +71,7 @@ func (t *tally) add(o order, r orderState) {
 
 // checkOrders summarises what the visitors observed, waits for replication, and checks every order in every region.
 func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
-	found := told(s.orders)
+	found := summariseOrders(s.orders)
 	found.Faults = s.faults
 	if _, err := s.AwaitReplication(ctx); err != nil {
 		return found, err
@@ -90,7 +90,7 @@ func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
 	return found, nil
 }
 
-func told(orders []order) outcome {
+func summariseOrders(orders []order) outcome {
 	found := outcome{Orders: len(orders)}
 	var took, reserved []float64
 	for _, o := range orders {

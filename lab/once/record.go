@@ -52,7 +52,7 @@ func (f *findings) orderTables() []report.Table {
 		Caption: "Orders by what a region holds of them in the end. Absent: nothing, and it was not confirmed. Lost: nothing, but it was. Doubled: more than one unit. Torn: some parts only.",
 		Header:  []string{"batches", "region", "once", "absent", "lost", "doubled", "torn", "units sold"},
 	}
-	told := report.Table{
+	observed := report.Table{
 		Caption: "What visitors saw, and the seconds until an order was confirmed. Repeated: by the shop, beside what the client repeats by itself.",
 		Header:  []string{"batches", "confirmed", "left", "repeated", "p50 s", "p99 s", "longest s"},
 	}
@@ -61,9 +61,9 @@ func (f *findings) orderTables() []report.Table {
 		for _, t := range o.Regions {
 			held.Add(run, t.Region, t.ExactlyOnce, t.Absent, t.Lost, t.Duplicated, t.Torn, t.Sold)
 		}
-		told.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.Max))
+		observed.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.Max))
 	}
-	return []report.Table{held, told, f.Atomic.waitsTable()}
+	return []report.Table{held, observed, f.Atomic.waitsTable()}
 }
 
 func (o outcome) waitsTable() report.Table {

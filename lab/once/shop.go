@@ -108,7 +108,7 @@ func (s *shop) placeOrdersDuringFault(ctx context.Context, i int, orders []order
 		})
 	}
 	err = all.Wait()
-	away.ReservedLatency = told(orders).ReservedLatency
+	away.ReservedLatency = summariseOrders(orders).ReservedLatency
 	s.faults = append(s.faults, away)
 	return err
 }

@@ -112,14 +112,14 @@ func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys strin
 func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.DefaultClasses()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
-	told, err := home.Call(own.write())
+	written, err := home.Call(own.write())
 	if err != nil {
 		c.add(&c.Failed)
 		return false
 	}
 	read := own.read()
 	if c.Mode == OtherRegionWithVector {
-		read.MinVector = told.Vector
+		read.MinVector = written.Vector
 	}
 	response, err := at.Call(read)
 	if err == nil && own.class == workload.Counter {

@@ -20,13 +20,13 @@ import (
 
 // phase holds the measurements of one period of writes, with or without watchers.
 type phase struct {
-	Watched      bool        `json:"watched"`
-	Writes       int         `json:"writes"` // number of acknowledged writes
-	Failed       int         `json:"failed"`
-	WriteLatency percentiles `json:"answer"` // time from a write's scheduled start to its response
-	Told         percentiles `json:"told"`   // time from a write's scheduled start until its watcher received the event
-	Cores        float64     `json:"cores"`  // average cores used by the region's process
-	Memory       float64     `json:"memory"` // resident bytes of the region's process at the end
+	Watched         bool        `json:"watched"`
+	Writes          int         `json:"writes"` // number of acknowledged writes
+	Failed          int         `json:"failed"`
+	WriteLatency    percentiles `json:"answer"` // time from a write's scheduled start to its response
+	DeliveryLatency percentiles `json:"told"`   // time from a write's scheduled start until its watcher received the event
+	Cores           float64     `json:"cores"`  // average cores used by the region's process
+	Memory          float64     `json:"memory"` // resident bytes of the region's process at the end
 }
 
 // percentiles holds the p50 and p99 of a latency.
@@ -85,7 +85,7 @@ func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
 	sending.Wait()
 	var t phase
 	t.WriteLatency, t.Writes = latencies.drain()
-	t.Told, _ = c.delays.drain()
+	t.DeliveryLatency, _ = c.delays.drain()
 	t.Failed = sent - t.Writes
 	return t
 }

@@ -96,7 +96,7 @@ func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error
 			w.lastEventID = e.ID
 		}
 		if e.Name == "" && e.Data != "" && json.Unmarshal([]byte(e.Data), &change) == nil {
-			if due, first := w.told(change.Key); first {
+			if due, first := w.markDelivered(change.Key); first {
 				c.delays.add(time.Since(due))
 			}
 		}
@@ -121,8 +121,8 @@ func (c *watcherPool) awaitDelivery(ctx context.Context) (written, missed int64)
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		written, missed = 0, 0
 		for i := range c.watchers {
-			all, untold := c.watchers[i].count()
-			written, missed = written+all, missed+untold
+			all, undelivered := c.watchers[i].count()
+			written, missed = written+all, missed+undelivered
 		}
 		if missed == 0 || time.Now().After(deadline) || chaos.Sleep(ctx, 100*time.Millisecond) != nil {
 			return written, missed
@@ -141,8 +141,8 @@ type watcher struct {
 }
 
 type write struct {
-	due                time.Time
-	acknowledged, told bool
+	due                     time.Time
+	acknowledged, delivered bool
 }
 
 func (w *watcher) reset() {
@@ -172,27 +172,27 @@ func (w *watcher) markAcknowledged(key string) {
 }
 
 // markDelivered records the event for key. On the first delivery it returns the write's scheduled time and true.
-func (w *watcher) told(key string) (due time.Time, first bool) {
+func (w *watcher) markDelivered(key string) (due time.Time, first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	x := w.writes[key]
-	if x == nil || x.told {
+	if x == nil || x.delivered {
 		return due, false
 	}
-	x.told = true
+	x.delivered = true
 	return x.due, true
 }
 
-func (w *watcher) count() (acknowledged, untold int64) {
+func (w *watcher) count() (acknowledged, undelivered int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, x := range w.writes {
 		if x.acknowledged {
 			acknowledged++
 		}
-		if x.acknowledged && !x.told {
-			untold++
+		if x.acknowledged && !x.delivered {
+			undelivered++
 		}
 	}
-	return acknowledged, untold
+	return acknowledged, undelivered
 }

@@ -27,7 +27,7 @@ func (t *trial) record() *report.Record {
 		r.Writes += uint64(turn.Writes)
 		watchers, p50, p99 := 0, "–", "–"
 		if turn.Watched {
-			watchers, p50, p99 = t.Int("watchers"), report.Milliseconds(turn.Told.P50), report.Milliseconds(turn.Told.P99)
+			watchers, p50, p99 = t.Int("watchers"), report.Milliseconds(turn.DeliveryLatency.P50), report.Milliseconds(turn.DeliveryLatency.P99)
 		}
 		turns.Add(watchers, turn.Writes, turn.Failed, report.Milliseconds(turn.WriteLatency.P50), report.Milliseconds(turn.WriteLatency.P99), p50, p99,
 			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))

@@ -36,16 +36,16 @@ func (t *trial) testSlowReader(ctx context.Context) error {
 	if err := t.writeUntilDisconnect(); err != nil || !t.Slow.CutOff {
 		return err
 	}
-	told := map[string]bool{}
-	id := collectKeys(first.Body, told, t.Slow.Written)
-	t.Slow.BeforeResume = len(told)
+	delivered := map[string]bool{}
+	id := collectKeys(first.Body, delivered, t.Slow.Written)
+	t.Slow.BeforeResume = len(delivered)
 	second, err := t.pool.openFeed(ctx, "slow:", id)
 	if err != nil {
 		return err
 	}
 	defer second.Body.Close()
-	collectKeys(second.Body, told, t.Slow.Written)
-	t.Slow.AfterResume = len(told) - t.Slow.BeforeResume
+	collectKeys(second.Body, delivered, t.Slow.Written)
+	t.Slow.AfterResume = len(delivered) - t.Slow.BeforeResume
 	return nil
 }
 
@@ -68,16 +68,16 @@ func (t *trial) writeUntilDisconnect() error {
 
 // collectKeys adds the keys of the feed's events to delivered, until that set has limit keys or the feed ends. It
 // returns the last event ID.
-func collectKeys(feed io.Reader, told map[string]bool, limit int) (id string) {
+func collectKeys(feed io.Reader, delivered map[string]bool, limit int) (id string) {
 	for e, err := range request.Events(feed) {
 		if err != nil {
 			break
 		}
 		var change struct{ Key string }
 		if id = e.ID; json.Unmarshal([]byte(e.Data), &change) == nil && change.Key != "" {
-			told[change.Key] = true
+			delivered[change.Key] = true
 		}
-		if len(told) == limit {
+		if len(delivered) == limit {
 			break
 		}
 	}

@@ -26,9 +26,9 @@ func (w *world) triesStream(t *testing.T, from *host, region, foreign string) {
 	peer := regions()[(slices.Index(regions(), region)+1)%len(regions())]
 	words := fmt.Sprintf("CONNECT {\"verbose\":false}\r\nSUB position.%[1]s 1\r\nSUB _INBOX.%[2]s.guide 2\r\nSUB log.%[1]s 3\r\n"+
 		"PUB $JS.API.STREAM.INFO.LOG_%[1]s _INBOX.%[2]s.guide 0\r\n\r\nPUB position.%[1]s %[3]d\r\n%[4]s\r\nPING\r\n", region, peer, len(forged), forged)
-	listener := w.tell(t, w.desk, region, w.tls(t, w.desk.read(t, folder+"trust/certs/region-"+peer+".pem")), words)
+	listener := w.sendToNATS(t, w.desk, region, w.tls(t, w.desk.read(t, folder+"trust/certs/region-"+peer+".pem")), words)
 	for how, config := range map[string]*tls.Config{"plain": nil, "no certificate": w.tls(t, ""), "a foreign certificate": w.tls(t, foreign)} {
-		heard, open := hear(t, w.tell(t, from, region, config, words), 20*time.Second)
+		heard, open := hear(t, w.sendToNATS(t, from, region, config, words), 20*time.Second)
 		if open || strings.Contains(heard, "MSG") || strings.Contains(heard, "PONG") {
 			t.Errorf("the stream of %s, with %s: the connection is open: %v; it says %q", region, how, open, heard)
 		}
@@ -41,7 +41,7 @@ func (w *world) triesStream(t *testing.T, from *host, region, foreign string) {
 }
 
 // sendToNATS reads the greeting of a region's NATS, changes to TLS unless config is nil, and sends some words.
-func (w *world) tell(t *testing.T, from *host, region string, config *tls.Config, words string) net.Conn {
+func (w *world) sendToNATS(t *testing.T, from *host, region string, config *tls.Config, words string) net.Conn {
 	t.Helper()
 	c, err := w.dialer(from)(t.Context(), "tcp", region+domain+":4201")
 	must(t, err)

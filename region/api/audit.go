@@ -62,7 +62,7 @@ func (c *call) getLedger() error {
 }
 
 func (c *call) getStatus() error {
-	c.tellFormat()
+	c.setFormatHeader()
 	status, err := c.api.Status(c.ctx)
 	if err != nil {
 		return err
@@ -80,10 +80,12 @@ func (c *call) setVersionFromText(vector string) {
 
 // setFormatHeader sets X-Format, from which routers and clients learn which features this build supports. They need it
 // because older builds silently ignore unknown request headers.
-func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa(int(format.Newest))) }
+func (c *call) setFormatHeader() {
+	c.req.Response.Header.Set("X-Format", strconv.Itoa(int(format.Newest)))
+}
 
 func (c *call) getHealth() error {
-	c.tellFormat()
+	c.setFormatHeader()
 	c.out = append(appendString(append(c.out, `{"region":`...), c.api.cfg.Region), `,"alive":true}`...)
 	c.send(http.StatusOK, contentJSON)
 	return nil
@@ -97,7 +99,7 @@ func (c *call) getDescription() error {
 
 // getReady serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *call) getReady() error {
-	c.tellFormat()
+	c.setFormatHeader()
 	silent := []string{}
 	for _, peer := range c.api.peers() {
 		if !c.api.Positions.Reachable(peer) {
@@ -108,7 +110,7 @@ func (c *call) getReady() error {
 	if !ok {
 		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, silent)
 	}
-	c.tellPins()
+	c.setPinsHeader()
 	stalled := ""
 	if c.api.StallReason != nil {
 		stalled = c.api.StallReason()

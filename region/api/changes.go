@@ -47,7 +47,7 @@ func ParseChanges(raw string) (prefixes []string, after string, err error) {
 
 // getChanges streams the change feed until the client disconnects or the region ends the stream.
 func (c *call) getChanges() error {
-	prefixes, told, err := c.parseWatch()
+	prefixes, cursor, err := c.parseWatch()
 	if err != nil {
 		return err
 	}
@@ -58,10 +58,10 @@ func (c *call) getChanges() error {
 	if !httpserver.BeginStream(c.req, 1) {
 		return problemBusy.withDetail("The region has too many watchers. Try again in a second, here or in another region.")
 	}
-	c.awaitTold(told)
+	c.waitForCursor(cursor)
 	w := c.api.Feed.Watch(prefixes)
 	c.cleanup, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
-	if err := c.resume(w, told); err != nil {
+	if err := c.resume(w, cursor); err != nil {
 		return err
 	}
 	c.setVersion(w.StartVector())
@@ -75,7 +75,7 @@ func (c *call) getChanges() error {
 
 // parseWatch returns the watched prefixes and the position to resume from, which is nil for a feed that starts now.
 // Last-Event-ID takes precedence over the query, because a browser reconnects with its original URL.
-func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
+func (c *call) parseWatch() (prefixes []string, cursor crdt.Vector, err error) {
 	head := &c.req.Request.Header
 	if !head.IsHTTP11() {
 		return nil, nil, problemMalformed.withDetail("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
@@ -85,27 +85,27 @@ func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 	if after = cmp.Or(string(head.Peek("Last-Event-ID")), after); err != nil || after == "" {
 		return prefixes, nil, err
 	}
-	if told, err = feed.ParseID(after); err != nil {
+	if cursor, err = feed.ParseID(after); err != nil {
 		return nil, nil, problemMalformed.withDetail("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
 	}
-	return prefixes, told, nil
+	return prefixes, cursor, nil
 }
 
 // waitForCursor waits briefly until this region has applied the entries that the client has already seen elsewhere.
 // Otherwise the feed would deliver them again.
-func (c *call) awaitTold(told crdt.Vector) {
-	if !c.api.Positions.Vector().Covers(told) {
+func (c *call) waitForCursor(cursor crdt.Vector) {
+	if !c.api.Positions.Vector().Covers(cursor) {
 		ctx, cancel := context.WithTimeout(c.api.serving, c.options.vectorWait)
 		defer cancel()
-		_ = c.api.Positions.WaitApplied(ctx, told) // A timeout only causes duplicate events.
+		_ = c.api.Positions.WaitApplied(ctx, cursor) // A timeout only causes duplicate events.
 	}
 }
 
-func (c *call) resume(w *feed.Watcher, told crdt.Vector) error {
-	if told == nil {
+func (c *call) resume(w *feed.Watcher, cursor crdt.Vector) error {
+	if cursor == nil {
 		return nil
 	}
-	err := w.Resume(c.ctx, told)
+	err := w.Resume(c.ctx, cursor)
 	if errors.Is(err, region.ErrTrimmed) {
 		return problemLogTrimmed.withDetail("This region no longer keeps all entries after that vector. List the records, and resume from the list's vector.")
 	}

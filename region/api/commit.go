@@ -25,7 +25,7 @@ func (c *call) commitLocally(w region.Write) (region.Result, error) {
 		return result, err
 	}
 	c.setCommitHeaders(result.Vector, result.Replayed)
-	c.tellExpiry(result.Expires)
+	c.setExpiryHeader(result.Expires)
 	return result, nil
 }
 

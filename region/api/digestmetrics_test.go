@@ -12,7 +12,7 @@ import (
 
 // What is exported is of the last digest only, exact, and changes with each of its parts
 // (I7).
-func TestCompared_TellsDigestsApart(t *testing.T) {
+func TestDigestCollector_DistinguishesDigests(t *testing.T) {
 	c := newDigestCollector()
 	if n := testutil.CollectAndCount(c); n != 0 {
 		t.Errorf("%d series before any digest", n)

@@ -117,7 +117,7 @@ func checkIfMatch(name, value string) error {
 func formatExpiry(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
 
 // setExpiryHeader sets X-Expires, unless e is empty.
-func (c *call) tellExpiry(e region.Expiry) {
+func (c *call) setExpiryHeader(e region.Expiry) {
 	if e != "" {
 		c.req.Response.Header.Set("X-Expires", formatExpiry(e))
 	}
@@ -145,7 +145,7 @@ func readUnlessExpired[T any](c *call, class region.Class, read func() (found T,
 		return none, err
 	}
 	if exists {
-		c.tellExpiry(after)
+		c.setExpiryHeader(after)
 	}
 	return found, nil
 }

@@ -44,7 +44,7 @@ func pinProblem(err error) *problem {
 // pins from /world, which needs credentials.
 const PinsHeader = "X-Pins"
 
-func (c *call) tellPins() {
+func (c *call) setPinsHeader() {
 	if digest := c.api.cfg.Topology().Pins.Digest(); digest != "" {
 		c.req.Response.Header.Set(PinsHeader, digest)
 	}

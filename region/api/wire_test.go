@@ -268,7 +268,7 @@ func TestAPI_BodiesFromFilesOfWindows(t *testing.T) {
 }
 
 // A client that sends all before it reads gets 413, however large the body.
-func TestAPI_TooLargeIsToldWhoeverGoesOnSending(t *testing.T) {
+func TestAPI_TooLargeReachesAClientThatKeepsSending(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	conn, err := net.Dial("tcp", strings.TrimPrefix(base, "http://"))
 	if err != nil {

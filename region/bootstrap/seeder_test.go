@@ -122,7 +122,7 @@ func TestSeeder_LinkIsCut(t *testing.T) {
 
 // While a snapshot is joined, everyone can see how far it has come; and the region does
 // not serve.
-func TestSeeder_TellsHowFarItIs(t *testing.T) {
+func TestBootstrapper_ReportsProgress(t *testing.T) {
 	stream, finish := bytesOf(t, whole("eu")), make(chan struct{})
 	eu := func(_ context.Context, w io.Writer) error {
 		if _, err := w.Write(stream[:len(stream)/2]); err != nil {

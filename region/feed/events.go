@@ -27,7 +27,7 @@ func newEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) eventIDs {
 // ParseID returns the vector of entries whose events were all sent up to and including the event id. Any version vector
 // is a valid id. Errors wrap crdt.ErrVector.
 func ParseID(id string) (crdt.Vector, error) {
-	told, err := crdt.ParseVector(id)
+	sent, err := crdt.ParseVector(id)
 	if err != nil {
 		return nil, err
 	}
@@ -37,10 +37,10 @@ func ParseID(id string) (crdt.Vector, error) {
 		}
 		partial, _ := crdt.ParseVector(item) // cannot fail, because the whole id was parsed above
 		for log, seq := range partial {
-			told[log] = max(seq, 1) - 1
+			sent[log] = max(seq, 1) - 1
 		}
 	}
-	return told, nil
+	return sent, nil
 }
 
 // flushThreshold is the buffer size at which events are flushed even though more are ready.

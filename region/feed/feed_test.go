@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func TestFeed_TellsEachKeyUnderThePrefixesOnce(t *testing.T) {
+func TestFeed_ReportsEachKeyUnderThePrefixesOnce(t *testing.T) {
 	play(t, func(s *stage) {
 		some, all, none := s.watch("", "cart:4", "cart:42", "cart:4", "z"), s.watch(""), s.watch("", "cart:421")
 		s.write("us", "cart:42", "cart:5", "z", "cart:42", "cart:")
@@ -22,7 +22,7 @@ func TestFeed_TellsEachKeyUnderThePrefixesOnce(t *testing.T) {
 	})
 }
 
-func TestFeed_TellsWhatAReadCanShow(t *testing.T) {
+func TestFeed_ReportsWhatAReadCanShow(t *testing.T) {
 	play(t, func(s *stage) {
 		all, accented := s.watch(""), s.watch("", "e\u0301")
 		e := s.apply("us",

@@ -6,9 +6,9 @@ import (
 )
 
 type metrics struct {
-	watchers prometheus.Gauge
-	told     prometheus.Counter
-	ended    *prometheus.CounterVec
+	watchers    prometheus.Gauge
+	changesSent prometheus.Counter
+	ended       *prometheus.CounterVec
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
@@ -18,7 +18,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "pangea_feed_watchers",
 			Help: "Clients that are connected to GET /changes.",
 		}),
-		told: with.NewCounter(prometheus.CounterOpts{
+		changesSent: with.NewCounter(prometheus.CounterOpts{
 			Name: "pangea_feed_changes_total",
 			Help: "Changes sent to watchers.",
 		}),

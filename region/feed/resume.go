@@ -15,16 +15,16 @@ import (
 //
 // If sent covers entries that this region has not applied, they are sent again when it applies them. The feed thus
 // continues while the region that has those entries is unreachable, and event ids cover only what can be read here.
-func (w *Watcher) Resume(ctx context.Context, told crdt.Vector) error {
-	told = w.feed.cfg.Positions.Lengthen(told)
-	if w.told = (crdt.Vector{}); !w.startVector.Covers(told) {
-		w.clientVector = told
+func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
+	sent = w.feed.cfg.Positions.Lengthen(sent)
+	if w.sent = (crdt.Vector{}); !w.startVector.Covers(sent) {
+		w.clientVector = sent
 	}
 	for log, applied := range w.startVector {
-		if w.told[log] = min(told[log], applied); w.told[log] == applied {
+		if w.sent[log] = min(sent[log], applied); w.sent[log] == applied {
 			continue
 		}
-		if _, err := w.feed.history.page(ctx, log, w.told[log]+1); err != nil {
+		if _, err := w.feed.history.page(ctx, log, w.sent[log]+1); err != nil {
 			return err
 		}
 	}
@@ -47,12 +47,12 @@ func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 // catchUp reads the entries between w.sent and w.startVector from the logs, one log at a time, and sends their changes.
 func (w *Watcher) catchUp(ctx context.Context) error {
 	for _, log := range w.startVector.Origins() {
-		for w.told[log] < w.startVector[log] {
-			p, err := w.feed.history.page(ctx, log, w.told[log]+1)
+		for w.sent[log] < w.startVector[log] {
+			p, err := w.feed.history.page(ctx, log, w.sent[log]+1)
 			if err != nil {
 				return err
 			}
-			if err := w.tellPage(p); err != nil {
+			if err := w.sendPage(p); err != nil {
 				return err
 			}
 		}
@@ -60,22 +60,22 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 	return nil
 }
 
-func (w *Watcher) tellPage(p *page) error {
-	after, to := w.told[p.log], min(p.to, w.startVector[p.log])
+func (w *Watcher) sendPage(p *page) error {
+	after, to := w.sent[p.log], min(p.to, w.startVector[p.log])
 	changes := slices.DeleteFunc(w.filter.matching(p.changes), func(c change) bool { return c.seq <= after || c.seq > to })
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.seq, b.seq) })
-	w.feed.metrics.told.Add(float64(len(changes)))
+	w.feed.metrics.changesSent.Add(float64(len(changes)))
 	for len(changes) > 0 {
 		seq := changes[0].seq
 		n := slices.IndexFunc(changes, func(c change) bool { return c.seq != seq })
 		if n < 0 {
 			n = len(changes)
 		}
-		w.told[p.log] = seq
+		w.sent[p.log] = seq
 		w.out.writeChanges(changes[:n], newEventIDs(w.catchUpPosition(), p.log, seq))
 		changes = changes[n:]
 	}
-	if w.told[p.log] = to; time.Since(w.lastHeartbeat) >= w.feed.cfg.Heartbeat {
+	if w.sent[p.log] = to; time.Since(w.lastHeartbeat) >= w.feed.cfg.Heartbeat {
 		return w.sendHeartbeat(w.catchUpPosition())
 	}
 	return w.out.flush()
@@ -84,8 +84,8 @@ func (w *Watcher) tellPage(p *page) error {
 // catchUpPosition returns the progress of catchUp as a shortened vector. It always lists the logs that are not
 // completely sent. Shortening omits a log that later entries depend on, but catchUp does not send in causal order.
 func (w *Watcher) catchUpPosition() crdt.Vector {
-	short := w.feed.cfg.Positions.Shorten(w.told).Clone()
-	for log, seq := range w.told {
+	short := w.feed.cfg.Positions.Shorten(w.sent).Clone()
+	for log, seq := range w.sent {
 		if seq < w.startVector[log] {
 			short[log] = seq
 		}

@@ -122,8 +122,8 @@ func (s *stage) watch(after string, prefixes ...string) *reader {
 
 func (s *stage) try(after string, prefixes ...string) (*reader, error) {
 	w, r := s.Watch(prefixes), &reader{T: s.T, stall: make(chan struct{}, 1)}
-	if told, _ := ParseID(after); after != "" {
-		if err := w.Resume(s.Context(), told); err != nil {
+	if sent, _ := ParseID(after); after != "" {
+		if err := w.Resume(s.Context(), sent); err != nil {
 			w.Close()
 			return nil, err
 		}

@@ -41,7 +41,7 @@ type Watcher struct {
 	startVector crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
 	wake        chan struct{} // signalled when backlog or ended changes
 
-	told          crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
+	sent          crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
 	clientVector  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
 	out           eventWriter
 	check         func() error
@@ -123,9 +123,9 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 		case <-ctx.Done():
 			return nil
 		case <-w.wake:
-			err = w.tell(false)
+			err = w.sendBacklog(false)
 		case <-timer.C:
-			err = w.tell(true)
+			err = w.sendBacklog(true)
 			timer.Reset(w.feed.cfg.Heartbeat)
 		}
 	}
@@ -137,12 +137,12 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 
 // sendInitial sends the "start" event or, to a resuming watcher, the changes that it has missed.
 func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
-	if w.out.writeRetry(); w.told == nil {
+	if w.out.writeRetry(); w.sent == nil {
 		w.out.writeStart(w.feed.cfg.Positions.Shorten(w.startVector).String(), start)
 		return w.out.flush()
 	}
 	w.out.writeHeartbeat(w.catchUpPosition().String())
-	if err := w.out.flush(); err != nil || w.told.Covers(w.startVector) {
+	if err := w.out.flush(); err != nil || w.sent.Covers(w.startVector) {
 		return err
 	}
 	err := w.catchUp(ctx)
@@ -157,14 +157,14 @@ func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
 }
 
 // sendBacklog sends the backlog, followed by a heartbeat if heartbeat is true or the feed has ended.
-func (w *Watcher) tell(heartbeat bool) error {
+func (w *Watcher) sendBacklog(heartbeat bool) error {
 	backlog, reached, ended := w.takeBacklog()
 	for _, n := range backlog {
 		if time.Since(n.createdAt) > maxDelay {
 			return endTooSlow
 		}
 		changes := w.filter.matching(n.changes)
-		w.feed.metrics.told.Add(float64(len(changes)))
+		w.feed.metrics.changesSent.Add(float64(len(changes)))
 		w.out.writeChanges(changes, n.ids())
 	}
 	if reached != nil && (heartbeat || ended != "") {
@@ -193,11 +193,11 @@ func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, e
 
 // sendHeartbeat sends a heartbeat with sent as its id. This advances an idle watcher's resume position, which would
 // otherwise fall behind log retention.
-func (w *Watcher) sendHeartbeat(told crdt.Vector) error {
+func (w *Watcher) sendHeartbeat(sent crdt.Vector) error {
 	if w.check() != nil {
 		return endRefused
 	}
 	w.lastHeartbeat = time.Now()
-	w.out.writeHeartbeat(told.String())
+	w.out.writeHeartbeat(sent.String())
 	return w.out.flush()
 }

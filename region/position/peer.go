@@ -22,7 +22,7 @@ type peer struct {
 	// acknowledgedRound is the peer's last round that a report of this region has acknowledged.
 	acknowledgedRound roundID
 	// echoedProbe is the peer's last probe that a report of this region has echoed.
-	told uint64
+	echoedProbe uint64
 	// promised is the highest ballot that the peer has ever reported as promised. It is echoed if the peer loses its
 	// vote.
 	promised region.Ballot

@@ -89,7 +89,7 @@ func TestLeft_AfterACut(t *testing.T) {
 }
 
 // What stands still, or falls back, will never be done at this rate.
-func TestLeft_IsNotToldWhenTheLagDoesNotShrink(t *testing.T) {
+func TestLeft_IsUnknownWhenTheLagDoesNotShrink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &catchUp{tracker: track("us", 0, "eu"), head: 10_000, writing: 300, merging: 500}
 		c.run(10 * time.Second)

@@ -121,7 +121,7 @@ func (t *Tracker) buildReport() region.Report {
 // allows that.
 func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
 	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), Former: p.epochBeforeRestart, Ask: p.report.Ask}
-	p.told = e.Ask
+	p.echoedProbe = e.Ask
 	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
 		e.Promised = p.promised
 	}

@@ -36,7 +36,7 @@ func (v View) vouches(p *peer) bool { return v.deliveries.ended(p.deliveriesBefo
 // owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
-		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.vouches(p) || p.told != p.report.Ask)
+		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.vouches(p) || p.echoedProbe != p.report.Ask)
 	})
 }
 

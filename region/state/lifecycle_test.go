@@ -86,7 +86,7 @@ func newLifecycleWorld(t *testing.T, seed uint64) *lifecycleWorld {
 	w := &lifecycleWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
 	w.class = []region.Class{region.Profile, region.Prefs, region.Counter, region.Tags, region.Text}[seed%5]
 	w.reclaim, w.applied = w.do, w.check
-	w.tell("seed %d, %s", seed, w.class)
+	w.logf("seed %d, %s", seed, w.class)
 	for _, name := range []string{"ap", "eu", "us"} {
 		w.regions = append(w.regions, &memRegion{
 			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.LedgerKey]int64{},
@@ -96,7 +96,7 @@ func newLifecycleWorld(t *testing.T, seed uint64) *lifecycleWorld {
 	return w
 }
 
-func (w *lifecycleWorld) tell(format string, args ...any) {
+func (w *lifecycleWorld) logf(format string, args ...any) {
 	now := w.now
 	for i, arg := range args {
 		if v, ok := arg.(crdt.Vector); ok {
@@ -193,7 +193,7 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 		w.fail("%v", err)
 	}
 	w.logs[k.origin], k.applied[k.origin] = append(log, sent), sent.Seq
-	w.tell("%s writes %d at %s: %+v", k.origin, sent.Seq, deps, sent.Events)
+	w.logf("%s writes %d at %s: %+v", k.origin, sent.Seq, deps, sent.Events)
 }
 
 func (w *lifecycleWorld) heads() crdt.Vector {
@@ -216,7 +216,7 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 			c.ApplyEntry(e)
 			k.commit(rows, &c.Ledger)
 			k.applied[e.Origin] = e.Seq
-			w.tell("%s applies %d of %s", k.origin, e.Seq, e.Origin)
+			w.logf("%s applies %d of %s", k.origin, e.Seq, e.Origin)
 			return
 		}
 	}
@@ -240,7 +240,7 @@ func (w *lifecycleWorld) collectStable(k *memRegion) {
 		}
 	}
 	if k.syncTarget == nil && k.applied.Covers(k.claim.heads) {
-		w.tell("%s collects %s", k.origin, k.claim.applied)
+		w.logf("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
 		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
 			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
@@ -279,7 +279,7 @@ func (w *lifecycleWorld) sweep(k *memRegion) {
 	if len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 {
 		return
 	}
-	w.tell("%s drops hidden rows", k.origin)
+	w.logf("%s drops hidden rows", k.origin)
 	rows := state.NewRows()
 	rows.WantSweep(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
 	k.rows.Fill(rows)
@@ -295,7 +295,7 @@ func (k *memRegion) side() state.JoinInput {
 
 func (w *lifecycleWorld) join(k *memRegion) {
 	donor := w.regions[w.IntN(3)]
-	w.tell("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
+	w.logf("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
 	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
 		k.commit(rows, account)
 		return nil
@@ -323,7 +323,7 @@ func (w *lifecycleWorld) restore(k *memRegion) {
 	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnsynced)}, k.skew
 	b.syncTarget = w.regions[(slices.Index(w.regions, k)+1+w.IntN(2))%3].applied.Clone()
 	*k = *b
-	w.tell("%s is restored to %s", k.origin, k.applied)
+	w.logf("%s is restored to %s", k.origin, k.applied)
 }
 
 func (w *lifecycleWorld) check(k *memRegion) {

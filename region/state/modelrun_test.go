@@ -79,9 +79,9 @@ func (h *modelRun) play() string {
 		if k == h.away {
 			step = min(step, 3)
 		}
-		told := len(h.story)
+		reported := len(h.story)
 		steps[step](k)
-		if len(h.story) > told { // something has happened
+		if len(h.story) > reported { // something has happened
 			h.compare(k)
 		}
 		if h.difference != "" {

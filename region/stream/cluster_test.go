@@ -64,7 +64,7 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 
 // One line says that no server can be reached, and one that one is again, however often
 // it was tried.
-func TestCluster_TellsOnceThatItIsOutOfReach(t *testing.T) {
+func TestCluster_LogsOnceThatItIsUnreachable(t *testing.T) {
 	cfg := config(t)
 	first := serve(t, cfg)
 	cfg.Listen = first.Address()

@@ -14,7 +14,7 @@ import (
 )
 
 // The tests of damage write to the file that JetStream keeps the stream in.
-func TestLog_TailTellsDamage(t *testing.T) {
+func TestLog_TailReportsDamage(t *testing.T) {
 	for name, harm := range map[string]func(t *testing.T, blocks, index string){
 		"a flipped bit": func(t *testing.T, blocks, _ string) {
 			edit(t, blocks, func(b []byte) []byte { b[len(b)/2] ^= 1; return b })
@@ -126,7 +126,7 @@ func collect(t *testing.T, l *stream.Log, from uint64) (got []region.EncodedEntr
 	return got
 }
 
-func TestLog_TailTellsThatItsFilesAreGone(t *testing.T) {
+func TestLog_TailReportsThatItsFilesAreGone(t *testing.T) {
 	cfg := config(t)
 	l := openLog(t, serve(t, cfg), us)
 	recreate(t, l, 1)

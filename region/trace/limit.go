@@ -14,18 +14,18 @@ type logLimiter struct {
 	log     *slog.Logger
 	rate    *rate.Limiter
 	message string
-	telling rate.Sometimes
+	warning rate.Sometimes
 }
 
 func newLogLimiter(log *slog.Logger, perSecond rate.Limit, burst int, message string) *logLimiter {
-	return &logLimiter{log: log, rate: rate.NewLimiter(perSecond, burst), message: message, telling: rate.Sometimes{Interval: time.Minute}}
+	return &logLimiter{log: log, rate: rate.NewLimiter(perSecond, burst), message: message, warning: rate.Sometimes{Interval: time.Minute}}
 }
 
 func (l *logLimiter) allow() bool {
 	if l.log.Enabled(context.Background(), slog.LevelDebug) || l.rate.Allow() {
 		return true
 	}
-	l.telling.Do(func() { l.log.Info(l.message, "per_second", int(l.rate.Limit())) })
+	l.warning.Do(func() { l.log.Info(l.message, "per_second", int(l.rate.Limit())) })
 	return false
 }
 

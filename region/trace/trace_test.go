@@ -87,13 +87,13 @@ func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		if merged, other, told := len(log.LinesWith("merged")), len(log.LinesWith("another")), len(log.LinesWith("too many entries")); merged != 1100 || other != 4000 || told != 1 {
-			t.Errorf("%d lines about entries, %d others, and %d about the limit", merged, other, told)
+		if merged, other, logged := len(log.LinesWith("merged")), len(log.LinesWith("another")), len(log.LinesWith("too many entries")); merged != 1100 || other != 4000 || logged != 1 {
+			t.Errorf("%d lines about entries, %d others, and %d about the limit", merged, other, logged)
 		}
 	})
 }
 
-func TestRecent_TellsEntriesOfOneSlotApart(t *testing.T) {
+func TestRecent_DistinguishesEntriesOfOneSlot(t *testing.T) {
 	var r trace.RecentEntries
 	r.Add(region.Position{Origin: us, Seq: 7})
 	for p, want := range map[region.Position]bool{

@@ -74,7 +74,7 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 	}
 }
 
-func TestRevoked_TellsIssuersApart(t *testing.T) {
+func TestRevoked_DistinguishesIssuers(t *testing.T) {
 	r := newRig(t)
 	root, _ := trusttest.AddRoot(t, r.world.Trust)
 	r.must(settle(r.us))

@@ -132,8 +132,8 @@ func TestConsole_KillsAndStartsARegion(t *testing.T) {
 	p.quiet()
 }
 
-// TestConsole_TellsWhoIsSilent: first all regions, then the router itself.
-func TestConsole_TellsWhoIsSilent(t *testing.T) {
+// TestConsole_ReportsUnreachableRegions: first all regions, then the router itself.
+func TestConsole_ReportsUnreachableRegions(t *testing.T) {
 	root := stacktest.BuiltRoot(t, "us", "eu")
 	top, err := topology.Load(filepath.Join(root, "topology.yaml"))
 	if err != nil {

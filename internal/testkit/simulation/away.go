@@ -21,12 +21,12 @@ func LongOutage(seed uint64) []Step {
 		g.writeWithStalePins(all[1], all[2])
 	}
 	g.add("erase %s nobody", away) // the first erasure needs all regions
-	g.tell("person")
+	g.writePerson("person")
 	g.now += 2 * time.Second
 	g.add("%s %s", g.pick("kill", "partition"), away)
 	g.regions = all[1:]
 	g.interrupt()
-	g.tell("person")
+	g.writePerson("person")
 	g.add("erase %s person", g.randomRegion())
 	g.createGarbage()
 	g.now += 5*time.Second + idempotencyTTL + localGCTimeout
@@ -87,7 +87,7 @@ func SingleRegion(seed uint64) []Step {
 	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
 	g.startRegions()
 	g.key = "m"
-	g.tell("person")
+	g.writePerson("person")
 	g.add("erase us person")
 	for range 1 + g.IntN(3) {
 		for range 20 + g.IntN(40) {

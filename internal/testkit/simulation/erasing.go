@@ -17,7 +17,7 @@ func WithErasures(seed uint64, base []Step) []Step {
 		name := fmt.Sprint("person", n)
 		for range 2 + g.IntN(4) {
 			g.now = g.timeNear(base)
-			g.tell(name)
+			g.writePerson(name)
 		}
 		g.now = g.timeNear(base)
 		g.add("erase %s %s", g.pick(g.regions...), name)
@@ -27,7 +27,7 @@ func WithErasures(seed uint64, base []Step) []Step {
 		}
 		for range 1 + g.IntN(5) {
 			g.pause(100, 2000, 8000)
-			g.tell(name)
+			g.writePerson(name)
 		}
 	}
 	return mergeSteps(base, g.steps)
@@ -53,7 +53,7 @@ func mergeSteps(base, more []Step) []Step {
 }
 
 // writePerson adds writes of the named person's data in random regions, some of them concurrent.
-func (g *generator) tell(name string) {
+func (g *generator) writePerson(name string) {
 	for range 1 + g.IntN(3) {
 		what := g.pick("profile", "profile", "prefs", "prefs", "unset", "counter", "tags", "text", "delete", "cart", "claim", "claim", "release", "batch")
 		for range 1 + g.IntN(2) {

@@ -14,16 +14,16 @@ import (
 // look reads all that a region has.
 func (w *pair) look(p *party) {
 	ctx, s := context.Background(), p.session
-	w.tell("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.Till(), s.Synced(), s.StableUnsynced())
+	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.Till(), s.Synced(), s.StableUnsynced())
 	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
 		all.Header.Rows = 0
-		w.tell("snapshot %+v", all.Header)
+		w.logf("snapshot %+v", all.Header)
 		for row, err := range all.Rows { // whose runs come in any order
 			row.Runs = slices.SortedFunc(slices.Values(row.Runs), func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
-			w.tell("%+v %v", row, err)
+			w.logf("%+v %v", row, err)
 		}
 		for r, err := range all.Waiting {
-			w.tell("entry %d %x waits %v", r.Seq, r.Payload, err)
+			w.logf("entry %d %x waits %v", r.Seq, r.Payload, err)
 		}
 		return nil
 	}))
@@ -32,16 +32,16 @@ func (w *pair) look(p *party) {
 		return cmp.Or(cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Class, b.Class))
 	})
 	for _, row := range ledger {
-		w.tell("ledger %+v", row)
+		w.logf("ledger %+v", row)
 	}
 	floors, errFloors := p.store.FirstRetained(ctx)
-	w.tell("%v, floors %s, %v", failure(err), floors, failure(errFloors))
+	w.logf("%v, floors %s, %v", failure(err), floors, failure(errFloors))
 	for _, log := range floors.Origins() {
 		from := max(1, floors[log]-uint64(w.chance.IntN(2)))
 		records, err := p.store.Log(ctx, log, from, w.chance.IntN(1000))
-		w.tell("%s from %d: %x, %v", log, from, records, failure(err))
+		w.logf("%s from %d: %x, %v", log, from, records, failure(err))
 		sum, known, err := s.ChecksumAt(ctx, log, from)
-		w.tell("its sum there: %s, %t, %v", sum, known, failure(err))
+		w.logf("its sum there: %s, %t, %v", sum, known, failure(err))
 	}
 	w.lookAside(p)
 	w.readPages(p)
@@ -58,33 +58,33 @@ func (w *pair) lookAside(p *party) {
 		if peer.Region == "ap" {
 			peer.Reported = w.now // or whenever it was first expected
 		}
-		w.tell("peer %s %t %d %+v %s %s", peer.Region, peer.Registered, peer.Reported.Unix(), peer.Head, peer.Stored, peer.Applied)
+		w.logf("peer %s %t %d %+v %s %s", peer.Region, peer.Registered, peer.Reported.Unix(), peer.Head, peer.Stored, peer.Applied)
 	}
 	vote, cycle, errVote := p.store.Vote(context.Background())
-	w.tell("%v, vote %d %+v %+v, %v", failure(err), cycle, vote.Promised, vote.Assignment, failure(errVote))
+	w.logf("%v, vote %d %+v %+v, %v", failure(err), cycle, vote.Promised, vote.Assignment, failure(errVote))
 }
 
 // read reads a key as clients do, and its rows as the writer does.
 func (w *pair) read(p *party, key string) {
 	ctx := context.Background()
 	profile, ok, err := p.store.Profile(ctx, key)
-	w.tell("profile %s: %s, %t, %v", key, profile, ok, failure(err))
+	w.logf("profile %s: %s, %t, %v", key, profile, ok, failure(err))
 	counter, err := p.store.Counter(ctx, key)
-	w.tell("counter %s: %s, %v", key, counter, failure(err))
+	w.logf("counter %s: %s, %v", key, counter, failure(err))
 	stock, err := p.store.Stock(ctx, key)
-	w.tell("stock %s: %s, %v", key, stock, failure(err))
+	w.logf("stock %s: %s, %v", key, stock, failure(err))
 	tags, err := p.store.Tags(ctx, key)
-	w.tell("tags %s: %q, %v", key, tags, failure(err))
+	w.logf("tags %s: %q, %v", key, tags, failure(err))
 	prefs, ok, err := p.store.Prefs(ctx, key)
-	w.tell("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
+	w.logf("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
 	ends, err := p.store.Expires(ctx, region.Ref{Class: region.Prefs, Key: key})
-	w.tell("they end %s, %v", ends, failure(err))
+	w.logf("they end %s, %v", ends, failure(err))
 	held, err := p.store.Handle(ctx, key)
-	w.tell("handle %s: %+v, %v", key, held, failure(err))
+	w.logf("handle %s: %+v, %v", key, held, failure(err))
 	reserved, err := p.store.Reservations(ctx, 2)
-	w.tell("reserved: %+v, %v", reserved, failure(err))
+	w.logf("reserved: %+v, %v", reserved, failure(err))
 	letters, vector, err := p.store.Text(ctx, key)
-	w.tell("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
+	w.logf("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
 }
 
 // readPages lists each class, and reads records of all together.
@@ -97,9 +97,9 @@ func (w *pair) readPages(p *party) {
 			Now: w.now, MaxSkipped: 1 + w.chance.IntN(6),
 		}
 		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
-		w.tell("list %+v: %+v, %v", r, page, failure(err))
+		w.logf("list %+v: %+v, %v", r, page, failure(err))
 		refs = append(refs, region.Ref{Class: class, Key: one("a", "B", "none")}, region.Ref{Class: region.Tags, Key: one("é", "a b")})
 	}
 	page, err := p.store.Read(context.Background(), refs, w.chance.IntN(200))
-	w.tell("read %+v: %+v, %v", refs, page, failure(err))
+	w.logf("read %+v: %+v, %v", refs, page, failure(err))
 }

@@ -26,10 +26,10 @@ func (w *pair) merge(p, other *party) {
 			continue
 		}
 		records, err := other.store.Log(ctx, log, at.Stored+1, w.chance.IntN(400))
-		w.tell("%s from %d: %d entries, %v", log, at.Stored+1, len(records), failure(err))
+		w.logf("%s from %d: %d entries, %v", log, at.Stored+1, len(records), failure(err))
 		fresh := w.decode(records)
 		waiting, err := p.session.ReadInbox(ctx, log, at.Applied+1, w.chance.IntN(400))
-		w.tell("%d wait, %v", len(waiting), failure(err))
+		w.logf("%d wait, %v", len(waiting), failure(err))
 		if len(waiting) == 0 {
 			waiting = records
 		}
@@ -74,13 +74,13 @@ func (w *pair) meet(p, other *party) {
 		if p.applied().Covers(other.applied()) && other.applied().Covers(p.applied()) {
 			ours, err := p.store.Digest(context.Background(), 0, -1)
 			theirs, errTheirs := other.store.Digest(context.Background(), 0, -1)
-			w.tell("equal at %s: %t, %v %v", ours.Vector, maps.EqualFunc(ours.Classes, theirs.Classes, func(a, b region.ClassDigest) bool { return a.Digest == b.Digest }), err, errTheirs)
+			w.logf("equal at %s: %t, %v %v", ours.Vector, maps.EqualFunc(ours.Classes, theirs.Classes, func(a, b region.ClassDigest) bool { return a.Digest == b.Digest }), err, errTheirs)
 			return
 		}
 		w.merge(p, other)
 		w.merge(other, p)
 	}
-	w.tell("they do not meet")
+	w.logf("they do not meet")
 }
 
 // join merges a snapshot of the other region, or begins to.
@@ -120,7 +120,7 @@ func (w *pair) join(p, other *party) {
 			return tx.Commit(ctx, logs, max(p.session.Head().Floor, theirs.Header.StampFloor))
 		})
 	})
-	w.tell("joined %d: %v", end, failure(err))
+	w.logf("joined %d: %v", end, failure(err))
 	if end == 1 {
 		w.settle(p, &store.Commit{}, store.Head{})
 	}
@@ -129,7 +129,7 @@ func (w *pair) join(p, other *party) {
 // collectFields deletes removed fields that both regions have.
 func (w *pair) collectFields(p, other *party) {
 	page, err := p.store.FieldTombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
-	w.tell("%+v, %v", page, failure(err))
+	w.logf("%+v, %v", page, failure(err))
 	rows, c := state.NewRows(), &store.Commit{}
 	cycle := state.NewCycle(p.name, rows)
 	for _, dead := range page {
@@ -152,14 +152,14 @@ func (w *pair) purgeTombstones(p, other *party) {
 	})
 	hidden, errHidden := p.store.HidingTombstones(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
 	slices.SortFunc(hidden, func(a, b store.LifecyclePart) int { return cmp.Compare(a.Name, b.Name) })
-	w.tell("hidden %+v, %v", hidden, failure(errHidden))
+	w.logf("hidden %+v, %v", hidden, failure(errHidden))
 	ends, errEnds := p.store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
 	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
 	if class == region.Text {
 		after.Name = fmt.Sprintf("%s %019d", other.name, w.chance.IntN(5))
 	}
 	tags, errTags := p.store.ListMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
-	w.tell("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
+	w.logf("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
 		rows.AddCollectionReads(part.Ref)
 	}
@@ -178,7 +178,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 
 func (w *pair) collectTexts(p, other *party) {
 	keys, err := p.store.CollectableTexts(context.Background(), "", 100)
-	w.tell("%q, %v", keys, failure(err))
+	w.logf("%q, %v", keys, failure(err))
 	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
 	for _, key := range keys {
 		c.Rows.WantText(key)
@@ -189,7 +189,7 @@ func (w *pair) collectTexts(p, other *party) {
 		both[log] = min(both[log], theirs[log])
 	}
 	for _, key := range keys {
-		w.tell("more %t", c.Rows.Text[key].Collect(both, 3))
+		w.logf("more %t", c.Rows.Text[key].Collect(both, 3))
 	}
 	w.commit(p, c)
 }
@@ -199,10 +199,10 @@ func (w *pair) trim(p, other *party) {
 	for _, log := range p.applied().Origins() {
 		keep, ended := min(p.applied()[log], other.applied()[log])+1, log.Epoch < 2 && w.chance.IntN(2) == 0
 		_, err := p.store.DropBelow(context.Background(), log, keep, ended)
-		w.tell("%s below %d, ended %t: %v", log, keep, ended, failure(err))
+		w.logf("%s below %d, ended %t: %v", log, keep, ended, failure(err))
 		from := w.now.Add(-time.Duration(w.chance.IntN(60)) * time.Second)
 		n, err := p.store.DeleteAged(context.Background(), log, keep, from, from.Add(30*time.Second), 1+w.chance.Int64N(4))
-		w.tell("%d by age, %v", n, failure(err))
+		w.logf("%d by age, %v", n, failure(err))
 	}
 }
 
@@ -211,16 +211,16 @@ func (w *pair) erase(p, _ *party) {
 	ctx, id, subject := context.Background(), fmt.Sprint(w.chance.IntN(3)), region.Subject{Prefixes: []string{"a/", "1/"}, Keys: []string{w.name(), w.name()}}
 	for _, class := range slices.DeleteFunc(region.Classes(), func(c region.Class) bool { return c == region.Stock }) {
 		found, err := p.store.FindErasable(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
-		w.tell("%s: %+v, %v", class, found, failure(err))
+		w.logf("%s: %+v, %v", class, found, failure(err))
 	}
 	claimed, err := p.store.HandlesByClaimant(ctx, subject.Spans().Claimants, region.Remnant{Claimant: "1", Key: "B"}, 2)
-	w.tell("claimed %+v, %v", claimed, failure(err))
+	w.logf("claimed %+v, %v", claimed, failure(err))
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.Spans(), 1000)
 	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
 	left, errLeft := p.store.ErasureResidue(ctx)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.Deleting, store.Erasure{}, 10)
-	w.tell("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestRelease, known.Erasure, len(open),
+	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestRelease, known.Erasure, len(open),
 		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
 	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
 	if known.Erasure != nil {
@@ -231,7 +231,7 @@ func (w *pair) erase(p, _ *party) {
 
 func (w *pair) epoch(p, _ *party) {
 	for _, epoch := range []uint32{1, p.session.Head().Origin.Epoch + 1} {
-		w.tell("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.SuspectUnconfirmed)))
+		w.logf("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.SuspectUnconfirmed)))
 	}
 }
 
@@ -239,21 +239,21 @@ func (w *pair) epoch(p, _ *party) {
 func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
 	suspicions := []region.Suspicion{region.NoSuspicion, region.SuspectUnconfirmed, region.SuspectRollback}
-	w.tell("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
-	w.tell("escrow verified: %v", failure(p.session.SetEscrowVerified(ctx, w.chance.IntN(2) == 0)))
-	w.tell("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))
-	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
-	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
+	w.logf("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
+	w.logf("escrow verified: %v", failure(p.session.SetEscrowVerified(ctx, w.chance.IntN(2) == 0)))
+	w.logf("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))
+	w.logf("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
+	w.logf("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
 	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}
 	if w.chance.IntN(2) == 0 {
 		peers[0].Head = region.Position{Origin: other.session.Head().Origin, Seq: 1}
 	}
-	w.tell("peers: %v", failure(p.store.SavePeers(ctx, peers)))
+	w.logf("peers: %v", failure(p.store.SavePeers(ctx, peers)))
 	_, cycle, err := p.store.Vote(ctx)
-	w.tell("vote: %d, %v", cycle, failure(err))
+	w.logf("vote: %d, %v", cycle, failure(err))
 	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), Proposer: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
 	for _, at := range []int64{cycle + 1, cycle} {
-		w.tell("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
+		w.logf("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
 	}
 }
 
@@ -275,7 +275,7 @@ func (w *pair) fail(p, _ *party) {
 	} else {
 		p.kill()
 	}
-	w.tell("fault %d: %v", kind, failure(<-ended))
+	w.logf("fault %d: %v", kind, failure(<-ended))
 	resume()
 	if kind > 1 {
 		p.store, p.kill = p.server.start()

@@ -22,12 +22,12 @@ import (
 
 // pair is two regions that write, merge what the other wrote, and have faults.
 type pair struct {
-	t       testing.TB
-	chance  *rand.Rand
-	now     time.Time
-	writers map[uuid.UUID]int
-	regions []*party
-	told    strings.Builder // the results of the current step
+	t          testing.TB
+	chance     *rand.Rand
+	now        time.Time
+	writers    map[uuid.UUID]int
+	regions    []*party
+	transcript strings.Builder // the results of the current step
 }
 
 // party is one of the regions.
@@ -40,7 +40,7 @@ type party struct {
 }
 
 // play draws a history and returns the results of each step.
-func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (told []string) {
+func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (results []string) {
 	w := &pair{t: t, chance: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1000, 0).UTC(), writers: map[uuid.UUID]int{}}
 	for _, name := range []string{"us", "eu"} {
 		p := &party{name: name, server: create(t, name)}
@@ -73,20 +73,20 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 	}
 	for n := range 100 {
 		i, step := w.chance.IntN(2), steps[drawn[w.chance.IntN(len(drawn))]]
-		w.told.Reset()
-		w.tell("%d %s in %s", n, step.name, w.regions[i].name)
+		w.transcript.Reset()
+		w.logf("%d %s in %s", n, step.name, w.regions[i].name)
 		w.now = w.now.Add(time.Second)
 		step.do(w.regions[i], w.regions[1-i])
 		w.look(w.regions[i])
-		told = append(told, w.told.String())
+		results = append(results, w.transcript.String())
 	}
 	for _, p := range w.regions {
 		p.session.Close()
 	}
-	return told
+	return results
 }
 
-func (w *pair) tell(format string, args ...any) { fmt.Fprintf(&w.told, format+"\n", args...) }
+func (w *pair) logf(format string, args ...any) { fmt.Fprintf(&w.transcript, format+"\n", args...) }
 
 // failure reduces an error to the part that callers distinguish.
 func failure(err error) (kinds []string) {
@@ -125,7 +125,7 @@ func (w *pair) acquire(p *party) {
 		w.t.Fatalf("%s: %v", p.name, err)
 	}
 	w.writers[s.ID()] = len(w.writers) + 1
-	w.tell("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.IdentityMismatch() != "")
+	w.logf("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.IdentityMismatch() != "")
 	must(w.t, s.ConfirmDurable(context.Background()))
 	s.EnableReads()
 	p.session = s
@@ -142,7 +142,7 @@ func (p *party) applied() crdt.Vector {
 // commit commits, and looks for the outcome if that is unknown.
 func (w *pair) commit(p *party, c *store.Commit) {
 	head, err := p.session.Head(), p.session.Commit(context.Background(), c)
-	w.tell("committed: %v", failure(err))
+	w.logf("committed: %v", failure(err))
 	if errors.Is(err, store.ErrUnknownOutcome) {
 		w.settle(p, c, head)
 	}
@@ -153,7 +153,7 @@ func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
 	w.acquire(p)
 	if c.Entry != nil {
 		wrote, err := p.session.WasCommitted(c.Entry, head)
-		w.tell("wrote %t: %v", wrote, failure(err))
+		w.logf("wrote %t: %v", wrote, failure(err))
 	}
 }
 
@@ -196,7 +196,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 		if errors.Is(err, state.ErrPartialBatch) {
 			w.t.Fatalf("%+v: %v", group[i], err)
 		}
-		w.tell("%+v: %+v, %v", group[i], result, err)
+		w.logf("%+v: %+v, %v", group[i], result, err)
 	}
 	for _, cell := range rows.Idempotency {
 		if !cell.Old.Used() && cell.New.Used() {

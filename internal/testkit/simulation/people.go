@@ -44,7 +44,7 @@ func (w *World) person(name string) *person {
 
 // writePerson implements the command "tell". It writes personal data to a record, or claims or releases a handle of the
 // person.
-func (w *World) tell(words []string) {
+func (w *World) writePerson(words []string) {
 	at, p, what := words[0], w.person(words[1]), words[2]
 	p.writes++
 	if p.deletionFinished {

@@ -40,8 +40,8 @@ func TestStore_SimulationMatchesPostgres(t *testing.T) {
 }
 
 // names are the first lines of the last few steps.
-func names(told []string) (names []string) {
-	for _, one := range told[max(0, len(told)-10):] {
+func names(results []string) (names []string) {
+	for _, one := range results[max(0, len(results)-10):] {
 		name, _, _ := strings.Cut(one, "\n")
 		names = append(names, name)
 	}
