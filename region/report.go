@@ -16,7 +16,7 @@ type Report struct {
 	Head             Head           // the last entry of the sender's current log
 	Stored           crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
 	Applied          crdt.Vector    // the entries that are visible to the sender's readers
-	Rests            crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
+	MissingDeps      crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
 	Ordinals         crdt.Vector    // like Applied, but counted in events instead of entries
 	FirstRetained    crdt.Vector    // the first entry of each log that the sender still retains
 	Ready            bool           // the sender serves clients

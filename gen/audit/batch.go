@@ -134,7 +134,7 @@ func (c *batchGroup) check(shown atomicView, unowned bool) *mismatch {
 	}
 	for _, at := range c.records {
 		s := batchWrites{lines: c.lines[at], applied: applied}
-		if shown[at] == nil || unowned && s.restsOnNames() {
+		if shown[at] == nil || unowned && s.dependsOnHandles() {
 			continue
 		}
 		if f := s.check(shown[at]); f != nil {

@@ -18,7 +18,7 @@ type batchWrites struct {
 
 // dependsOnHandles reports whether the record is a handle, or a profile whose creations and deletions are serialized by
 // handles.
-func (s batchWrites) restsOnNames() bool {
+func (s batchWrites) dependsOnHandles() bool {
 	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
 

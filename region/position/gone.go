@@ -17,12 +17,12 @@ func (v View) RegionExists(name string) bool {
 }
 
 func (v View) heardOf(name string) bool {
-	if name == v.self || v.peer(name) != nil || v.wasPeer(name) || mentions(name, v.local.Stored, v.local.Rests) {
+	if name == v.self || v.peer(name) != nil || v.wasPeer(name) || mentions(name, v.local.Stored, v.local.MissingDeps) {
 		return true
 	}
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
 		_, heard := p.report.Echoes[name]
-		return heard || mentions(name, p.report.Stored, p.report.Rests)
+		return heard || mentions(name, p.report.Stored, p.report.MissingDeps)
 	})
 }
 

@@ -34,7 +34,7 @@ func TestExists(t *testing.T) {
 		}
 		for _, heard := range []func(*region.Report){
 			func(r *region.Report) { r.Stored = crdt.Vector{af: 1} },
-			func(r *region.Report) { r.Rests = crdt.Vector{af: 1} },
+			func(r *region.Report) { r.MissingDeps = crdt.Vector{af: 1} },
 			func(r *region.Report) { r.Echoes["af"] = region.Echo{} },
 		} {
 			r := report(eu, 1, nil)

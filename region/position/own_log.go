@@ -20,7 +20,7 @@ func (v View) Survey() (s recovery.Survey) {
 		}
 		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.Salvaging && (r.HasChecksum || r.Stored == 0)
 	}
-	if missing := v.local.Rests; lastEpoch(v.self, missing) > 0 {
+	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
 	}
 	return s
@@ -36,8 +36,8 @@ func (v View) epochMayBeReused(p *peer) bool {
 func (v View) peerRecord(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
 	c := recovery.PeerRecord{
-		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.Rests), p.report.Echoes[v.self].Epoch),
-		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
+		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.MissingDeps), p.report.Echoes[v.self].Epoch),
+		Stored: p.report.Stored[own], Referenced: p.report.MissingDeps[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
 	}
 	c.Checksum, c.HasChecksum = p.report.Checksums[own]
 	return c

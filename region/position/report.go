@@ -75,7 +75,7 @@ func minInterval(l *Local) time.Duration {
 // progressed reports whether from and to differ in the positions of other regions' logs, or in their missing
 // dependencies.
 func progressed(from, to *Local) bool {
-	if !maps.Equal(from.Rests, to.Rests) {
+	if !maps.Equal(from.MissingDeps, to.MissingDeps) {
 		return true
 	}
 	for log, seq := range to.Stored {
@@ -92,7 +92,7 @@ func (t *Tracker) buildReport() region.Report {
 	v, l := t.lockedView(), t.local
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
-		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, FirstRetained: t.floors,
+		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
 		Ready: ready, Needs: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
 		Unverified: l.Log != recovery.Verified, Salvaging: v.salvaging(), MayLackDecisions: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},

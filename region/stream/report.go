@@ -18,7 +18,7 @@ type wireReport struct {
 	Stored           wireVector          `json:"stored"`
 	Applied          wireVector          `json:"applied"`
 	Ordinals         wireVector          `json:"ordinals"`
-	Rests            wireVector          `json:"rests,omitempty"`
+	MissingDeps      wireVector          `json:"rests,omitempty"`
 	Floors           wireVector          `json:"floors,omitempty"`
 	Ready            bool                `json:"ready"`
 	NeedsSnapshot    bool                `json:"needs,omitempty"`
@@ -82,7 +82,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 	w := wireReport{
 		Origin: r.Origin, Instance: r.Instance, Head: wireHead(r.Head),
 		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.Ordinals),
-		Rests: wireVector(r.Rests), Floors: wireVector(r.FirstRetained),
+		MissingDeps: wireVector(r.MissingDeps), Floors: wireVector(r.FirstRetained),
 		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Beat, ClaimedAt: since,
 		Echoes: make(map[string]wireEcho, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
@@ -105,7 +105,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 	r := region.Report{
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
-		Rests: crdt.Vector(w.Rests), FirstRetained: crdt.Vector(w.Floors),
+		MissingDeps: crdt.Vector(w.MissingDeps), FirstRetained: crdt.Vector(w.Floors),
 		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Beat: w.Heartbeat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,

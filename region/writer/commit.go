@@ -77,14 +77,14 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 		stored[log], ordinals[log], sums[log] = p.Stored, p.Ordinal, p.Checksum
 	}
 	waiting := w.pruneWaiting()
-	rests := w.rests(waiting, stored)
-	if rests[head.Origin] > head.Seq {
+	missingDeps := w.missingDeps(waiting, stored)
+	if missingDeps[head.Origin] > head.Seq {
 		w.noteEvent(recovery.RollbackHinted, w.session)
 	}
 	state := w.ownLog.State
 	w.tracker.Advance(&position.Local{
 		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
-		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
+		Waiting: waiting, MissingDeps: missingDeps, Causes: w.causes, World: w.session.World(),
 		Log: state, Suspicion: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),

@@ -386,7 +386,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 // What others wrote with an entry of this log in sight says that it was there, though nobody
 // stores it any more: its name is not given to another. It says so as soon as it is here, and
 // still does after a restart.
-func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
+func TestEpoch_EndsWhenAStoredEntryDependsOnMore(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
 			r := rigWithPeer(t, newDatabase(t))
@@ -394,8 +394,8 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 			r.claim(0, region.Checksum{})
 			r.waitVerified(t)
 			deliver(t, r.writer, newRemote("ap").entry(crdt.Vector{us: 1}))
-			if rests := r.tracker.Local().Rests; rests.String() != "us=1" {
-				t.Errorf("peers are told that it rests on %v", rests)
+			if missingDeps := r.tracker.Local().MissingDeps; missingDeps.String() != "us=1" {
+				t.Errorf("peers are told that it rests on %v", missingDeps)
 			}
 			if restart {
 				stop()

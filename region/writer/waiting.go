@@ -173,15 +173,15 @@ func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 
 // missingDeps returns the entries on which waiting entries in memory depend, and which are not stored here. Their
 // origins may have lost them, and must learn not to reuse their numbers (I14).
-func (w *Writer) rests(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
-	rests := crdt.Vector{}
+func (w *Writer) missingDeps(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
+	missingDeps := crdt.Vector{}
 	for origin := range waiting {
 		entries := w.waiting[origin].entries
 		for o, seq := range entries[len(entries)-1].Deps { // The last entry suffices, because dependencies only grow along a log.
 			if seq > stored[o] {
-				rests[o] = max(rests[o], seq)
+				missingDeps[o] = max(missingDeps[o], seq)
 			}
 		}
 	}
-	return rests
+	return missingDeps
 }
