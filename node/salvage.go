@@ -38,7 +38,7 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 			n.tracker.Salvaged(own, true)
 			break
 		}
-		n.excuse(own, since, err)
+		n.serveIfReplayBlocked(own, since, err)
 		if !logged && ctx.Err() == nil {
 			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
 		}
@@ -55,7 +55,7 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 
 // serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
-func (n *Node) excuse(own crdt.Origin, since time.Time, err error) {
+func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errGapUnreachable) {
 		n.tracker.Salvaged(own, false)
 	}

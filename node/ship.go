@@ -31,7 +31,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		}
 		tail, err := n.streamTail(ctx, local.Origin)
 		if err != nil {
-			n.excuse(local.Origin, since, err)
+			n.serveIfReplayBlocked(local.Origin, since, err)
 			sleep(ctx, salvagePause)
 			continue
 		}

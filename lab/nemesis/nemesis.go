@@ -91,7 +91,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if files := c.StringSlice("sum"); len(files) > 0 {
 		return printTotals(c.Root().Writer, files)
 	}
-	h := &hunt{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), begun: time.Now(), tally: tally{Begun: time.Now()}}
+	h := &faultSearch{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), begun: time.Now(), tally: tally{Begun: time.Now()}}
 	if err := os.MkdirAll(h.dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of findings: %w", err)
 	}
@@ -107,7 +107,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // faultSearch is one invocation of the command.
-type hunt struct {
+type faultSearch struct {
 	command *cli.Command
 	stack   *stack.Stack
 	dir     string // the directory for failing plans and their logs
@@ -115,12 +115,12 @@ type hunt struct {
 	tally   tally
 }
 
-func (h *hunt) logf(format string, args ...any) {
+func (h *faultSearch) logf(format string, args ...any) {
 	fmt.Fprintf(h.command.Root().Writer, format+"\n", args...)
 }
 
 // runSeeds runs the plans of consecutive seeds until the time is up or a guarantee is broken.
-func (h *hunt) runSeeds(ctx context.Context) error {
+func (h *faultSearch) runSeeds(ctx context.Context) error {
 	seed := h.command.Uint64("seed")
 	if !h.command.IsSet("seed") {
 		seed = uint64(h.begun.UnixMilli())
@@ -148,7 +148,7 @@ func (h *hunt) runSeeds(ctx context.Context) error {
 }
 
 // erases reports whether people are erased in the world of a plan.
-func (h *hunt) erases(p plan) bool {
+func (h *faultSearch) erases(p plan) bool {
 	if h.command.IsSet("erase") {
 		return h.command.Bool("erase")
 	}
@@ -156,7 +156,7 @@ func (h *hunt) erases(p plan) bool {
 }
 
 // replay runs the plan in the file at path the given number of times, or until a guarantee is broken.
-func (h *hunt) replay(ctx context.Context, path string, times int) error {
+func (h *faultSearch) replay(ctx context.Context, path string, times int) error {
 	text, err := textfile.Read(path)
 	if err != nil {
 		return fmt.Errorf("read the plan: %w", err)

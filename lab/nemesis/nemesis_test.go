@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 }
 
 // runCommand runs the command as it is typed.
-func hunted(ctx context.Context, out io.Writer, root string, args ...string) error {
+func runCommand(ctx context.Context, out io.Writer, root string, args ...string) error {
 	command := &cli.Command{Writer: out, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{Command()}}
 	return command.Run(ctx, append([]string{"pangea", "-root", root, "nemesis"}, args...))
 }
@@ -37,7 +37,7 @@ func TestNemesis_FindsNothing(t *testing.T) {
 	for seed, names := range map[string][]string{"1798273828101": {"us", "eu", "ap"}, "1798273943774": {"us", "eu", region.Witness}} {
 		root := stacktest.BuiltRoot(t, names...)
 		var out strings.Builder
-		if err := hunted(t.Context(), io.MultiWriter(&out, t.Output()), root, "-seed", seed, "-duration", "5s", "-shrink", "1s"); err != nil {
+		if err := runCommand(t.Context(), io.MultiWriter(&out, t.Output()), root, "-seed", seed, "-duration", "5s", "-shrink", "1s"); err != nil {
 			t.Fatalf("%v; play it again with `pangea nemesis -seed`, and the seed above, in a world of %v", err, names)
 		}
 		if !strings.Contains(out.String(), "units sold") {
@@ -60,7 +60,7 @@ func TestNemesis_FindsAndLeavesWhatIsBroken(t *testing.T) {
 	}
 	var spoiling sync.WaitGroup
 	spoiling.Go(func() { spoil(t, filepath.Join(root, ".pangea", "bench")) })
-	err := hunted(t.Context(), t.Output(), root, plan)
+	err := runCommand(t.Context(), t.Output(), root, plan)
 	spoiling.Wait()
 	if err == nil || !strings.Contains(err.Error(), "a promise is broken") {
 		t.Fatalf("it found %v", err)

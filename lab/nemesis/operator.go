@@ -90,7 +90,7 @@ func (o *operator) runFreezes(ctx context.Context) {
 		case region := <-o.toFreeze:
 			freezing.Go(func() {
 				if pending, sign := o.awaitRestored(ctx, region); !sign {
-					o.excuse(pending, region)
+					o.permitOversale(pending, region)
 					o.freeze(ctx, region)
 				}
 				o.shop.closures.Add(-1)
@@ -126,7 +126,7 @@ const detectionWindow = 250 * time.Millisecond
 
 // permitOversale marks the stocks in pending, whose in-flight takes may get units that region had already sold. The
 // fault has a fixed time and could not wait for those takes.
-func (o *operator) excuse(pending []*shopStock, region string) {
+func (o *operator) permitOversale(pending []*shopStock, region string) {
 	for _, a := range pending {
 		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
 		a.MayOversell.Store(true)

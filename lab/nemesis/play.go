@@ -57,7 +57,7 @@ func (o *outcome) String() string {
 const recoveryTimeout = time.Minute
 
 // play runs plan p in a fresh world. After a violation, the history and logs remain in a folder called name.
-func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) {
+func (h *faultSearch) play(ctx context.Context, p plan, name string) (*outcome, error) {
 	o := &outcome{folder: filepath.Join(h.dir, name)}
 	if err := errors.Join(os.RemoveAll(o.folder), os.MkdirAll(o.folder, 0o755)); err != nil {
 		return nil, fmt.Errorf("make the folder of a world: %w", err)
@@ -196,7 +196,7 @@ func (o *outcome) recordAudit(result *experiment.CheckResult) {
 }
 
 // saveArtifacts saves the plan and the world's logs before the world is deleted.
-func (o *outcome) saveArtifacts(h *hunt, p plan) error {
+func (o *outcome) saveArtifacts(h *faultSearch, p plan) error {
 	logs := filepath.Join(h.command.String("root"), ".pangea", "bench", ".pangea", "log")
 	if err := os.CopyFS(filepath.Join(o.folder, "log"), os.DirFS(logs)); err != nil {
 		return fmt.Errorf("keep the logs: %w", err)

@@ -11,9 +11,9 @@ import (
 )
 
 // shrink searches for a shorter plan that breaks the same promise, and saves it to a file.
-func (h *hunt) shrink(ctx context.Context, p plan, o *outcome) error {
+func (h *faultSearch) shrink(ctx context.Context, p plan, o *outcome) error {
 	h.logf("  looking for a shorter plan that breaks it, for %v at most", h.command.Duration("shrink"))
-	s := &shrinker{hunt: h, broken: o.brokenPromise, best: p}
+	s := &shrinker{faultSearch: h, broken: o.brokenPromise, best: p}
 	searching, cancel := context.WithTimeout(ctx, h.command.Duration("shrink"))
 	defer cancel()
 	s.shrinkSteps(searching)
@@ -32,11 +32,11 @@ func (h *hunt) shrink(ctx context.Context, p plan, o *outcome) error {
 
 // shrinker holds the state of the search for the smallest plan that breaks a given promise.
 type shrinker struct {
-	hunt   *hunt
-	broken string
-	best   plan
-	trials int
-	err    error // the error that prevents further runs
+	faultSearch *faultSearch
+	broken      string
+	best        plan
+	trials      int
+	err         error // the error that prevents further runs
 }
 
 // attemptsPerPlan is how often a plan must pass before it counts as harmless. Most failures depend on timing.
@@ -52,7 +52,7 @@ func (s *shrinker) reproduces(ctx context.Context, p plan) bool {
 			return false
 		}
 		s.trials++
-		o, err := s.hunt.play(ctx, p, "smaller")
+		o, err := s.faultSearch.play(ctx, p, "smaller")
 		switch {
 		case ctx.Err() != nil:
 			return false
@@ -61,7 +61,7 @@ func (s *shrinker) reproduces(ctx context.Context, p plan) bool {
 			return false
 		case o.brokenPromise == s.broken:
 			s.best = p
-			s.hunt.logf("  trial %d: %d steps break it too", s.trials, len(p.steps))
+			s.faultSearch.logf("  trial %d: %d steps break it too", s.trials, len(p.steps))
 			return true
 		}
 	}
@@ -94,7 +94,7 @@ func (s *shrinker) shrinkLoad(ctx context.Context) {
 }
 
 // savePlan writes p to a file beside the outcome's folder and returns the path.
-func (h *hunt) savePlan(p plan, o *outcome) (file string, err error) {
+func (h *faultSearch) savePlan(p plan, o *outcome) (file string, err error) {
 	p.title += ": " + o.brokenPromise
 	file = o.folder + ".txt"
 	return file, os.WriteFile(file, []byte(p.String()), 0o644)

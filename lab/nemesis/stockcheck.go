@@ -20,14 +20,14 @@ import (
 
 // sales counts the units of one or more stocks that were sold, frozen and released.
 type sales struct {
-	Sold     int64 `json:"sold,omitempty"` // units sold during the faults
-	Frozen   int64 `json:"frozen,omitempty"`
-	Released int64 `json:"released,omitempty"`
-	Excused  int64 `json:"excused,omitempty"` // the number of stocks for which overselling was a permitted anomaly
+	Sold        int64 `json:"sold,omitempty"` // units sold during the faults
+	Frozen      int64 `json:"frozen,omitempty"`
+	Released    int64 `json:"released,omitempty"`
+	MayOversell int64 `json:"excused,omitempty"` // the number of stocks for which overselling was a permitted anomaly
 }
 
 func (s *sales) add(t sales) {
-	*s = sales{s.Sold + t.Sold, s.Frozen + t.Frozen, s.Released + t.Released, s.Excused + t.Excused}
+	*s = sales{s.Sold + t.Sold, s.Frozen + t.Frozen, s.Released + t.Released, s.MayOversell + t.MayOversell}
 }
 
 func (s sales) String() string {
@@ -35,8 +35,8 @@ func (s sales) String() string {
 	if s.Frozen > 0 {
 		text += fmt.Sprintf(", %d frozen, %d released", s.Frozen, s.Released)
 	}
-	if s.Excused > 0 {
-		text += fmt.Sprintf(", %d stocks permitted to oversell", s.Excused)
+	if s.MayOversell > 0 {
+		text += fmt.Sprintf(", %d stocks permitted to oversell", s.MayOversell)
 	}
 	return text
 }
@@ -96,7 +96,7 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	}
 	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.Frozen, Released: t.Releasable(l.StockLevel)}
 	if t.MayOversell.Load() {
-		sum.Excused = 1
+		sum.MayOversell = 1
 	}
 	onSale := l.Left - l.Frozen + sum.Released
 	if l.Frozen > 0 {

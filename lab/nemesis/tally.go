@@ -90,7 +90,7 @@ func printTotals(out io.Writer, files []string) error {
 	table.Add("units sold under faults", all.Sold, last.Sold)
 	table.Add("units frozen", all.Frozen, last.Frozen)
 	table.Add("units released", all.Released, last.Released)
-	table.Add("stocks permitted to oversell", all.Excused, last.Excused)
+	table.Add("stocks permitted to oversell", all.MayOversell, last.MayOversell)
 	for _, kind := range slices.Sorted(maps.Keys(all.Faults)) {
 		table.Add(kind, all.Faults[kind], last.Faults[kind])
 	}

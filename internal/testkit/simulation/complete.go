@@ -86,7 +86,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
 		removable := row.Class == region.Prefs || row.Class == region.Handle
 		revived[memrows.Format(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}) ||
-			w.excused(row.Class.String(), row.Key)
+			w.mayDiverge(row.Class.String(), row.Key)
 	}
 	for ref := range w.diverged {
 		revived[ref.Class.String()+" "+ref.Key] = true // the line of tables.comparableRows that marks the record's existence

@@ -57,7 +57,7 @@ func (w *World) noteDeletions(e *region.Entry) {
 }
 
 // mayDiverge reports whether the given record is exempt from all checks; see noteDeletions.
-func (w *World) excused(class, key string) bool {
+func (w *World) mayDiverge(class, key string) bool {
 	for ref := range w.diverged {
 		if ref.Key == key && ref.Class.String() == class {
 			return true

@@ -15,7 +15,7 @@ import (
 
 // permittedAnomalies records the faults after which docs/guarantees.md suspends a guarantee, and the facts needed to
 // limit each exception.
-type excuses struct {
+type permittedAnomalies struct {
 	lostLogs           map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
 	checksums          map[region.Position]region.Checksum
 	commitTimes        map[region.Position]time.Time
@@ -133,10 +133,10 @@ func (w *World) history() *history.History {
 			w.state.Ledgers[name] = slices.DeleteFunc(rows, func(r region.LedgerRow) bool { return r.Class == region.Handle.String() })
 		}
 	}
-	w.state.FinalReads = slices.DeleteFunc(w.state.FinalReads, func(a audit.FinalRead) bool { return w.excused(a.Class.String(), a.Key) })
+	w.state.FinalReads = slices.DeleteFunc(w.state.FinalReads, func(a audit.FinalRead) bool { return w.mayDiverge(a.Class.String(), a.Key) })
 	w.state.Shared = w.state.Shared || len(w.diverged) > 0
 	for _, r := range w.record.records {
-		if w.excused(r.Class.String(), r.Key) {
+		if w.mayDiverge(r.Class.String(), r.Key) {
 			continue
 		}
 		if w.servedByRemovedRegion(&r) || w.dependsOnReusedSeq(&r) {
