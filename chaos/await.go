@@ -46,7 +46,7 @@ func hasLag(s region.Status, matches func(log string) bool) bool {
 
 // Await returns an action that waits until a region reaches a state, both named by words ("eu joins"). Reaching the
 // timeout first is not an error.
-func (w *World) Await(words []string, within time.Duration) (Action, error) {
+func (w *World) Await(words []string, timeout time.Duration) (Action, error) {
 	var names []string
 	for _, s := range awaitableStates() {
 		if names = append(names, s.name); len(words) != 2 || words[1] != s.name {
@@ -54,19 +54,19 @@ func (w *World) Await(words []string, within time.Duration) (Action, error) {
 		}
 		name, err := w.parseRegion(words[:1])
 		return Action{
-			Do:     func(ctx context.Context) error { return w.await(ctx, name, s, within) },
-			Effect: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, within),
+			Do:     func(ctx context.Context) error { return w.await(ctx, name, s, timeout) },
+			Effect: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, timeout),
 		}, err
 	}
 	return Action{}, usageErrorf("name a region and a state, such as %s ready: the states are %s", w.Topology.Names()[0], strings.Join(names, ", "))
 }
 
-func (w *World) await(ctx context.Context, name string, want awaitableState, within time.Duration) error {
+func (w *World) await(ctx context.Context, name string, want awaitableState, timeout time.Duration) error {
 	r, err := w.Topology.Region(name)
 	if err != nil {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, within)
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for {
 		is, err := w.fetchStatus(limited, r)
@@ -74,7 +74,7 @@ func (w *World) await(ctx context.Context, name string, want awaitableState, wit
 			return nil
 		}
 		if err := Sleep(limited, awaitPollInterval); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			fmt.Fprintf(w.Progress, "timed out after %v without seeing that %s %s: continuing\n", within, name, want.description)
+			fmt.Fprintf(w.Progress, "timed out after %v without seeing that %s %s: continuing\n", timeout, name, want.description)
 			return nil
 		} else if err != nil {
 			return err

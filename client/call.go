@@ -30,8 +30,8 @@ type call struct {
 	region         string      // the only region that may perform the write; "" if any region may, or if the region is unknown
 	pending        bool        // an attempt, possibly of an earlier call with the same name, got no response and may still arrive
 
-	retryAfter time.Duration // the shortest Retry-After of the last round; 0 if any endpoint sent none
-	patience   time.Duration // the timeout of the next attempt, if retryAnywhere is set
+	retryAfter     time.Duration // the shortest Retry-After of the last round; 0 if any endpoint sent none
+	attemptTimeout time.Duration // the timeout of the next attempt, if retryAnywhere is set
 }
 
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
@@ -125,7 +125,7 @@ func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Res
 	}
 	if !last {
 		var done context.CancelFunc
-		ctx, done = context.WithTimeout(ctx, readPatience)
+		ctx, done = context.WithTimeout(ctx, readTimeout)
 		defer done()
 	}
 	return t.client.attempt(ctx, e, t.request)

@@ -70,17 +70,17 @@ func hasNonASCII(name string) bool {
 
 // initialClaimTimeout is the timeout for the first attempt of a batch with a claim. The timeout doubles each time it
 // expires, so that a slow deployment eventually gets enough time.
-const claimPatience = 3 * time.Second
+const initialClaimTimeout = 3 * time.Second
 
 // attemptAnywhere makes one attempt of a write that any region may perform: a batch with a claim, or an erasure. It
 // records whether the write may have taken effect.
 func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Response, outcome, error) {
-	t.patience = cmp.Or(t.patience, claimPatience)
-	patient, cancel := context.WithTimeout(ctx, t.patience)
+	t.attemptTimeout = cmp.Or(t.attemptTimeout, initialClaimTimeout)
+	attemptCtx, cancel := context.WithTimeout(ctx, t.attemptTimeout)
 	defer cancel()
-	response, o, err := t.client.attempt(patient, e, t.request)
-	if patient.Err() != nil {
-		t.patience *= 2
+	response, o, err := t.client.attempt(attemptCtx, e, t.request)
+	if attemptCtx.Err() != nil {
+		t.attemptTimeout *= 2
 	}
 	if errors.Is(err, ErrNotAcknowledged) && !t.isErasure() { // a claim is final only once a quorum has stored it
 		o = outcomeUnknown

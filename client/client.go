@@ -56,7 +56,7 @@ const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 
 // readTimeout is how long a read waits for one endpoint while other endpoints remain to be tried. It is longer than the
 // time that a region waits to catch up with a session's version vector.
-const readPatience = 2 * time.Second
+const readTimeout = 2 * time.Second
 
 // do retries the request of t until it has a final result or ctx ends.
 func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {

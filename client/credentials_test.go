@@ -122,7 +122,7 @@ func TestCredentials_TheFileIsReadAgain(t *testing.T) {
 		t.Errorf("as a reader: %v", err)
 	}
 	give(trust.RoleWriter)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := s.Add(t.Context(), "a", 1); err != nil {
 			return "as a writer: " + err.Error()
 		}

@@ -101,13 +101,13 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 
 // attempt opens a feed at e. It waits for readTimeout, or for Config.Timeout if e is the last endpoint.
 func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
-	c, patience := w.session.client, readPatience
+	c, timeout := w.session.client, readTimeout
 	if last {
-		patience = c.cfg.Timeout
+		timeout = c.cfg.Timeout
 	}
 	f, seen := &feedConn{endpoint: e, openedAt: time.Now()}, Attempt{Address: e.address, Method: http.MethodGet, Class: "changes"}
 	f.ctx, f.cancel = context.WithCancel(ctx)
-	f.idleTimer = time.AfterFunc(patience, f.cancel)
+	f.idleTimer = time.AfterFunc(timeout, f.cancel)
 	r := request.Changes(w.prefixes, w.lastEventID)
 	r.TraceParent, r.TraceState = traceOf(ctx)
 	resp, err := r.Open(f.ctx, c.cfg.HTTP, e.address)

@@ -17,11 +17,11 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 		return response, nil
 	}
 	begun, health := time.Now(), request.Request{Method: http.MethodGet, Path: request.HealthPath}
-	patient, cancel := context.WithTimeout(ctx, readPatience)
+	attemptCtx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	resp, body, err := health.Send(patient, c.cfg.HTTP, e.address)
+	resp, body, err := health.Send(attemptCtx, c.cfg.HTTP, e.address)
 	if err != nil {
-		return response, e.recordNoResponse(patient, time.Since(begun), err)
+		return response, e.recordNoResponse(attemptCtx, time.Since(begun), err)
 	}
 	e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {

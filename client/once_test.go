@@ -118,7 +118,7 @@ func TestOnce_AnAddressThatLeadsElsewhere(t *testing.T) {
 		d.after = func() { d.lead(t, w.URL("eu", "")) }
 		add(client.ErrUnknown) // without a name
 		add(nil)               // a new write, in eu
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if n := w.OK(t, "us", "GET", "/counter/"+key, "").Field("value"); n != "3" {
 				return "3 writes were made, and " + n + " are counted"
 			}

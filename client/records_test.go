@@ -167,7 +167,7 @@ func listPastExpired(t *testing.T, w *regiontest.World) {
 	w.Exec(t, "us", w.Database("us"), fmt.Sprintf(`
 		insert into profile select 's:' || n, '1', 1, 'eu', 1, n from generate_series(10000, 31000) n;
 		insert into life select 'profile', 's:' || n, 'expires', '%s', 1, 'eu', 1, n from generate_series(10001, 30999) n`, region.ExpiryAt(time.Now())))
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.OK(t, "us", "GET", "/profile?prefix=s:&after=s:10000", ""); a.Field("next") != "s:20000" || !strings.Contains(a.Body, `"items":[]`) {
 			return fmt.Sprintf("want an empty page with a next, got %.100s", a.Body)
 		}

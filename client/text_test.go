@@ -21,7 +21,7 @@ import (
 func TestSession_Splice(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
 	s := session(t, w.URL("us", ""))
-	ctx, cancel := context.WithTimeout(t.Context(), 2*regiontest.Patience) // on a busy machine the last edit outlasts the session's Timeout
+	ctx, cancel := context.WithTimeout(t.Context(), 2*regiontest.Timeout) // on a busy machine the last edit outlasts the session's Timeout
 	defer cancel()
 	edit := func(e client.Edit, want string) client.Text {
 		t.Helper()
@@ -46,7 +46,7 @@ func TestSession_Splice(t *testing.T) {
 	}
 	edit(client.Edit{At: 0, Delete: 6}, "all"+strings.Repeat(".", 25_000))
 	want := "all" + strings.Repeat(".", 25_000)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		now, err := s.Splice(ctx, "note", client.Edit{At: 0, Seen: read.Version})
 		if err == nil {
 			return "the first version can still be edited"

@@ -32,7 +32,7 @@ type watcher struct {
 }
 
 func watching(t *testing.T, opts func(context.Context) iter.Seq2[client.Change, error]) watcher {
-	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Timeout)
 	pull, stop := iter.Pull2(opts(ctx))
 	t.Cleanup(func() { stop(); cancel() })
 	return watcher{t, pull}

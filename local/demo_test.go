@@ -20,7 +20,7 @@ func demoOpens(t *testing.T, root, address string) {
 	if said := says(t, root, "demo"); !strings.Contains(said, address+"\n") {
 		t.Errorf("demo says\n%s\nwant %s", said, address)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if opened, _ := os.ReadFile(browser + ".opened"); string(opened) != address+"\n" {
 			return "the browser has opened " + string(opened)
 		}

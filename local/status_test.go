@@ -25,7 +25,7 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 		t.Fatal(err)
 	}
 	const detail = "the clock of eu is 3600 s ahead"
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		out.Reset()
 		err := run(t.Context(), &out, root, "status")
 		if err == nil || !strings.Contains(out.String(), detail) || !strings.Contains(out.String(), "What to do:\n  region-eu: Remove the skew") {

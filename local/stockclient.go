@@ -63,8 +63,8 @@ func (s *stockClient) send(ctx context.Context, regions []string, r request.Requ
 		if s.failedRegions[name] && !last {
 			continue
 		}
-		patient, cancel := context.WithTimeout(ctx, stockTimeout)
-		response, err = request.Do(patient, s.client, s.topo.URLs()[name], r)
+		limited, cancel := context.WithTimeout(ctx, stockTimeout)
+		response, err = request.Do(limited, s.client, s.topo.URLs()[name], r)
 		if cancel(); err == nil {
 			break
 		}

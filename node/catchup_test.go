@@ -111,7 +111,7 @@ type sample struct {
 func watchLag(t *testing.T, w *regiontest.World, name, log string) []sample {
 	t.Helper()
 	var course []sample
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		lag := w.Status(t, name).Lag[log]
 		if lag.Writes == 0 && len(course) == 0 {
 			return name + " has not learned what it lacks"

@@ -51,10 +51,10 @@ func inversions(t *testing.T, w *regiontest.World, rtt time.Duration, rounds, en
 		a, b, tag := fmt.Sprintf("/profile/a%d", i), fmt.Sprintf("/profile/b%d", i), fmt.Sprintf(`{"tag":"t%d"}`, i)
 		w.OK(t, "us", "POST", "/tags/gone/add", tag)
 		w.OK(t, "us", "PUT", a, "1")
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", a, "value", "1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", a, "value", "1") })
 		w.OK(t, "eu", "PUT", b, "1")
 		w.OK(t, "eu", "POST", "/tags/gone/remove", tag)
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "ap", b, "value", "1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "ap", b, "value", "1") })
 		if w.Do(t, "ap", "GET", a, "").Status != 200 {
 			inverted++
 		}

@@ -27,7 +27,7 @@ func TestClock_ThatWasAheadHasNoLastingEffect(t *testing.T) {
 		if err := os.WriteFile(file, []byte(skew.String()), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if lead := w.Status(t, "us").Clock.LeadSeconds; time.Duration(lead*float64(time.Second)).Round(time.Second) != skew {
 				return fmt.Sprintf("us leads by %v s, and its clock by %v", lead, skew)
 			}

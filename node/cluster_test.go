@@ -91,7 +91,7 @@ func newClusterWorld(t *testing.T) *clusterWorld {
 			cfg.Logger = slog.New(slog.NewTextHandler(c.journal, &slog.HandlerOptions{Level: slog.LevelInfo}))
 		}
 	}})
-	regiontest.Eventually(t, regiontest.Patience, func() string { // the cluster may be slow to start
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // the cluster may be slow to start
 		if o := c.ledger.send(t, c.w, "us", incr("a")); o != done {
 			return fmt.Sprintf("the first write is not acknowledged: %v", o)
 		}
@@ -126,7 +126,7 @@ func (c *clusterWorld) resume() {
 // leader waits for one, and for the other two to follow it.
 func (c *clusterWorld) leader(t *testing.T) (leader string, followers []string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if leader, followers = streamLeader(t, c.w, "us"); leader == "" || len(followers) != 2 {
 			return fmt.Sprintf("%q leads the stream, %v follow", leader, followers)
 		}
@@ -150,7 +150,7 @@ func (c *clusterWorld) waitShipped(t *testing.T) {
 	t.Helper()
 	c.write(t, 5)
 	head := float64(c.w.Status(t, "us").Head.Seq)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if next := metric(t, c.w, "us", "pangea_shipper_next_seq"); next <= head {
 			return fmt.Sprintf("the stream waits for %v, the outbox had %v", next, head)
 		}
@@ -164,7 +164,7 @@ func (c *clusterWorld) waitSeen(t *testing.T) {
 	c.write(t, 5)
 	head := float64(c.w.Status(t, "us").Head.Seq)
 	for _, name := range []string{"eu", "ap"} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if got := metric(t, c.w, name, `pangea_log_applied_entries{origin="us"}`); got < head {
 				return fmt.Sprintf("%s has applied %v of %v entries of us", name, got, head)
 			}

@@ -32,7 +32,7 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 		})
 	}
 	stop := background(t, clients...)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return beyond(t, w, 100) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, w, 100) })
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Cut(t, "eu", "ap", links.BothWays, links.Blackhole)
@@ -44,7 +44,7 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 		return ""
 	})
 	w.HealAll(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return beyond(t, w, 0) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, w, 0) })
 	stop()
 
 	w.WaitConverged(t)

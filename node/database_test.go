@@ -30,7 +30,7 @@ func TestDatabase_OutagesLoseNothing(t *testing.T) {
 	stop := background(t, clients...)
 	for i, end := range []func(context.Context) error{w.Cluster("us").Stop, w.Cluster("us").Kill} {
 		head := w.Status(t, "us").Head.Seq
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if w.Status(t, "us").Head.Seq < head+50 {
 				return "us has written too little to lose"
 			}
@@ -48,7 +48,7 @@ func TestDatabase_OutagesLoseNothing(t *testing.T) {
 		if err := w.Cluster("us").Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if a := w.Do(t, "us", "GET", "/counter/a", ""); a.Status != 200 {
 				return "us does not serve: " + a.Body
 			}
@@ -83,7 +83,7 @@ func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 		w.Exec(t, "us", "postgres", "alter system set synchronous_standby_names = '"+name+"'")
 		w.Exec(t, "us", "postgres", "select pg_reload_conf()")
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.Status(t, "us").Head.Seq == 0 {
 			return "us has written nothing"
 		}
@@ -91,7 +91,7 @@ func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 	})
 	standby("away")
 	var head uint64
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		w.QueryInt(t, "us", "select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
 		head = w.Status(t, "us").Head.Seq
 		if last := w.QueryInt(t, "us", "select max(seq) from outbox"); last != int64(head)+1 { //nolint:gosec // few

@@ -42,7 +42,7 @@ func erase(t *testing.T, w *regiontest.World, name, subject string) (path string
 
 func waitErasure(t *testing.T, w *regiontest.World, name, path, field, want string) {
 	t.Helper()
-	regiontest.Eventually(t, 2*regiontest.Patience, func() string {
+	regiontest.Eventually(t, 2*regiontest.Timeout, func() string {
 		if a := w.Do(t, name, "GET", path, ""); a.Field(field) != want {
 			return fmt.Sprintf("%s says %s, want %s %s", name, a.Body, field, want)
 		}
@@ -113,7 +113,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 	w.Restore(t, "ap")
 	w.Start(t, "ap")
 	waitErasure(t, w, "ap", path, "status", "done")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := marks(t, w, "ap"); n > 0 {
 			return fmt.Sprintf("ap has the mark in %d places", n)
 		}
@@ -127,7 +127,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 // wantErased checks that a region shows nothing of person/4, and takes no writes of it.
 func wantErased(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, name, "GET", "/prefs?prefix=person/4/", ""); a.Field("items") != "[]" {
 			return a.Body
 		}
@@ -166,7 +166,7 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 		hasty(c)
 		limit(c, func(r *topology.Retention) { r.Idempotency = time.Hour })
 	}})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", "", "Idempotency-Key", "k"); a.Status != 200 {
 			return a.Body
 		}

@@ -35,7 +35,7 @@ func (r record) wantEnd(end string) {
 
 func (r record) waitEnded() {
 	r.t.Helper()
-	regiontest.Eventually(r.t, regiontest.Patience, r.content)
+	regiontest.Eventually(r.t, regiontest.Timeout, r.content)
 }
 
 // The clock of ap is an hour ahead throughout.

@@ -34,7 +34,7 @@ func watch(t *testing.T, url string, header ...string) *watcher {
 
 func (v visitor) watch(t *testing.T, url string) *watcher {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Timeout)
 	req, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	for i := 0; i < len(v.header); i += 2 {
 		req.Header.Set(v.header[i], v.header[i+1])
@@ -144,7 +144,7 @@ func reportsEachClass(t *testing.T, w *regiontest.World) {
 		{"POST", "stock", "/add", `{"by":1}`},
 		{"PUT", "handle", "", `{"claimant":"x"}`},
 	} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if a := w.Do(t, "eu", write[0], "/"+write[1]+"/each:1"+write[2], write[3]); a.Status/100 != 2 {
 				return a.Body
 			}
@@ -229,7 +229,7 @@ func followTheRouter(t *testing.T, w *regiontest.World, router string) {
 	live.until("counter routed1")
 	live.until("counter routed2")
 	w.Start(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return metricIs(t, w, "us", "pangea_feed_watchers", 1) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return metricIs(t, w, "us", "pangea_feed_watchers", 1) })
 	w.OK(t, "us", "POST", "/counter/routed3/incr", "")
 	live.until("counter routed3")
 }

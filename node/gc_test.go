@@ -13,7 +13,7 @@ import (
 
 func waitCollected(t *testing.T, w *regiontest.World, name, rows string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := w.QueryInt(t, name, "select count(*) from "+rows); n > 0 {
 			return fmt.Sprintf("%s has %d rows of %s; its jobs are %+v", name, n, rows, w.Status(t, name).GC)
 		}
@@ -23,7 +23,7 @@ func waitCollected(t *testing.T, w *regiontest.World, name, rows string) {
 
 func waitJob(t *testing.T, w *regiontest.World, name, job, waitsFor string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		jobs := w.Status(t, name).GC
 		if !slices.ContainsFunc(jobs, func(j region.JobStatus) bool {
 			return j.Name == job && j.Backlog > 0 && j.OldestSeconds > 0 && strings.Contains(j.WaitsFor, waitsFor)

@@ -106,7 +106,7 @@ func TestExpiry_AnAbsentRecordHasNone(t *testing.T) {
 
 func waitForRows(t *testing.T, w *regiontest.World, name, from string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := w.QueryInt(t, name, "select count(*) from "+from); n > 0 {
 			return fmt.Sprintf("%s has %d rows in %s", name, n, from)
 		}
@@ -138,7 +138,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 		r.wantProblem(r.try(1, "If-Match", "*"), 412, "gone")
 		r.write(2)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if status := w.OK(t, "us", "GET", "/status", "").Body; !strings.Contains(status, "ERROR: kept") {
 			return "the status does not name the error of the garbage collector: " + status
 		}

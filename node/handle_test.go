@@ -135,7 +135,7 @@ func TestHandles_AreDecidedByAMajority(t *testing.T) {
 	if a := w.Do(t, "us", "PUT", "/handle/"+name, `{"claimant":"ada"}`); a.Status != 504 && a.Status != 503 {
 		t.Errorf("a region that is cut off gives a handle away: %d %s", a.Status, a.Body)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "PUT", "/handle/"+name, `{"claimant":"bob"}`); a.Status != 201 {
 			return a.Body
 		}
@@ -173,7 +173,7 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	}
 	stop := background(t, clients...)
 	restoreFiles(t, w, "us", false)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a, err := w.Try(t, "us", "GET", handle, "")
 		if epoch := w.Status(t, "us").Epoch; err != nil || a.Status != 200 || epoch == 1 {
 			return fmt.Sprintf("in epoch %d the response is %d %s, %v", epoch, a.Status, a.Body, err)

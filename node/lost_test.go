@@ -19,7 +19,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	w.WaitConverged(t)
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "ap", "POST", "/tags/t/add", `{"tag":"x"}`)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/tags/t", "tags", "[x]") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/tags/t", "tags", "[x]") })
 	w.OK(t, "eu", "POST", "/tags/t/remove", `{"tag":"x"}`)
 	w.OK(t, "eu", "POST", "/counter/b/incr", "", "X-Ack", "all", "Prefer", "wait=10")
 	w.Stop(t, "ap")
@@ -33,7 +33,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	w.Start(t, "eu")
 	w.Start(t, "ap")
 	for _, name := range w.Names() {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
 	}
 	w.WaitConverged(t)
 	waitLeads(t, w, "eu")
@@ -47,7 +47,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/counter/a", "value", "1") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/counter/a", "value", "1") })
 	w.OK(t, "eu", "POST", "/counter/b/incr", "", "X-Ack", "all", "Prefer", "wait=10")
 	w.Stop(t, "us")
 	w.Destroy(t, "eu")
@@ -61,7 +61,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	w.Start(t, "eu")
 	w.OK(t, "us", "POST", "/counter/c/incr", "")
 	for _, name := range w.Names() {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
 	}
 	w.WaitConverged(t)
 	if own := w.Status(t, "us").Epoch; own == 1 {
@@ -76,7 +76,7 @@ func TestLost_TextsGoOnWithoutWhatIsLost(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	lost := w.OK(t, "us", "POST", "/text/a/splice", splice("lost")).Field("version_vector")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/text/a", "text", "lost") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/text/a", "text", "lost") })
 	w.OK(t, "eu", "POST", "/text/b/splice", splice("kept"), "X-Ack", "all", "Prefer", "wait=10")
 	w.Stop(t, "us")
 	w.Destroy(t, "eu")
@@ -86,11 +86,11 @@ func TestLost_TextsGoOnWithoutWhatIsLost(t *testing.T) {
 	w.Start(t, "us")
 	w.Start(t, "eu")
 	for _, name := range w.Names() {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, "/text/b", "text", "kept") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/text/b", "text", "kept") })
 	}
 	w.WaitConverged(t)
 	edit := fmt.Sprintf(`{"at":0,"seen":%q,"insert":"x"}`, lost)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "ap", "POST", "/text/a/splice", edit); a.Status != http.StatusConflict {
 			return fmt.Sprintf("an edit of what is lost gets %d: %s", a.Status, a.Body)
 		}

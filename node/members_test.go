@@ -54,7 +54,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	stay()
 	for key, want := range b.counters {
 		for _, name := range []string{"us", "eu", "sa"} {
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if got := counter(t, w, name, key); !want.hold(got) {
 					return fmt.Sprintf("%s: counter %s is %d, acknowledged and possible are %+v", name, key, got, want)
 				}
@@ -78,7 +78,7 @@ func steadily(t *testing.T, w *regiontest.World, b *clientLedger, name string) f
 // waitMembers waits until some regions have agreed on who owns handles, and that these are all members.
 func waitMembers(t *testing.T, w *regiontest.World, members ...string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range members {
 			if name == region.Witness {
 				continue
@@ -100,12 +100,12 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	handle := "/handle/" + handleOf(w, "eu", 1)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "eu", handle, "user:2") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "eu", handle, "user:2") })
 
 	alone := *regiontest.WithoutRegion(t, regiontest.WithoutRegion(t, w.Topology, "eu", "us"), "ap", "us")
 	alone.Generation = 1
 	w.Change(t, "us", &alone)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "us", handle, "user:1") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", handle, "user:1") })
 
 	all := *w.Topology
 	all.Generation = 1
@@ -115,7 +115,7 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 	}
 	waitMembers(t, w, "ap", "eu", "us")
 	for _, name := range w.Names() {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, handle, "claimant", "user:1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, handle, "claimant", "user:1") })
 	}
 	if a := w.OK(t, "eu", "GET", "/conflicts?limit=10", ""); !strings.Contains(a.Body, "user:2") {
 		t.Errorf("the claim that lost is not listed: %s", a.Body)
@@ -136,7 +136,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	handle := "/handle/" + handleOf(w, "us", 1)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return w.Status(t, "us").Handles.Reason })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return w.Status(t, "us").Handles.Reason })
 	release := w.Lock(t, "us", "outbox")
 	first := make(chan regiontest.Response)
 	go func() {
@@ -150,7 +150,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	}
 	time.AfterFunc(3*time.Second, release)
 	second := 0
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:2"}`)
 		if second = a.Status; second < 300 || second == 409 {
 			return ""

@@ -113,7 +113,7 @@ func replayBatchWithNames(t *testing.T, w *regiontest.World) {
 // waitReserved waits until a claim is refused because of a batch of ap.
 func waitReserved(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a := w.Do(t, "us", "PUT", "/handle/"+name, `{"claimant":"bob"}`)
 		if a.Status < 500 {
 			t.Fatalf("%d %s", a.Status, a.Body)
@@ -129,7 +129,7 @@ func waitReserved(t *testing.T, w *regiontest.World, name string) {
 func leaveReserved(t *testing.T, w *regiontest.World, n int) string {
 	t.Helper()
 	name := handleOf(w, "eu", n)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a := w.Do(t, "eu", "POST", "/reserve", fmt.Sprintf(`{"for":"1@ap","names":[{"name":%q,"claimant":"ada"}]}`, name))
 		if !strings.Contains(a.Body, `"outcome":"reserved"`) {
 			return a.Body
@@ -149,7 +149,7 @@ func TestReserved_UntilTheBatchsRegionIsBack(t *testing.T) {
 	batch.Go(func() {
 		wantRefusal(t, w.Do(t, "ap", "POST", atomicBatch, claimLine(name, "ada")+accountLine("ada")), 504, "not-acknowledged", 0)
 	})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		return strings.Repeat("ap does not commit", 1-int(w.QueryInt(t, "ap", "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")))
 	})
 	w.Cut(t, "ap", "us", links.BothWays, links.Refuse)
@@ -177,7 +177,7 @@ func TestReserved_IsGivenUpByTheBatchsRegion(t *testing.T) {
 	w.OK(t, "us", "PUT", "/handle/"+leaveReserved(t, w, 1), `{"claimant":"bob"}`) // when it is asked
 
 	leaveReserved(t, w, 2) // and by itself
-	regiontest.Eventually(t, regiontest.Patience, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })
 
 	w.Stop(t, "ap") // or by the owner, once that region has left the world
 	name := leaveReserved(t, w, 3)
@@ -186,6 +186,6 @@ func TestReserved_IsGivenUpByTheBatchsRegion(t *testing.T) {
 	for _, at := range []string{"us", "eu"} {
 		w.Change(t, at, regiontest.WithoutRegion(t, w.Topology, "ap", "eu"))
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "us", "/handle/"+name, "bob") })
-	regiontest.Eventually(t, regiontest.Patience, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", "/handle/"+name, "bob") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })
 }

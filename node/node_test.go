@@ -54,7 +54,7 @@ func TestWorld_RestartKeepsData(t *testing.T) {
 	if a.Field("value") != "6" || a.Field("version_vector") != "us=6" {
 		t.Errorf("after the restart: %s", a.Body)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "us"); !s.Ready {
 			return s.Reason
 		}

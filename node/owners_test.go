@@ -66,7 +66,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 // waitAgreed waits until the regions have agreed on who owns which handles, and each owns its own.
 func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range w.Names() {
 			world := w.World(t, name)
 			if !world.Agreed || !world.AcceptsClaims || len(world.Homes) != len(h.Owners) {
@@ -105,7 +105,7 @@ func TestOwners_TheSuccessorOfALostRegionHasItsDecisions(t *testing.T) {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
 	w.Destroy(t, "eu")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a := w.Do(t, "us", "PUT", handle, `{"claimant":"user:2"}`)
 		switch {
 		case a.Status == 201:
@@ -144,7 +144,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "ap", "PATCH", "/prefs/p", `{"f":2}`)
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })
 	regiontest.Throughout(t, 12*time.Second, func() string { // eu looks for tombstones each 10 s
 		if w.QueryInt(t, "eu", "select count(*) from prefs where removed") == 0 {
 			return "eu has garbage-collected the removal"

@@ -13,7 +13,7 @@ import (
 func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: pinnedToEU(), Change: forgetful})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 {
 			return a.Body
 		}
@@ -26,7 +26,7 @@ func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	w.WaitConverged(t)
 	estrange(t, w, newClientLedger())
 	w.HealAll(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if metric(t, w, "eu", `pangea_seed_joins_total{result="joined"}`) == 0 {
 			return "eu has joined no snapshot"
 		}
@@ -45,7 +45,7 @@ func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 func TestPins_NoPeerAcknowledgesThemLater(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 {
 			return a.Body
 		}

@@ -13,7 +13,7 @@ import (
 // waitPut repeats a write of a profile until it has a status.
 func waitPut(t *testing.T, w *regiontest.World, name, key string, status int) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, name, "PUT", "/profile/"+key, "1"); a.Status != status {
 			return name + " responds " + a.Body
 		}
@@ -51,7 +51,7 @@ func TestPins_AStaleFileCausesNoLeak(t *testing.T) {
 	w.Destroy(t, "us")
 	w.Start(t, "us")
 	wantPinned(t, w, "us", "with a new database")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.QueryInt(t, "us", "select count(*) from known_pin") == 0 {
 			return "us has not saved the pin"
 		}

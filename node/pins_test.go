@@ -29,7 +29,7 @@ func TestPins_NothingLeavesTheHome(t *testing.T) {
 		"PATCH /prefs/" + key:            `{"` + mark + `":"` + mark + `"}`,
 		"POST /text/" + key + "/splice":  `{"insert":"` + mark + `"}`,
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/"+key+"/incr", ""); a.Status != 200 {
 			return a.Body
 		}
@@ -100,7 +100,7 @@ func TestPins_ARestoredHomeRecordsWhatIsLost(t *testing.T) {
 		}
 		return ""
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string { return add("1") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return add("1") })
 	edit := func(body string) regiontest.Response { return w.Do(t, "eu", "POST", "/text/gdpr:a/splice", body) }
 	edit(splice("keep this. not that."))
 	w.Stop(t, "eu")

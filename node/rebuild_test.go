@@ -27,7 +27,7 @@ func TestSalvage_AfterAnErasure(t *testing.T) {
 			w.OK(t, "us", "POST", "/counter/b/incr", "", "Idempotency-Key", "k")
 			path := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
 			waitErasure(t, w, "us", path, "stage", "aging")
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if w.QueryInt(t, "us", "select count(*) from entry") > 0 {
 					return "us keeps entries"
 				}
@@ -52,7 +52,7 @@ func TestSalvage_AfterAnErasure(t *testing.T) {
 			}
 			w.Restore(t, "us")
 			w.Start(t, "us")
-			regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "us", "/counter/a", "value", "20") })
+			regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "us", "/counter/a", "value", "20") })
 		})
 	}
 }

@@ -23,7 +23,7 @@ func TestCut_WithoutRelay(t *testing.T) {
 	seenByAp(t, w, "us", "eu")
 
 	for blocked, on := range map[string]string{"us": "eu", "eu": "us"} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if got := w.Status(t, blocked).BlockedOn["ap"]; !strings.HasPrefix(got, on+"=") {
 				return fmt.Sprintf("at %s, ap is blocked on %q, want %s", blocked, got, on)
 			}
@@ -31,7 +31,7 @@ func TestCut_WithoutRelay(t *testing.T) {
 		})
 	}
 	from := claims.count(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if to := claims.count(t); to < from+5 {
 			return fmt.Sprintf("%d claims in the cut", to-from)
 		}
@@ -64,10 +64,10 @@ func TestCut_RelayCarriesLogsAroundIt(t *testing.T) {
 	seenByAp(t, w, "us", "eu")
 	for _, path := range []string{"/profile/us", "/profile/eu"} {
 		for _, name := range w.Names() {
-			regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, name, path, "value", "1") })
+			regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, path, "value", "1") })
 		}
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/counter/after", "value", "1") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/counter/after", "value", "1") })
 
 	w.HealAll(t)
 	claims.stop()
@@ -82,7 +82,7 @@ func TestCut_RelayKeepsEveryoneFresh(t *testing.T) {
 	const after = 2 * time.Second
 	w := regiontest.New(t, regiontest.Options{RelayAfter: after})
 	beat(t, w)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return staler(t, w, after) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return staler(t, w, after) })
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 	regiontest.Throughout(t, 12*time.Second, func() string { return staler(t, w, 2*after) })
 	for _, name := range []string{"us", "eu"} {
@@ -124,7 +124,7 @@ func seenByAp(t *testing.T, w *regiontest.World, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		w.OK(t, name, "PUT", "/profile/"+name, "1")
-		regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "ap", "/profile/"+name, "value", "1") })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "ap", "/profile/"+name, "value", "1") })
 	}
 	w.OK(t, "ap", "POST", "/counter/after/incr", "")
 }
@@ -158,7 +158,7 @@ func claimAt(t *testing.T, w *regiontest.World, owner string) *claims {
 // claimOnceDecided repeats a claim until it is granted: a term may end while it waits.
 func claimOnceDecided(t *testing.T, w *regiontest.World, at, path, claimant string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, at, "PUT", path, `{"claimant":"`+claimant+`"}`); a.Status/100 != 2 {
 			return a.Body
 		}

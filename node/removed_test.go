@@ -59,7 +59,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "us")
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/counter/a", "value", "2") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/counter/a", "value", "2") })
 	w.Destroy(t, "ap")
 	w.Stop(t, "eu")
 	own["us"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
@@ -70,7 +70,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 		t.Errorf("us shows %d of 2 writes of ap", got)
 	}
 	for _, name := range []string{"us", "eu"} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if n := w.QueryInt(t, name, "select count(*) from inbox where origin = 'ap'"); n > 0 {
 				return fmt.Sprintf("%s keeps %d entries of ap that everybody has", name, n)
 			}

@@ -42,7 +42,7 @@ func holds(t *testing.T, w *regiontest.World, name, condition string, args ...an
 func awaitComplete(t *testing.T, w *regiontest.World, name string, until time.Time, of ...string) {
 	t.Helper()
 	for _, other := range of {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if w.QueryInt(t, name, "select count(*) from report.complete where region = $1 and until >= $2", other, until) != 1 {
 				return fmt.Sprintf("%s does not have the writes of %s until %s", name, other, until)
 			}
@@ -83,7 +83,7 @@ func writeEachClass(t *testing.T, w *regiontest.World) {
 	t.Helper()
 	ok := func(name, method, path, body string, header ...string) {
 		t.Helper()
-		regiontest.Eventually(t, regiontest.Patience, func() string { // each is refused until the regions have exchanged reports
+		regiontest.Eventually(t, regiontest.Timeout, func() string { // each is refused until the regions have exchanged reports
 			switch a := w.Do(t, name, method, path, body, header...); {
 			case a.Status == 503 || a.Status == 504:
 				return path + ": " + a.Body

@@ -195,7 +195,7 @@ func TestRestore_NoResponseIsOlderThanItsVector(t *testing.T) {
 	}
 	stop := background(t, clients...)
 	restoreFiles(t, w, "us", false)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if epoch := w.Status(t, "us").Epoch; epoch == 1 {
 			return "the log still goes on"
 		}

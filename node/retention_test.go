@@ -26,7 +26,7 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Change: smallPartitions})
 	writeEntries(t, w, 5*partitionEntries)
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return held(t, w, partitionEntries) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return held(t, w, partitionEntries) })
 
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
@@ -43,7 +43,7 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 
 	w.Start(t, "ap")
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return held(t, w, partitionEntries) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return held(t, w, partitionEntries) })
 }
 
 // A peer that is away for too long no longer holds the logs back, and that is loud. The
@@ -55,7 +55,7 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
 	for _, name := range []string{"us", "eu"} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if metric(t, w, name, `pangea_peer_registered{peer="ap"}`) != 0 {
 				return name + " still has ap registered"
 			}
@@ -74,7 +74,7 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 		return ""
 	})
 	release()
-	regiontest.Eventually(t, regiontest.Patience, func() string { return held(t, w, partitionEntries) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return held(t, w, partitionEntries) })
 	if n := w.QueryInt(t, "us", "select count(*) from peer where not registered and region = 'ap'"); n != 1 {
 		t.Error("us's database does not remember that ap is not registered")
 	}
@@ -102,7 +102,7 @@ func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 	w.Stop(t, "us")
 	w.QueryInt(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // PeerAge is one
 	w.Launch(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if metric(t, w, "us", `pangea_space_bytes{store="outbox"}`) == 0 {
 			return "us has not looked after its logs"
 		}
@@ -157,7 +157,7 @@ func TestRetention_ByAge(t *testing.T) {
 	})
 	w.Start(t, "eu")
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if us, eu := streamed(t, w, "us"), streamed(t, w, "eu"); us+eu > 0 {
 			return fmt.Sprintf("the streams have %d and %d entries", us, eu)
 		}
@@ -175,7 +175,7 @@ func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: hasty})
 	writeEntries(t, w, 3)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := streamed(t, w, "us") + uint64(w.QueryInt(t, "us", "select count(*) from outbox")); n > 0 {
 			return fmt.Sprintf("%d entries are left", n)
 		}

@@ -38,7 +38,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 	w.Exec(t, "us", database, `create trigger refuse before insert or update on positions for each row
 		when (new.origin = 'us' and new.stored > 280) execute function refuse()`)
 	w.Launch(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if tries := w.QueryInt(t, "us", "select last_value from tries"); tries < 3 {
 			return fmt.Sprintf("it was tried %d times", tries)
 		}
@@ -51,7 +51,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 		return ""
 	})
 	w.Exec(t, "us", database, "drop trigger refuse on positions")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "us", "/counter/a", "value", "310") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "us", "/counter/a", "value", "310") })
 	w.HealAll(t)
 	w.WaitConverged(t)
 	if got := counter(t, w, "eu", "a"); got != 310 {
@@ -78,7 +78,7 @@ func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 	w.Stop(t, "us")
 	w.LoseDatabase(t, "us")
 	w.Launch(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "us"); !strings.Contains(s.Reason, "its own stream") {
 			return "us says: " + s.Reason
 		}
@@ -86,7 +86,7 @@ func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 	})
 	w.HealAll(t)
 	w.WaitReady(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "us", "/counter/a", "value", "10") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "us", "/counter/a", "value", "10") })
 	w.WaitConverged(t)
 	if n := metric(t, w, "us", `pangea_seed_joins_total{result="joined"}`); n != 1 {
 		t.Errorf("us has joined %v snapshots, want 1", n)
@@ -110,7 +110,7 @@ func TestSalvage_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 	writeEntries(t, w, 20)
 	inStream(t, w, 30)
 	w.Restore(t, "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "us"); s.Epoch < 2 {
 			return fmt.Sprintf("us goes on in epoch %d", s.Epoch)
 		}
@@ -141,7 +141,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	}
 	has := w.Status(t, "us").Vector
 	last := has[strings.LastIndex(has, ",")+1:] // the present log of us
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "eu").Stored; !strings.Contains(s, last) {
 			return "eu stores " + s + ", us has " + has
 		}
@@ -161,9 +161,9 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 		t.Error("us says that it owns handles")
 	}
 	writeEntries(t, w, 5)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "ap", "/counter/a", "value", "15") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "ap", "/counter/a", "value", "15") })
 	w.HealAll(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "us", "/counter/a", "value", "25") })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "us", "/counter/a", "value", "25") })
 	w.WaitConverged(t)
 	waitLeads(t, w, "us")
 }
@@ -198,7 +198,7 @@ func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 			return ""
 		})
 		w.HealAll(t)
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			return shows(t, w, "us", "/counter/a", "value", strconv.FormatInt(want, 10))
 		})
 		w.WaitConverged(t)
@@ -221,7 +221,7 @@ func TestSalvage_TheSameDumpTwice(t *testing.T) {
 		if s := w.Status(t, "us"); int(s.Epoch) != restored+2 {
 			t.Errorf("restored %d times before, us goes on in epoch %d", restored, s.Epoch)
 		}
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			return shows(t, w, "us", "/counter/a", "value", strconv.Itoa(5+3*restored))
 		})
 		writeEntries(t, w, 3)
@@ -233,7 +233,7 @@ func TestSalvage_TheSameDumpTwice(t *testing.T) {
 // inStream waits until the stream of us has its log, which ends in seq.
 func inStream(t *testing.T, w *regiontest.World, seq uint64) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if next := metric(t, w, "us", "pangea_shipper_next_seq"); uint64(next) != seq+1 {
 			return fmt.Sprintf("the stream of us waits for entry %v", next)
 		}

@@ -91,7 +91,7 @@ func incrementing(t *testing.T, w *regiontest.World, b *clientLedger, name strin
 // value.
 func servesNothingStale(t *testing.T, w *regiontest.World, name, path, field, want string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		a, err := w.Try(t, name, "GET", path, "")
 		switch {
 		case err != nil:
@@ -134,7 +134,7 @@ func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 	w.HealAll(t)
 	stop := background(t, servedBySomebody(t, w))
 	defer stop()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if ready := readyRegions(t, w); len(ready) > 1 {
 			return fmt.Sprintf("%v go on serving", ready)
 		}
@@ -144,7 +144,7 @@ func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 	for _, goOn := range release {
 		goOn()
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		joins := 0.0
 		for _, name := range w.Names() {
 			joins += metric(t, w, name, `pangea_seed_joins_total{result="joined"}`)
@@ -166,7 +166,7 @@ func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 		}
 		balanced(t, w, name)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range w.Names() {
 			for _, p := range w.Status(t, name).Peers {
 				if !p.Registered {
@@ -189,7 +189,7 @@ func estrange(t *testing.T, w *regiontest.World, b *clientLedger) {
 		}
 	}
 	for _, at := range []struct{ name, peer string }{{"us", "eu"}, {"ap", "eu"}, {"eu", "us"}, {"eu", "ap"}} {
-		regiontest.Eventually(t, regiontest.Patience, func() string { return logsPurged(t, w, at.name, at.peer) })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return logsPurged(t, w, at.name, at.peer) })
 	}
 	for _, name := range w.Names() {
 		deleteStream(t, w, name) // it begins again with what the outbox still has
@@ -327,14 +327,14 @@ const joinedFirst = 5000
 // in the middle of that. It goes on when release is called.
 func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 	w.Launch(t, name)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.QueryInt(t, name, "select count(*) from pg_class where relname = 'profile'") == 0 {
 			return name + " has no tables"
 		}
 		return ""
 	})
 	release = w.Lock(t, name, "profile")
-	regiontest.Eventually(t, regiontest.Patience, func() string { return seeding(t, w, name) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return seeding(t, w, name) })
 	return release
 }
 

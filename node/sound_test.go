@@ -64,7 +64,7 @@ func grantsNothing(t *testing.T, w *regiontest.World, handle string, limit time.
 // waitLeads waits until a region says that it owns its handles.
 func waitLeads(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !w.Status(t, name).Handles.AcceptsClaims {
 			return name + " owns no handle"
 		}
@@ -75,7 +75,7 @@ func waitLeads(t *testing.T, w *regiontest.World, name string) {
 // knowsWhose waits until a region says that a handle is another's.
 func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		switch a := w.Do(t, at, "PUT", handle, `{"claimant":"user:2"}`); a.Status {
 		case 409:
 			return ""
@@ -127,7 +127,7 @@ func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 // waitRegistered waits until eu says so, or not, of ap.
 func waitRegistered(t *testing.T, w *regiontest.World, want bool) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, p := range w.Status(t, "eu").Peers {
 			if p.Region == "ap" && p.Registered == want {
 				return ""

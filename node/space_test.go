@@ -73,10 +73,10 @@ func TestSpace_LogsNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	free := func() string {
 		return cmp.Or(held(t, w, partitionEntries), blockedBy(t, w, "us", "outbox", "", false), blockedBy(t, w, "eu", "inbox", "", false))
 	}
-	regiontest.Eventually(t, regiontest.Patience, free)
+	regiontest.Eventually(t, regiontest.Timeout, free)
 
 	w.Stop(t, "ap")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		writeEntries(t, w, partitionEntries)
 		return cmp.Or(blockedBy(t, w, "us", "outbox", "ap", true), blockedBy(t, w, "eu", "inbox", "ap", true), growing(t, w, "us", "outbox"))
 	})
@@ -85,7 +85,7 @@ func TestSpace_LogsNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	}
 	w.Start(t, "ap")
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, free)
+	regiontest.Eventually(t, regiontest.Timeout, free)
 }
 
 // What every peer has applied goes, however large the entries are.
@@ -100,7 +100,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 	for n := range 3 * limited / len(value) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value, "X-Ack", "peer", "Prefer", "wait=30")
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		outbox, inbox := spaceUsage(t, w, "us", "outbox"), spaceUsage(t, w, "eu", "inbox")
 		if outbox.Size == 0 || outbox.Size > limited || inbox.Size == 0 || inbox.Size > limited {
 			return fmt.Sprintf("us keeps %+v, eu %+v", outbox, inbox)
@@ -148,7 +148,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 		}
 		return ""
 	})
-	regiontest.Eventually(t, regiontest.Patience, func() string { // by what eu keeps of us's log
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // by what eu keeps of us's log
 		return cmp.Or(blockedBy(t, w, "eu", "inbox", "", false), blockedBy(t, w, "us", "outbox", "", false))
 	})
 
@@ -156,7 +156,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	pace = 0
 	w.Start(t, "ap")
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if p := ap("us"); !p.Registered || p.HeldBytes != 0 {
 			return fmt.Sprintf("ap at us: %+v", p)
 		}
@@ -181,7 +181,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	}
 	w.HealAll(t)
 	w.WaitConverged(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := spaceUsage(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
 			return fmt.Sprintf("us says %+v", s)
 		}
@@ -242,9 +242,9 @@ func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 			return blockedBy(t, w, "us", "tombstones", peer, false)
 		}
 	}
-	regiontest.Eventually(t, regiontest.Patience, kept(2, "ap"))
+	regiontest.Eventually(t, regiontest.Timeout, kept(2, "ap"))
 	w.Start(t, "ap")
-	regiontest.Eventually(t, regiontest.Patience, kept(1, ""))
+	regiontest.Eventually(t, regiontest.Timeout, kept(1, ""))
 }
 
 // The stream is held to its size whoever is away, and the disk is what it is.
@@ -260,7 +260,7 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 	for n := range 2 * bytes / 60_000 {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value)
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := spaceUsage(t, w, "us", "stream"); s.Size < bytes/2 || s.Size > bytes || s.Limit != bytes {
 			return fmt.Sprintf("us says %+v", s)
 		}

@@ -20,7 +20,7 @@ func refuseKey(t *testing.T, w *regiontest.World, name, key string) (allow func(
 // waitResponse waits until a GET has a status, and a text in its body.
 func waitResponse(t *testing.T, w *regiontest.World, name, path string, status int, text string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, name, "GET", path, ""); a.Status != status || !strings.Contains(a.Body, text) {
 			return fmt.Sprintf("%s of %s is %d %.2000s, want %d with %q", path, name, a.Status, a.Body, status, text)
 		}
@@ -33,7 +33,7 @@ func TestStall_OneRegionStopsServingUntilItMerges(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	allow := refuseKey(t, w, "eu", "a")
 	w.OK(t, "us", "PUT", "/profile/a", "1")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		w.OK(t, "ap", "POST", "/counter/b/incr", "") // eu can still store this log
 		if a := w.Do(t, "eu", "GET", "/readyz", ""); a.Status != 503 || !strings.Contains(a.Body, "audit is broken (SQLSTATE P0001)") {
 			return a.Body
@@ -60,7 +60,7 @@ func TestStall_AnEntryThatStopsAllRegionsLeavesThemServing(t *testing.T) {
 		}
 		return ""
 	}
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if write(); metric(t, w, "eu", "pangea_merge_stalled")+metric(t, w, "ap", "pangea_merge_stalled") < 2 {
 			return "eu and ap do not both report a stall"
 		}
@@ -85,7 +85,7 @@ func TestStall_ADeletionThatTheDatabaseRefusesIsReported(t *testing.T) {
 		return ""
 	})
 	w.Exec(t, "us", w.Database("us"), "drop trigger keep on profile")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "us", "GET", "/status", ""); strings.Contains(a.Body, failing) || w.QueryInt(t, "us", "select count(*) from profile") > 0 {
 			return a.Body
 		}

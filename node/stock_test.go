@@ -19,7 +19,7 @@ func by(n int) string { return fmt.Sprintf(`{"by":%d}`, n) }
 // waitStock waits until a region shows a stock as "left here frozen".
 func waitStock(t *testing.T, w *regiontest.World, name, key, want string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, name, "GET", "/stock/"+key, ""); a.Field("left")+" "+a.Field("here")+" "+a.Field("frozen") != want {
 			return fmt.Sprintf("%s says %s, want %s", name, a.Body, want)
 		}
@@ -31,7 +31,7 @@ func waitStock(t *testing.T, w *regiontest.World, name, key, want string) {
 func openShop(t *testing.T, w *regiontest.World, share int) {
 	t.Helper()
 	n := len(w.Names())
-	regiontest.Eventually(t, regiontest.Patience, func() string { // until us has learned that all serve
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // until us has learned that all serve
 		key := "/stock/" + strings.ToLower(rand.Text())
 		if a := w.Do(t, "us", "POST", key+"/add", by(n)); a.Field("here") != "1" {
 			return a.Body
@@ -103,7 +103,7 @@ func TestStock_ACutOffRegionSellsItsShare(t *testing.T) {
 	w.OK(t, "eu", "POST", "/stock/lamp/take", by(3), "Idempotency-Key", "k")
 	w.OK(t, "eu", "POST", "/stock/lamp/take", by(3), "Idempotency-Key", "k")
 	wantProblem(t, w.Do(t, "eu", "POST", "/stock/lamp/take", ""), 503, "rights-away", "region", "us")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/release/lamp", by(0)); a.Status != 503 || !strings.Contains(a.Body, "Repeat it here") {
 			return a.Body
 		}
@@ -111,7 +111,7 @@ func TestStock_ACutOffRegionSellsItsShare(t *testing.T) {
 	})
 	w.HealAll(t)
 	waitStock(t, w, "us", "lamp", "5 5 0")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/stock/lamp/take", by(5)); a.Status != 200 {
 			return a.Body
 		}
@@ -124,7 +124,7 @@ func TestStock_SharesFollowTheSales(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	openShop(t, w, 1_000_000)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		var buyers sync.WaitGroup
 		for range 20 {
 			buyers.Go(func() { w.Do(t, "us", "POST", "/stock/lamp/take", "") })
@@ -171,7 +171,7 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 			waitStock(t, w, "us", "lamp", "19 0 9")
 			wantProblem(t, w.Do(t, "eu", "POST", "/stock/lamp/take", by(11)), 503, "rights-away", "region", "us")
 			wantProblem(t, w.Do(t, "us", "POST", "/release/lamp", by(6)), 421, "not-owner", "owner", "eu")
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if a := w.Do(t, "eu", "POST", "/release/lamp", by(6)); a.Status != 200 {
 					return a.Body
 				}
@@ -190,7 +190,7 @@ func TestStock_OfAPinnedKey(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "us"}})
 	openShop(t, w, 1)
 	const key = "/stock/gdpr:" + mark
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "us", "POST", key+"/add", by(8)); a.Status != 200 {
 			return a.Body
 		}
@@ -208,7 +208,7 @@ func TestStock_AFrozenRegionVotesAgain(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	waitAgreed(t, w, w.Topology.Handles)
 	w.OK(t, "ap", "POST", "/freeze", "")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.QueryInt(t, "ap", "select count(*) from vote") == 0 {
 			return "ap has no vote"
 		}

@@ -131,7 +131,7 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 		})
 	}
 	stop = background(t, clients...)
-	regiontest.Eventually(t, regiontest.Patience, func() string { return beyond(t, s.w, 50) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, s.w, 50) })
 	s.w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	line := `{"op":"profile.put","key":"big%d","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
 	const batch = bigWrites / 10 // an entry, or two
@@ -143,7 +143,7 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 		s.w.RetryBatch(t, "us", lines.String())
 	}
 	head := s.w.Status(t, "us").Head.Seq
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		noted := s.w.QueryInt(t, "us", `select coalesce(substring(stored from 'us=(\d+)')::bigint, 0) from peer where region = 'eu'`)
 		if uint64(noted) < head {
 			return fmt.Sprintf("us has noted that eu has %d of %d entries", noted, head)
@@ -234,7 +234,7 @@ func deleteDirectory(t *testing.T, w *regiontest.World) {
 func removeAll(t *testing.T, paths ...string) {
 	t.Helper()
 	for _, path := range paths {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if err := os.RemoveAll(path); err != nil {
 				return err.Error()
 			}

@@ -31,7 +31,7 @@ func interruptions() []interruption {
 			restart(t, w, nothing) // eu has never written
 			w.WaitReady(t, "eu")
 			// The first write begins an epoch. Its stream confirms the database once the shipper has stopped reading the outbox.
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				w.OK(t, "eu", "POST", "/counter/a/incr", "")
 				if metric(t, w, "eu", "pangea_shipper_next_seq")-1 <= metric(t, w, "eu", "pangea_shipper_read_back_entries_total") {
 					return "eu is still replacing its stream"
@@ -42,7 +42,7 @@ func interruptions() []interruption {
 		}},
 		{name: "a stall, and a restart of Postgres", own: "eu", do: func(t *testing.T, w *regiontest.World) {
 			offline(t, w, "eu", func(*postgres.Cluster) {
-				regiontest.Eventually(t, regiontest.Patience, func() string {
+				regiontest.Eventually(t, regiontest.Timeout, func() string {
 					if a := w.Do(t, "eu", "GET", "/readyz", ""); !strings.Contains(a.Body, "blocked for") {
 						return a.Body
 					}
@@ -113,7 +113,7 @@ func waitSynced(t *testing.T, w *regiontest.World, name string) {
 
 func waitCount(t *testing.T, w *regiontest.World, name, query string, want int64) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if got := w.QueryInt(t, name, query); got != want {
 			return fmt.Sprintf("%s: %s is %d, want %d", name, query, got, want)
 		}

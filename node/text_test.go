@@ -17,7 +17,7 @@ func TestText_TwoRegionsEditAtOnce(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	var read regiontest.Response
-	regiontest.Eventually(t, regiontest.Patience, func() string { // us makes no edit before it has synced with eu
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // us makes no edit before it has synced with eu
 		if read = w.Do(t, "us", "POST", "/text/note/splice", splice("Dear all, bye"), "X-Ack", "all"); read.Status == 503 {
 			return read.Body
 		}

@@ -91,7 +91,7 @@ func (w *tracedWorld) steps(t *testing.T, id string) (all []string) {
 // want waits until a trace has each sequence of steps in that order, and returns all its steps.
 func (w *tracedWorld) want(t *testing.T, id string, sequences ...[]string) (steps []string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		steps = w.steps(t, id)
 		for _, sequence := range sequences {
 			rest := steps

@@ -114,7 +114,7 @@ func (v visitor) want(t *testing.T, status int, address, request, body string) {
 
 func (v visitor) await(t *testing.T, status int, address, request string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if got, response := v.ask(t, address, request, ""); got != status {
 			return fmt.Sprint(request, ": ", got, response)
 		}
@@ -263,7 +263,7 @@ func TestTrust_ComesRegionByRegion(t *testing.T) {
 		w.Start(t, name)
 		for j, at := range w.Names() {
 			w.OK(t, at, "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=30")
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if a := w.Do(t, at, "PUT", "/handle/"+handleOf(w, w.Names()[1-j], i), `{"claimant":"ada"}`); a.Status/100 != 2 {
 					return a.Body
 				}

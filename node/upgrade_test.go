@@ -43,7 +43,7 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 			w.OK(t, name, "PUT", "/handle/"+handleOf(w, at, 10*done+i), `{"claimant":"user:1"}`)
 		}
 		for _, at := range w.Names() {
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				return shows(t, w, at, "/counter/a", "value", fmt.Sprint(3*(done+1)))
 			})
 		}
@@ -52,7 +52,7 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 		}
 	}
 	for _, name := range w.Names() {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if a := w.Do(t, name, "POST", "/text/b/splice", splice(name), "X-Ack", "all"); a.Status != 200 {
 				return a.Body
 			}
@@ -129,7 +129,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	newer := w.QueryInt(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
 	w.Launch(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "us", "GET", "/readyz", ""); a.Status != 503 || !strings.Contains(a.Body, want) {
 			return a.Body
 		}

@@ -30,7 +30,7 @@ func stall(t *testing.T, w *regiontest.World, name, log string) (release func())
 // waitStalled waits until an entry has come to a region that cannot store it.
 func waitStalled(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !stalled(t, w, name) {
 			return name + " stores nothing"
 		}
@@ -86,7 +86,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 			w.OK(t, "eu", "PATCH", "/prefs/p", `{"f":2}`)
 			w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if s := w.Status(t, "us"); s.Peers[0].Region != "ap" || s.Peers[0].Applied != s.Head.Seq {
 					return "ap has not applied the removal, as far as us knows"
 				}
@@ -160,7 +160,7 @@ func TestEpoch_ANameThatPeersHaveHeardOfIsNotGivenAgain(t *testing.T) {
 	w.WaitConverged(t)
 	own := crdt.Origin{Region: "us", Epoch: w.Status(t, "us").Epoch}
 	for _, name := range []string{"eu", "ap"} {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if w.QueryInt(t, name, "select count(*) from peer where stored like $1", "%us=%"+fmt.Sprint(own.Epoch)+".%") == 0 {
 				return name + " does not remember " + own.String()
 			}

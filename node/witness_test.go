@@ -31,7 +31,7 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 	time.Sleep(4 * time.Second) // until then both may own their own
 	leader, n := "", 0
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		n++
 		for _, name := range w.Names() {
 			if leader == "" && claimed(t, w, name, fmt.Sprintf("/handle/%s%d", name, n), "user:1") == "" {
@@ -59,7 +59,7 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	waitMembers(t, w, "eu", "us", region.Witness)
 	for i := range 8 {
 		for _, name := range w.Names() {
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				return shows(t, w, name, fmt.Sprintf("/handle/one%d", i), "claimant", leader)
 			})
 		}

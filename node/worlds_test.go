@@ -24,7 +24,7 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 		c.Logger = slog.New(slog.NewTextHandler(journals[c.Region], nil))
 	}})
 	for name, journal := range journals {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if len(journal.LinesWith("level=ERROR", "set nats.world")) != 1 {
 				return name + " does not say what to set:\n" + journal.String()
 			}

@@ -88,12 +88,12 @@ func (f *flight) depart() {
 
 // minClientTimeout is the shortest time after which a client is assumed to hang up. Faster requests skip the check for
 // a disconnect.
-const impatience = 100 * time.Millisecond
+const minClientTimeout = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *flight) land() {
 	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
-	if took > impatience && !f.streaming && httpserver.ClientGone(f.req) {
+	if took > minClientTimeout && !f.streaming && httpserver.ClientGone(f.req) {
 		status = 0
 	}
 	f.traceResponse(status)

@@ -248,7 +248,7 @@ func TestUpstream_OutlivesTheClient(t *testing.T) {
 	}
 	<-arrived
 	conn.Close()
-	time.Sleep(impatience)
+	time.Sleep(minClientTimeout)
 	close(left)
 	gone := s.router.metrics.requests[0][0]
 	s.until("it is counted", func() bool { return testutil.ToFloat64(gone) == 1 })

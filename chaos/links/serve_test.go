@@ -99,9 +99,9 @@ type trip struct{ there, back time.Duration }
 func (t trip) round() time.Duration { return t.there + t.back }
 
 // ping is one round trip. A timeout returns context.DeadlineExceeded.
-func ping(conn net.Conn, patience time.Duration) (trip, error) {
+func ping(conn net.Conn, timeout time.Duration) (trip, error) {
 	start := time.Now()
-	if err := conn.SetDeadline(start.Add(patience)); err != nil {
+	if err := conn.SetDeadline(start.Add(timeout)); err != nil {
 		return trip{}, err
 	}
 	if _, err := conn.Write([]byte{1}); err != nil {

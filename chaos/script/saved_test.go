@@ -24,17 +24,17 @@ func restoreSaved(t *testing.T, w *chaos.World, s *stack.Stack) {
 		const ends = "the log ends here"
 		before := logged(t, s, ends)
 		for _, change := range []string{"/incr", "/decr"} { // not by the router, which may have left eu while that stood still
-			regiontest.Eventually(t, regiontest.Patience, func() string { return refused(t, w, "/counter/kept"+change) })
+			regiontest.Eventually(t, regiontest.Timeout, func() string { return refused(t, w, "/counter/kept"+change) })
 		}
-		regiontest.Eventually(t, regiontest.Patience, func() string { return lacking(t, w) })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return lacking(t, w) })
 		play(t, w, command)
-		regiontest.Eventually(t, regiontest.Patience, func() string { // it looks at its database each second
+		regiontest.Eventually(t, regiontest.Timeout, func() string { // it looks at its database each second
 			if logged(t, s, ends) == before {
 				return command + ": eu goes on with its log"
 			}
 			return ""
 		})
-		regiontest.Eventually(t, regiontest.Patience, func() string { return lacking(t, w) })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return lacking(t, w) })
 		count(t, s, http.MethodPost, "/incr", `"value":2`)
 		count(t, s, http.MethodPost, "/decr", `"value":1`)
 	}
@@ -62,12 +62,12 @@ func harmEach(t *testing.T, w *chaos.World, s *stack.Stack) {
 		for range 3 { // else it could be filled from the first entry on
 			took(t, w, http.MethodPost, "/counter/harmed/incr")
 		}
-		regiontest.Eventually(t, regiontest.Patience, func() string { return lacking(t, w) })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return lacking(t, w) })
 		const rebuilds = "rebuilding the stream"
 		before := logged(t, s, rebuilds)
 		play(t, w, "harm eu -mode "+mode)
 		took(t, w, http.MethodPost, "/counter/harmed/incr")
-		regiontest.Eventually(t, regiontest.Patience, func() string { return lacking(t, w) })
+		regiontest.Eventually(t, regiontest.Timeout, func() string { return lacking(t, w) })
 		if mode == "delete" && logged(t, s, rebuilds) == before {
 			t.Error("eu does not make its stream again")
 		}

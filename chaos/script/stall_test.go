@@ -16,7 +16,7 @@ import (
 
 // Commits of eu hang, and reads do not; healing ends it, also if the database was killed meanwhile.
 func stallEach(t *testing.T, w *chaos.World) {
-	for mode, least := range map[string]time.Duration{"write": patience, "answer": patience, "slow": 100 * time.Millisecond} {
+	for mode, least := range map[string]time.Duration{"write": responseTimeout, "answer": responseTimeout, "slow": 100 * time.Millisecond} {
 		fault, err := w.Stall([]string{"eu"}, mode)
 		if err != nil {
 			t.Fatal(err)
@@ -50,12 +50,12 @@ func quick(t *testing.T, w *chaos.World, mode string, least time.Duration) strin
 }
 
 // responseTimeout bounds the wait for a response.
-const patience = 300 * time.Millisecond
+const responseTimeout = 300 * time.Millisecond
 
 // took is how long eu takes to respond.
 func took(t *testing.T, w *chaos.World, method, path string) time.Duration {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), responseTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+w.Topology.Regions[1].HTTP+path, nil)
 	if err != nil {

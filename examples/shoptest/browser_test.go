@@ -43,7 +43,7 @@ func newBrowser(t *testing.T, region int) *browser {
 
 func (b *browser) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, regiontest.Patience)
+	ctx, cancel := context.WithTimeout(b.ctx, regiontest.Timeout)
 	defer cancel()
 	must(b.t, chromedp.Do(ctx, steps...))
 }
@@ -59,7 +59,7 @@ func (b *browser) open(region int) {
 // evaluate returns the text that an expression has, or promises.
 func (b *browser) evaluate(expression string) string {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, regiontest.Patience)
+	ctx, cancel := context.WithTimeout(b.ctx, regiontest.Timeout)
 	defer cancel()
 	text, err := chromedp.Run(ctx, chromedp.Evaluate[string](expression, chromedp.EvalAwaitPromise))
 	must(b.t, err)
@@ -69,7 +69,7 @@ func (b *browser) evaluate(expression string) string {
 // shows waits until the visible text of an element, on one line, matches a regular expression.
 func (b *browser) shows(selector, pattern string) {
 	b.t.Helper()
-	regiontest.Eventually(b.t, regiontest.Patience, func() string {
+	regiontest.Eventually(b.t, regiontest.Timeout, func() string {
 		return b.evaluate(fmt.Sprintf(`(() => {
 			const element = document.querySelector(%q), want = new RegExp(%q)
 			const text = element?.checkVisibility() ? element.innerText.replace(/\s+/g, ' ').trim() : '(not visible)'

@@ -95,7 +95,7 @@ func TestTutorial_AsTyped(t *testing.T) {
 	}
 
 	const next = "-- the next block --"
-	ctx, cancel := context.WithTimeout(t.Context(), 3*regiontest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*regiontest.Timeout)
 	defer cancel()
 	terminal := exec.CommandContext(ctx, "bash", "-e", "-c", here.Replace(strings.Join(steps[1:], "echo '"+next+"'\n")))
 	terminal.Dir, terminal.WaitDelay = "../..", time.Second

@@ -81,7 +81,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 					c.ClockSkew = -time.Minute
 				}
 			}})
-			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Causal: test.seen}
+			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Timeout, Causal: test.seen}
 			if !test.seen { // the first write is acknowledged, and does not arrive
 				cfg.Gap = 3 * time.Second
 				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)

@@ -52,12 +52,12 @@ func WriteRunMarker(regions []Region, prefix, run string) error {
 
 // retryTimeout is how long a write is retried after status 503. A starting region may serve reads before it accepts
 // writes.
-const patience = 10 * time.Second
+const retryTimeout = 10 * time.Second
 
 // writeWithPeerAck sends write with X-Ack: peer, and retries after status 503.
 func writeWithPeerAck(r Region, write request.Request) (err error) {
 	write.Ack = "peer"
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), retryTimeout)
 	defer cancel()
 	_ = poll.Until(ctx, 100*time.Millisecond, func() (bool, error) {
 		_, err = r.Call(write)

@@ -29,8 +29,8 @@ func newLogger(c *cli.Command) (*slog.Logger, error) {
 
 const (
 	maxBufferedLogBytes = 1 << 20                // the limit of log output that is buffered for a stalled reader
-	patience            = 100 * time.Millisecond // how long a log call waits for its line to be written
-	lastPatience        = time.Second            // how long an exiting program waits for buffered lines
+	logWriteTimeout     = 100 * time.Millisecond // how long a log call waits for its line to be written
+	logFlushTimeout     = time.Second            // how long an exiting program waits for buffered lines
 )
 
 // logWriter writes log lines without blocking the program when the reader has stalled or gone. Write waits up to
@@ -49,7 +49,7 @@ type logWriter struct {
 // Write implements io.Writer. It never returns an error.
 func (o *logWriter) Write(line []byte) (int, error) {
 	if o.enqueue(line) {
-		o.wait(patience)
+		o.wait(logWriteTimeout)
 	}
 	return len(line), nil
 }

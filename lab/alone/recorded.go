@@ -26,8 +26,8 @@ func (t recordedLog) events() (n int) {
 	return n
 }
 
-// patience bounds each wait for a stream, a report or the region.
-const patience = 30 * time.Second
+// waitTimeout bounds each wait for a stream, a report or the region.
+const waitTimeout = 30 * time.Second
 
 // recordPeerLogs sends each step's load to the peers, and stores the resulting log entries in the step.
 func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) error {
@@ -63,7 +63,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 
 // readLog returns the entries in a region's stream after the position read, and advances that position.
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS})
 	if err != nil {
@@ -92,7 +92,7 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 // nextEntry waits for the next entry of a session, which must have the number seq.
 func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 	for {
-		m, ok, err := session.Next(patience)
+		m, ok, err := session.Next(waitTimeout)
 		switch {
 		case err != nil:
 			return nil, err
@@ -119,8 +119,8 @@ func dial(ctx context.Context, cfg stream.PeerConfig) (*stream.Peer, error) {
 	select {
 	case <-link.Up():
 		return link, nil
-	case <-time.After(patience):
-		err = fmt.Errorf("no connection to %s at %s within %v", cfg.Name, cfg.Address, patience)
+	case <-time.After(waitTimeout):
+		err = fmt.Errorf("no connection to %s at %s within %v", cfg.Name, cfg.Address, waitTimeout)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

@@ -90,7 +90,7 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 }
 
 func nextReport(ctx context.Context, of topology.Region) (region.Report, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	reports := make(chan region.Report)
 	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
@@ -134,7 +134,7 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 
 // diagnosePlayers returns "" if the region treats the players as healthy peers, and otherwise describes the symptom.
 func diagnosePlayers(ctx context.Context, w *experiment.World) string {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.Add("alone", 1)
 	write.Ack, write.Wait = "all", 10
@@ -164,7 +164,7 @@ func awaitApplied(ctx context.Context, w *experiment.World, players []*player) e
 		played[r.Origin] = r.Head.Seq
 	}
 	var applied crdt.Vector
-	err := experiment.PollUntil(ctx, patience, 10*time.Millisecond, func() (done bool, err error) {
+	err := experiment.PollUntil(ctx, waitTimeout, 10*time.Millisecond, func() (done bool, err error) {
 		applied, err = w.Applied(regionUnderTest(w.Topology).Name)
 		return applied.Covers(played), err
 	})

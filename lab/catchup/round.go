@@ -18,7 +18,7 @@ const (
 	// quietPeriod is how long a log must stop growing to count as quiescent.
 	quietPeriod = time.Second
 	// waitTimeout limits the waits for quiescence and for the catch-up. A longer load extends the second wait.
-	patience = 2 * time.Minute
+	waitTimeout = 2 * time.Minute
 )
 
 // round holds the measurements of one partition and the catch-up that follows.
@@ -94,7 +94,7 @@ func (f *finding) runRound(ctx context.Context, w *experiment.World, log *logMon
 // It returns the head of the log.
 func (f *finding) awaitQuiescence(ctx context.Context, w *experiment.World, log *logMonitor) (head logPosition, err error) {
 	var since time.Time
-	err = experiment.PollUntil(ctx, patience, pollInterval, func() (bool, error) {
+	err = experiment.PollUntil(ctx, waitTimeout, pollInterval, func() (bool, error) {
 		now, err := log.positionIn(ctx, f.From)
 		if err != nil || now != head {
 			head, since = now, time.Now()
@@ -108,7 +108,7 @@ func (f *finding) awaitQuiescence(ctx context.Context, w *experiment.World, log 
 		return time.Since(since) >= quietPeriod, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("the log of %s is not at rest, or not everywhere else, %v after the load", f.From, patience)
+		err = fmt.Errorf("the log of %s is not at rest, or not everywhere else, %v after the load", f.From, waitTimeout)
 	}
 	return head, err
 }
@@ -120,7 +120,7 @@ func (f *finding) drain(ctx context.Context, network *links.Network, log *logMon
 	if err := network.Heal(ctx, f.From, f.To); err != nil {
 		return err
 	}
-	limit := max(patience, f.Load.Duration)
+	limit := max(waitTimeout, f.Load.Duration)
 	err := experiment.PollUntil(ctx, limit, pollInterval, func() (bool, error) {
 		at, err := log.positionIn(ctx, f.To)
 		if err != nil {

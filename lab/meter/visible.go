@@ -16,7 +16,7 @@ import (
 
 // visibilityTimeout is how long a write may take to become visible in another region. It must be whole seconds, as the
 // Prefer header requires.
-const patience = 20 * time.Second
+const visibilityTimeout = 20 * time.Second
 
 // visibilityProber measures visibility lag by writing to one region and reading the write from each peer.
 type visibilityProber struct {
@@ -30,7 +30,7 @@ type visibilityProber struct {
 
 func newVisibilityProber(world *topology.Topology, origin string, t *probeResults) *visibilityProber {
 	via := trust.NewToolAccess(world).Client(&http.Transport{MaxIdleConnsPerHost: 1000})
-	via.Timeout = patience + time.Second
+	via.Timeout = visibilityTimeout + time.Second
 	return &visibilityProber{
 		world: world, origin: origin, results: t,
 		prefix: fmt.Sprintf("meter-%s-%x", origin, time.Now().UnixMilli()),
@@ -55,7 +55,7 @@ func (w *visibilityProber) probe(ctx context.Context) {
 		return
 	}
 	read := request.Read("counter", key)
-	read.MinVector, read.Wait = FilterByRegion(vector, w.origin).String(), int(patience.Seconds())
+	read.MinVector, read.Wait = FilterByRegion(vector, w.origin).String(), int(visibilityTimeout.Seconds())
 	var reading sync.WaitGroup
 	for _, region := range w.world.Peers(w.origin) {
 		reading.Go(func() {

@@ -75,7 +75,7 @@ func TestNemesis_FindsAndLeavesWhatIsBroken(t *testing.T) {
 
 // spoil adds to a counter of us in its database, once there is one.
 func spoil(t *testing.T, root string) {
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		s, err := stack.Open(root)
 		if err != nil {
 			return err.Error()

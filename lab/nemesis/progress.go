@@ -106,7 +106,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 // writeWithRetry retries each write until the region acknowledges it.
 func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Request) error {
 	for _, r := range writes {
-		err := patiently(ctx, "a region that serves accepts writes", func() (string, error) {
+		err := awaitOrFail(ctx, "a region that serves accepts writes", func() (string, error) {
 			if _, err := at.Call(r); err != nil && !errors.Is(err, request.Reason("absent")) {
 				return fmt.Sprintf("%s %s: %v", r.Method, r.Path, err), nil
 			}

@@ -59,7 +59,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	if err := o.Stack.Restore(ctx, name, false); err != nil || !promised {
 		return err
 	}
-	err := patiently(ctx, "a restored region recovers writes from its stream", func() (string, error) {
+	err := awaitOrFail(ctx, "a restored region recovers writes from its stream", func() (string, error) {
 		s := o.status(name)
 		if stored, _ := crdt.ParseVector(s.Stored); s.Epoch > now.Epoch && stored[log] > b.after.Head.Seq {
 			return "", nil

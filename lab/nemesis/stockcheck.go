@@ -43,7 +43,7 @@ func (s sales) String() string {
 
 // checkStocks checks every stock after all faults are repaired.
 func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop) error {
-	err := patiently(ctx, "a region freezes its stock", func() (string, error) {
+	err := awaitOrFail(ctx, "a region freezes its stock", func() (string, error) {
 		if s.closures.Load() > 0 {
 			return "POST /freeze has not succeeded", nil
 		}
@@ -68,7 +68,7 @@ func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop)
 
 // awaitOrFail polls step, which returns a description of what it still waits for, until that is empty. After
 // recoveryTimeout it reports promise as broken.
-func patiently(ctx context.Context, promise string, step func() (waits string, err error)) error {
+func awaitOrFail(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
 	err := experiment.PollUntil(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
 		waits, err = step()
@@ -115,7 +115,7 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 
 // agreedLevel waits until the regions have converged and report the same level, and returns that level.
 func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
-	err = patiently(ctx, "all regions agree on a stock", func() (string, error) {
+	err = awaitOrFail(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.AwaitReplication(ctx); err != nil {
 			return "", err
 		}
@@ -150,7 +150,7 @@ func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseStock(t.Key, counted)
 	r.IdempotencyKey = "release-" + t.Key
-	err := patiently(ctx, "frozen stock can be released", func() (string, error) {
+	err := awaitOrFail(ctx, "frozen stock can be released", func() (string, error) {
 		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.unexpected.Load() == nil {
 			return at + " does not release " + t.Key, nil
 		}
@@ -171,7 +171,7 @@ func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) 
 	for at := range t.world.Regions {
 		regions.Go(func() error {
 			var result reply
-			return patiently(ctx, "what is on sale can be sold", func() (string, error) {
+			return awaitOrFail(ctx, "what is on sale can be sold", func() (string, error) {
 				by := max(1, result.Here)
 				result = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
 				if result.soldOut && result.Left == 0 {

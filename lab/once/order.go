@@ -15,7 +15,7 @@ const (
 	buyers          = 1000
 	abandonOneIn    = 20
 	maxAbandonDelay = 300 * time.Millisecond
-	patience        = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
+	attemptTimeout  = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
 	giveUpAfter     = time.Minute
 )
 
@@ -68,7 +68,7 @@ func (s *shop) attemptOrder(ctx context.Context, c *client.Client, n int) error 
 	b.AddTag(s.key("buyer", n%buyers), name)
 	b.Delete(client.ClassPrefs, s.key("cart", n))
 	if !s.atomic {
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 		defer cancel()
 		if _, err := session.Claim(ctx, name, claimant); err != nil {
 			return err

@@ -20,7 +20,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 		Description: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
-			"One visitor in %d leaves within %v, and repeats nothing from then on.", patience, abandonOneIn, maxAbandonDelay),
+			"One visitor in %d leaves within %v, and repeats nothing from then on.", attemptTimeout, abandonOneIn, maxAbandonDelay),
 		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.Atomic.Confirmed + f.Plain.Confirmed)),
 	}
 	a, wrong := f.Atomic, func(t tally) bool { return t.Duplicated+t.Torn+t.Lost > 0 || t.Sold != int64(t.ExactlyOnce) }

@@ -86,7 +86,7 @@ type clients struct {
 func connect(w *experiment.World, m *markerRegistry) (*clients, error) {
 	c := &clients{markers: m, at: map[string]*client.Client{}}
 	for _, r := range w.Topology.Regions {
-		router, err := client.New("http://"+r.Router, patience)
+		router, err := client.New("http://"+r.Router, requestTimeout)
 		if err != nil {
 			return nil, err
 		}

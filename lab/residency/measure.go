@@ -75,7 +75,7 @@ func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) er
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
-	if err := experiment.PollUntil(ctx, patience*6, patience/100, func() (bool, error) {
+	if err := experiment.PollUntil(ctx, requestTimeout*6, requestTimeout/100, func() (bool, error) {
 		return t.clients.write("a build without the rule", leakedOnPurpose, home) > 0, nil
 	}); err != nil {
 		return fmt.Errorf("write with a build without the rule: %w", err)

@@ -47,8 +47,8 @@ func Experiment() experiment.Experiment {
 // The pinned key prefix, and the region to which it is pinned.
 const prefix, home = "gdpr:", "eu"
 
-// patience is how long a request may take.
-const patience = 10 * time.Second
+// requestTimeout is how long a request may take.
+const requestTimeout = 10 * time.Second
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	build, err := buildLeakyRegion(ctx)

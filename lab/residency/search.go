@@ -52,7 +52,7 @@ func (s *searcher) searchAll(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)
 		}
-		router, err := client.New("http://"+r.Router, patience)
+		router, err := client.New("http://"+r.Router, requestTimeout)
 		if err != nil {
 			return err
 		}

@@ -53,7 +53,7 @@ func (w *world) overload(t *testing.T, prefix, address string) {
 }
 
 // maxPause is the longest pause of /readyz and of replication that counts as going on.
-const patience = 10 * time.Second
+const maxPause = 10 * time.Second
 
 // watchReady asks as a load balancer does, on a connection of its own.
 func (w *world) watchReady(ctx context.Context, t *testing.T, address string) {
@@ -62,7 +62,7 @@ func (w *world) watchReady(ctx context.Context, t *testing.T, address string) {
 	for ; ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
 		begun := time.Now()
 		resp, body, err := c.ask("GET /readyz")
-		if longest = max(longest, time.Since(begun)); err != nil || resp.StatusCode != 200 || longest > patience {
+		if longest = max(longest, time.Since(begun)); err != nil || resp.StatusCode != 200 || longest > maxPause {
 			t.Errorf("/readyz after %v: %s %v", longest, body, err)
 			return
 		}
@@ -84,7 +84,7 @@ func (w *world) watchReplication(ctx context.Context, t *testing.T) {
 		}
 		longest = max(longest, time.Since(last))
 	}
-	if t.Logf("replication paused for %v at most", longest.Round(time.Millisecond)); longest > patience {
+	if t.Logf("replication paused for %v at most", longest.Round(time.Millisecond)); longest > maxPause {
 		t.Error("that is too long")
 	}
 }

@@ -74,9 +74,9 @@ func interrupted(t *testing.T, root string, s *stack.Stack) {
 	if err := stack.RemoveRegion(root, "eu"); err != nil {
 		t.Fatal(err)
 	}
-	impatient, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	shortCtx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := openStack(t, root).Up(impatient, discardProgress); err == nil || errors.Is(err, stack.ErrDecommissionIncomplete) {
+	if _, err := openStack(t, root).Up(shortCtx, discardProgress); err == nil || errors.Is(err, stack.ErrDecommissionIncomplete) {
 		t.Fatalf("us is suspended, and eu leaves: %v", err)
 	}
 }

@@ -20,7 +20,7 @@ func readsOnlyReports(t *testing.T, r topology.Region) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		var kept int
 		if err := db.QueryRow("select value from report.counter where key = 'kept'").Scan(&kept); kept != 2 {
 			return fmt.Sprintf("report.counter in %s has %d, %v; want 2", r.Name, kept, err)

@@ -118,7 +118,7 @@ func (c *call) run() error {
 			return err
 		}
 	}
-	c.ctx = c.trace.AddToContext(c.api.deadlines.withTimeout(c.api.timeout(op)+c.options.patience(), c.start))
+	c.ctx = c.trace.AddToContext(c.api.deadlines.withTimeout(c.api.timeout(op)+c.options.maxWait(), c.start))
 	err := c.execute(op)
 	if op.kind < kindBatch && !op.runsAtOwner {
 		return c.failIfRolledBack(err)

@@ -126,7 +126,7 @@ func (c *call) serveOrForward(forwarded bool, serve func(handles.AckOptions) (re
 }
 
 func (c *call) forward(onward bool) error {
-	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(onward), c.key, c.options.patience())
+	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(onward), c.key, c.options.maxWait())
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ const (
 func (a ackLevel) needsPeers() bool { return a >= ackPeer }
 
 // maxWait returns the total time that the request may wait for its minimum vector and for acknowledgements.
-func (c *requestOptions) patience() time.Duration {
+func (c *requestOptions) maxWait() time.Duration {
 	if c.minVector == nil {
 		return c.ackWait
 	}

@@ -27,7 +27,7 @@ func TestServer_SlowClients(t *testing.T) {
 		"nothing": "",
 	} {
 		t.Run(name, func(t *testing.T) {
-			base, address := impatient(t)
+			base, address := serveWithShortTimeouts(t)
 			slow, err := net.Dial("tcp", address)
 			if err != nil {
 				t.Fatal(err)
@@ -112,7 +112,7 @@ func TestServer_SteadyReader(t *testing.T) {
 }
 
 // serveWithShortTimeouts serves with all timeouts cut to a tenth of a second.
-func impatient(t *testing.T) (base, address string) {
+func serveWithShortTimeouts(t *testing.T) (base, address string) {
 	t.Helper()
 	m := fakeregion.New("us")
 	base = listen(t, assemble(t, m, hurried(), m.Snapshot))

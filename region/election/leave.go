@@ -20,7 +20,7 @@ func (c *Election) Resign(ctx context.Context) {
 }
 
 // leaveTimeout is how long a region that is being decommissioned waits for a ballot that may never succeed.
-const leavePatience = 30 * time.Second
+const leaveTimeout = 30 * time.Second
 
 // Leave is like Resign, for a region that is being removed permanently. world is the new membership. Leave waits until
 // the remaining voters have a quorum without this region. It returns earlier if too few voters remain for that, or if
@@ -37,7 +37,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		waited := time.Since(begun)
 		if !v.needsRemovedPeer(world, voting) {
 			lastPossible = time.Now()
-		} else if time.Since(lastPossible) >= leavePatience {
+		} else if time.Since(lastPossible) >= leaveTimeout {
 			return true
 		}
 		if !voting { // without a loaded vote, leaving is safe only if the store has none
@@ -50,7 +50,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		}
 		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
 		// Their reports can show a new file up to 2 s late.
-		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.allHaveSameTopology() && v.allHaveDecisions(a))
+		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveDecisions(a))
 		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }

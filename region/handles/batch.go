@@ -31,7 +31,7 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 		if err == nil {
 			return result, h.waitReplicated(ctx, result.Position, names, peers)
 		}
-		if !errors.Is(err, region.ErrContended) || time.Since(since) > h.cfg.Patience {
+		if !errors.Is(err, region.ErrContended) || time.Since(since) > h.cfg.OwnerTimeout {
 			return region.Result{}, err
 		}
 	}
@@ -72,7 +72,7 @@ func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*ba
 			return &region.BatchLineError{Line: first.refusedLine(), Err: first.err}
 		}
 	}
-	applying, cancel := context.WithTimeout(ctx, h.cfg.Patience)
+	applying, cancel := context.WithTimeout(ctx, h.cfg.OwnerTimeout)
 	defer cancel()
 	if err := h.parts.Positions.WaitApplied(applying, reservationVector(names)); err != nil {
 		return fmt.Errorf("%w: its log does not arrive: %w", ErrOwnerUnavailable, err)

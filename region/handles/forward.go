@@ -113,7 +113,7 @@ func (h *Handles) Forward(ctx context.Context, r ForwardedRequest, name string, 
 // ownerContext returns a context for a request to owner. It ends after wait plus Config.OwnerTimeout, or shortly after
 // another region takes over the handle, because the old owner may never respond.
 func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.Patience)
+	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.OwnerTimeout)
 	if _, elected := h.policy().(electedOwners); elected {
 		go func() {
 			defer cancel()

@@ -76,7 +76,7 @@ type Config struct {
 	CatchUpTimeout time.Duration
 	// OwnerTimeout is how long the owner may take in addition to the wait that the client requested. It also bounds
 	// retries. Defaults to 3s.
-	Patience time.Duration
+	OwnerTimeout time.Duration
 	// Dial connects to owners. Defaults to a TCP dialer with a timeout of 2s.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Registerer registers the metrics. It may be nil.
@@ -115,7 +115,7 @@ type Handles struct {
 // New returns a Handles and registers its metrics. It starts no goroutines.
 func New(cfg Config, parts Parts) *Handles {
 	cfg.CatchUpTimeout = cmp.Or(cfg.CatchUpTimeout, time.Second)
-	cfg.Patience = cmp.Or(cfg.Patience, 3*time.Second)
+	cfg.OwnerTimeout = cmp.Or(cfg.OwnerTimeout, 3*time.Second)
 	if cfg.Dial == nil {
 		cfg.Dial = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
 	}
@@ -219,7 +219,7 @@ func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, 
 func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) bool {
 	_, elected := h.policy().(electedOwners)
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !elected || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.Patience ||
+	if !elected || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.OwnerTimeout ||
 		!errors.Is(err, ErrOwnerUnavailable) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}

@@ -122,7 +122,7 @@ func TestStore_EncryptedConnections(t *testing.T) {
 	defer administer(t, name, "alter system reset ssl", "select pg_reload_conf()")
 	own, other := write(t, t.TempDir(), "ca.pem", certificate), write(t, t.TempDir(), "other.pem", first(certify(t)))
 	address := fmt.Sprintf("postgres://%s:x@localhost:%s/%s?sslmode=", user, port, name)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if err := acquire(t, store.Config{DSN: address + "verify-full&sslrootcert=" + own}); err != nil {
 			return err.Error()
 		}

@@ -65,7 +65,7 @@ type Session struct {
 // Acquire waits at most timeout for the lock, which a dead process's backend holds until its last transaction ends. On
 // timeout it returns region.ErrUnavailable if the holder is the backend of this Store's previous session, and otherwise
 // region.ErrFenced with the holder's name.
-func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, error) {
+func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, error) {
 	w := &Session{store: s, id: uuid.New()}
 	var err error
 	if w.conn, err = s.connect(ctx, w.onNotice); errors.Is(err, ErrAddress) {
@@ -74,7 +74,7 @@ func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, 
 		return nil, wrapUnavailable("connect the writer", err)
 	}
 	registerColumnCodec(w.conn.TypeMap())
-	if err := w.open(ctx, patience); err != nil {
+	if err := w.open(ctx, timeout); err != nil {
 		w.Close()
 		return nil, err
 	}
@@ -96,14 +96,14 @@ func (w *Session) ConfirmDurable(ctx context.Context) error {
 	return wrapUnavailable("reset default_transaction_read_only", err)
 }
 
-func (w *Session) open(ctx context.Context, patience time.Duration) error {
-	if err := w.setLockTimeout(ctx, fmt.Sprint(patience.Milliseconds())); err != nil {
+func (w *Session) open(ctx context.Context, timeout time.Duration) error {
+	if err := w.setLockTimeout(ctx, fmt.Sprint(timeout.Milliseconds())); err != nil {
 		return err
 	}
 	if err := w.checkDatabase(ctx); err != nil {
 		return err
 	}
-	if err := w.lock(ctx, patience); err != nil {
+	if err := w.lock(ctx, timeout); err != nil {
 		return err
 	}
 	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
@@ -127,11 +127,11 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 	return nil
 }
 
-func (w *Session) lock(ctx context.Context, patience time.Duration) error {
+func (w *Session) lock(ctx context.Context, timeout time.Duration) error {
 	var backend uint32
 	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(lockKey)).Scan(&backend)
 	if lockTimedOut(err) {
-		return w.lockHeldError(ctx, patience)
+		return w.lockHeldError(ctx, timeout)
 	}
 	if err != nil {
 		return wrapUnavailable("take the region's lock", err)
@@ -149,7 +149,7 @@ func (w *Session) setLockTimeout(ctx context.Context, timeout string) error {
 // lockHeldError returns an error that names the holder of the region's lock. The holder may be the backend of this
 // Store's previous session, still waiting for its disk; then the error is temporary, and no other process needs to be
 // stopped.
-func (w *Session) lockHeldError(ctx context.Context, patience time.Duration) error {
+func (w *Session) lockHeldError(ctx context.Context, timeout time.Duration) error {
 	var pid uint32
 	var who string
 	err := w.conn.QueryRow(ctx, `select l.pid, a.application_name from pg_locks l join pg_stat_activity a using (pid)
@@ -162,7 +162,7 @@ func (w *Session) lockHeldError(ctx context.Context, patience time.Duration) err
 		return fmt.Errorf("%w: database process %d of the last session holds the lock until it has ended", region.ErrUnavailable, pid)
 	}
 	return fmt.Errorf("%w: %s (database process %d) holds the lock for more than %s; stop it first",
-		region.ErrFenced, who, pid, patience)
+		region.ErrFenced, who, pid, timeout)
 }
 
 // EnableReads lets readers use the cache and see this session's commits in the database.

@@ -23,7 +23,7 @@ const (
 	namesFreeAfter = 2 * time.Second
 	// rivalTimeout is how long a competing process may keep reporting before this process yields the names. It is long
 	// enough for a process that has lost the region's database to notice the loss.
-	rivalPatience = 8 * time.Second
+	rivalTimeout = 8 * time.Second
 )
 
 // A nameClaim gives one process exclusive use of a region's stream and subject names in a shared NATS cluster. It
@@ -79,7 +79,7 @@ func (c *nameClaim) acquire() (since time.Time, err error) {
 	case c.connectedAt.IsZero(), now.Sub(c.connectedAt) < namesFreeAfter:
 		return since, errClaimPending
 	case now.Sub(c.heard) >= namesFreeAfter:
-	case now.Sub(c.firstAttemptAt) < rivalPatience:
+	case now.Sub(c.firstAttemptAt) < rivalTimeout:
 		return since, errClaimPending
 	case c.rivalReady:
 		c.markLost()
@@ -113,7 +113,7 @@ func (c *nameClaim) hear(m *nats.Msg) {
 		if c.olderRivalSince.IsZero() {
 			c.olderRivalSince = c.heard
 		}
-		if c.heard.Sub(c.olderRivalSince) >= rivalPatience {
+		if c.heard.Sub(c.olderRivalSince) >= rivalTimeout {
 			c.markLost()
 		}
 	case !c.warned:

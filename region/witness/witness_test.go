@@ -48,11 +48,11 @@ func TestWitness_ReportsTheTopologyThatItHasTakenUp(t *testing.T) {
 	await := func(want string) {
 		t.Helper()
 		last := ""
-		for patience := time.After(10 * time.Second); last != want; {
+		for timeout := time.After(10 * time.Second); last != want; {
 			select {
 			case r := <-reports:
 				last = r.WorldDigest
-			case <-patience:
+			case <-timeout:
 				t.Fatalf("it reports the topology %q, want %q", last, want)
 			}
 		}

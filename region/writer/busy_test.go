@@ -36,7 +36,7 @@ func TestDeliver_WhileATableIsLocked(t *testing.T) {
 		t.Fatal(err)
 	}
 	deliver(t, r.writer, eu.log...)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if v := r.tracker.Vector().String(); v != "eu=2,us=2" {
 			return "applied " + v
 		}
@@ -74,7 +74,7 @@ func TestDeliver_WhileALogThatWaitsIsLocked(t *testing.T) {
 	}
 	deliver(t, r.writer, eu.log[1])
 	deliver(t, r.writer, first)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if v := r.tracker.Vector().String(); v != "ap=1,eu=2,us=2" {
 			return "applied " + v
 		}

@@ -35,8 +35,8 @@ type Config struct {
 	// MaxWaitingBytes bounds the memory, in bytes of payload by origin, for entries that wait for
 	// their dependencies. More stay in the inbox. Defaults to 8 MiB.
 	MaxWaitingBytes int
-	// LockPatience is how long a new session waits for the region's lock. Defaults to 15s.
-	LockPatience time.Duration
+	// LockTimeout is how long a new session waits for the region's lock. Defaults to 15s.
+	LockTimeout time.Duration
 	// Now is the physical clock, including a skew. Defaults to time.Now.
 	Now func() time.Time
 	// Clock is where stamps come from. Defaults to state.HLC.
@@ -66,7 +66,7 @@ func (c Config) withDefaults() Config {
 	c.MaxRun = cmp.Or(c.MaxRun, 2000)
 	c.MaxQueue = cmp.Or(c.MaxQueue, 4096)
 	c.MaxWaitingBytes = cmp.Or(c.MaxWaitingBytes, 8<<20)
-	c.LockPatience = cmp.Or(c.LockPatience, 15*time.Second)
+	c.LockTimeout = cmp.Or(c.LockTimeout, 15*time.Second)
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {

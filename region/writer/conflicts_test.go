@@ -24,7 +24,7 @@ func TestConflicts_AreNumberedInAVerifiedLog(t *testing.T) {
 	second := rigWithPeer(t, r.dsn) // whose peer says nothing
 	second.run(t, second.writer)
 	deliver(t, second.writer, newRemote("ap").profile("k", "2"))
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if v := second.tracker.Vector(); v[crdt.Origin{Region: "ap", Epoch: 1}] == 0 {
 			return "applied " + v.String()
 		}

@@ -49,7 +49,7 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 // waitVerified waits until the log is the writer's to go on with.
 func (r *rig) waitVerified(t *testing.T) *position.Local {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !r.tracker.Local().Log.Permits(recovery.Append) {
 			return "the log is not proven"
 		}
@@ -87,7 +87,7 @@ func TestEpoch_EndsWhenAPeerIsSilent(t *testing.T) {
 	for range 2 {
 		r := newRigWithPeer(t)
 		var result region.Result
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			var err error
 			if result, err = r.writer.Do(t.Context(), incr("a")); err != nil {
 				return err.Error()
@@ -125,7 +125,7 @@ func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
 			second := rigWithPeer(t, r.dsn)
 			second.run(t, second.writer)
 			claim(second, head)
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if o := second.tracker.Local().Origin; o.Epoch != 2 {
 					return "the log is still " + o.String()
 				}
@@ -177,7 +177,7 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 			r.mustExec(t, put)
 			r.wire.Limit(-1, -1)
 			r.wire.Cut()
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				r.claim(head.Seq, head.Checksum)
 				if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 					return err.Error()
@@ -215,7 +215,7 @@ func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r.write(t)
 	r.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
 	r.wire.Kill(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 			return err.Error()
 		}
@@ -253,7 +253,7 @@ func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 	r.waitVerified(t)
 	r.write(t)
 	r.claim(50, region.Checksum{1})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		r.claim(50, region.Checksum{1})
 		if l := r.tracker.Local(); l.Origin.Epoch != 2 || l.Suspicion == region.NoSuspicion {
 			return "the log is still " + l.Origin.String()
@@ -271,7 +271,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	r.write(t)
 	goesOn := func(epoch uint32) {
 		t.Helper()
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			r.claim(0, region.Checksum{})
 			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.Log.Permits(recovery.Append) {
 				return "the log is " + l.Origin.String()
@@ -324,7 +324,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 // A new database, or a lost one, may not know of a peer that is silent (I10).
 func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 	r := newRigWithPeer(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 			return err.Error()
 		}
@@ -337,7 +337,7 @@ func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 
 func waitSuspicion(t *testing.T, r *rig, want region.Suspicion) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if l := r.tracker.Local(); l == nil || l.Suspicion != want {
 			return fmt.Sprintf("the writer says %+v, want doubt %d", l, want)
 		}
@@ -370,7 +370,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.write(t) // takes six seconds
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if r.tracker.Local().Log.Permits(recovery.Append) {
 			return "the log is proven though nobody was asked"
 		}
@@ -406,7 +406,7 @@ func TestEpoch_EndsWhenAStoredEntryDependsOnMore(t *testing.T) {
 			}
 			defer func() { stop() }()
 			var result region.Result
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				var err error
 				if result, err = r.writer.Do(t.Context(), incr("a")); err != nil {
 					return err.Error()

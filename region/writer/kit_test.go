@@ -77,7 +77,7 @@ func (r *rig) open(t testing.TB, dsn string, change func(*writer.Config)) (*stor
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	c := writer.Config{Region: "us", LockPatience: 3 * time.Second}
+	c := writer.Config{Region: "us", LockTimeout: 3 * time.Second}
 	if change != nil {
 		change(&c)
 	}
@@ -101,7 +101,7 @@ func (r *rig) start(t testing.TB, w *writer.Writer) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- w.Run(ctx) }()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if r.tracker.Local() == nil {
 			return "the writer has not opened the database"
 		}

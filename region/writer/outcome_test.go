@@ -107,7 +107,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			if err := tx.Rollback(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			regiontest.Eventually(t, regiontest.Patience, func() string {
+			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if n := number(t, conn, "select count(*) from outbox"); n != 2 {
 					return "the entry is not committed"
 				}
@@ -148,7 +148,7 @@ func TestOutcome_ReadersOutliveTheWritersConnection(t *testing.T) {
 	r := newRig(t, nil)
 	conn := r.sql(t)
 	for n := range 5 {
-		regiontest.Eventually(t, regiontest.Patience, func() string {
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 				return err.Error() // it had no effect
 			}
@@ -179,7 +179,7 @@ func (r *rig) begin(t *testing.T) <-chan error {
 func (r *rig) waitForStandby(t *testing.T, entries int64, outcome <-chan error) {
 	t.Helper()
 	conn := r.sql(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		select {
 		case err := <-outcome:
 			t.Fatalf("the standby is away, the answer is %v", err)

@@ -21,7 +21,7 @@ import (
 func (r *rig) pin(t *testing.T, write region.Write, pins region.Pins) {
 	t.Helper()
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: pins})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), write); err != nil {
 			return err.Error()
 		}
@@ -150,7 +150,7 @@ func TestPins_AChangeEndsTheTakingUp(t *testing.T) {
 	believe("second", "eu", region.Pins{"last:": "us"})
 	r.write(t) // after what was under way
 	before := pinned()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("last:a")); err != nil {
 			return err.Error()
 		}

@@ -38,13 +38,13 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 	}
 	readOnly("on")
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: region.Pins{"b": "us"}})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !r.tracker.Local().DiskFull { // others are to decide about handles
 			return "the region has not noticed, though it could not pin keys"
 		}
 		return ""
 	})
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err == nil || !strings.Contains(err.Error(), "disk is full") {
 			return "a write ended with " + errorText(err)
 		}
@@ -61,7 +61,7 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		t.Errorf("the region is not ready: %s", why)
 	}
 	readOnly("off")
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 			return err.Error()
 		}

@@ -39,7 +39,7 @@ func newPair(t testing.TB) standbyPair {
 func (p standbyPair) startStandby(t testing.TB) {
 	t.Helper()
 	fatal(t, p.standby.Start(t.Context()))
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if state := ask(t, p.primary, "select coalesce(max(sync_state), '') from pg_stat_replication"); state != "sync" {
 			return fmt.Sprintf("the standby is %q", state)
 		}

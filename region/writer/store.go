@@ -15,7 +15,7 @@ import (
 
 // Store is the region's database. Package store documents its methods, and those of the types that they return.
 type Store interface {
-	Acquire(ctx context.Context, patience time.Duration) (Session, error)
+	Acquire(ctx context.Context, timeout time.Duration) (Session, error)
 	// Snapshot calls use with the region's state at one moment.
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
@@ -80,8 +80,8 @@ type Join interface {
 type Postgres struct{ *store.Store }
 
 // Acquire implements Store.
-func (p Postgres) Acquire(ctx context.Context, patience time.Duration) (Session, error) {
-	s, err := p.Store.Acquire(ctx, patience)
+func (p Postgres) Acquire(ctx context.Context, timeout time.Duration) (Session, error) {
+	s, err := p.Store.Acquire(ctx, timeout)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func TestTexts_AreCollected(t *testing.T) {
 	edit("empty", 0, 0, "secret")
 	edit("empty", 0, 6, "")
 	db := r.sql(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		typed := number(t, db, "select count(*) from text_run where value = 'typed'")
 		if rest := number(t, db, "select count(*) from text_run where value not in ('typed', '', ' ')"); rest > 0 || typed != 50 {
 			return fmt.Sprintf("%d of 50 texts are one row, and %d rows are left of what was removed", typed, rest)
@@ -115,7 +115,7 @@ func TestTexts_AreAllCollected(t *testing.T) {
 		typed("last")
 	}
 	db := r.sql(t)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for i := range 100 { // more than are collected in a second
 			typed(fmt.Sprint(i))
 		}

@@ -44,7 +44,7 @@ func TestTombstone_IsCollectedOnceItIsPast(t *testing.T) {
 
 	r.store, r.tracker, r.writer = r.open(t, r.dsn, clock) // which looks for tombstones at its start
 	r.run(t, r.writer)
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := number(t, db, "select count(*) from prefs where field = 'past'"); n > 0 {
 			return "the tombstone that is past is still there"
 		}

@@ -128,7 +128,7 @@ func (w *Writer) Run(ctx context.Context) error {
 
 // runSession opens a database session, and processes writes until the session fails or ctx is cancelled.
 func (w *Writer) runSession(ctx context.Context, again bool) error {
-	session, err := w.store.Acquire(ctx, w.cfg.LockPatience)
+	session, err := w.store.Acquire(ctx, w.cfg.LockTimeout)
 	if err != nil {
 		return err
 	}

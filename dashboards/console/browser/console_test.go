@@ -168,7 +168,7 @@ func signal(t *testing.T, p *os.Process, s os.Signal) {
 
 func awaitResponse(t *testing.T, address string) {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		conn, err := net.Dial("tcp", address)
 		if err != nil {
 			return err.Error()

@@ -135,7 +135,7 @@ func (w *DBProxy) Kill(t testing.TB) {
 	before := w.accepted
 	w.mu.Unlock()
 	w.Cut()
-	Eventually(t, Patience, func() string {
+	Eventually(t, Timeout, func() string {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if n := w.accepted - before; n < 3 {

@@ -69,7 +69,7 @@ func (w *World) OK(t testing.TB, name, method, path, body string, header ...stri
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
 	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // the region may detect the restore during a read
-		Eventually(t, Patience, func() string {
+		Eventually(t, Timeout, func() string {
 			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
 				return a.Body
 			}
@@ -90,7 +90,7 @@ func (w *World) OK(t testing.TB, name, method, path, body string, header ...stri
 // RetryBatch sends a batch repeatedly until all of its lines succeed. The lines must be idempotent.
 func (w *World) RetryBatch(t testing.TB, name, lines string) {
 	t.Helper()
-	Eventually(t, Patience, func() string {
+	Eventually(t, Timeout, func() string {
 		a := w.Do(t, name, "POST", "/batch", lines)
 		switch {
 		case a.Status != http.StatusOK:

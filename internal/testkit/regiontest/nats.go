@@ -79,7 +79,7 @@ func newNATSCluster(t testing.TB) *NATSCluster {
 	}
 	c.Start(t, c.Names()...)
 	for _, monitor := range monitors {
-		Eventually(t, Patience, func() string {
+		Eventually(t, Timeout, func() string {
 			if err := probe.Get(t.Context(), "http://"+monitor+"/healthz"); err != nil {
 				return "a NATS server is not healthy: " + err.Error()
 			}

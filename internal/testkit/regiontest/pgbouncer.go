@@ -34,7 +34,7 @@ func PgBouncer(t testing.TB, config string) (address string) {
 	p.Cancel = func() error { return p.Process.Signal(syscall.SIGTERM) } // request an immediate shutdown
 	must(t, p.Start())
 	t.Cleanup(func() { _ = p.Wait() })
-	Eventually(t, Patience, func() string {
+	Eventually(t, Timeout, func() string {
 		conn, err := net.Dial("tcp", address)
 		if err != nil {
 			return err.Error()

@@ -12,7 +12,7 @@ import (
 )
 
 // Timeout is the default limit for waits. It is generous because other tests may load the machine.
-const Patience = 2 * time.Minute
+const Timeout = 2 * time.Minute
 
 // must fails the test on an error.
 func must(t testing.TB, err error) {
@@ -54,7 +54,7 @@ func Throughout(t testing.TB, limit time.Duration, check func() string) {
 
 func (w *World) WaitReady(t testing.TB, name string) {
 	t.Helper()
-	Eventually(t, Patience, func() string {
+	Eventually(t, Timeout, func() string {
 		if r := w.running[name]; r != nil {
 			select {
 			case err := <-r.done:
@@ -74,7 +74,7 @@ func (w *World) WaitReady(t testing.TB, name string) {
 // test unless their state is then equal (I7).
 func (w *World) WaitConverged(t testing.TB) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), Patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), Timeout)
 	defer cancel()
 	regions := map[string]string{}
 	for name := range w.running {

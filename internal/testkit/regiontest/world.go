@@ -177,7 +177,7 @@ func (w *World) Change(t testing.TB, name string, topo *topology.Topology) {
 	t.Helper()
 	select {
 	case w.running[name].changes <- topo:
-	case <-time.After(Patience):
+	case <-time.After(Timeout):
 		t.Fatalf("%s has not applied the changed topology.yaml", name)
 	}
 }

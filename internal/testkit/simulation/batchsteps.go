@@ -48,7 +48,7 @@ func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 	var regions []string
 	w.withLock(func() { regions = w.regions() })
 	q.setMultiOp(again)
-	q.patience = patience
+	q.timeout = requestTimeout
 	w.send(c, regions[(slices.Index(regions, r.Target)+1)%len(regions)], q)
 }
 

@@ -178,7 +178,7 @@ func (w *World) whyNotConverged() string {
 
 // getJSON reads path from region at and decodes the response into v, unless v is nil. Any status but 200 is an error.
 func (w *World) getJSON(at, path string, v any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	resp, body, err := request.Request{Method: "GET", Path: path}.Send(ctx, w.httpClient(at), "http://"+at)
 	if err != nil || resp.StatusCode != 200 || v != nil && json.Unmarshal(body, v) != nil {

@@ -57,14 +57,14 @@ func (p *peer) stayConnected(at *process) {
 			p.mu.Unlock()
 			at.subscribe(p, conn)
 		}
-		var patience <-chan time.Time
+		var timeout <-chan time.Time
 		if how == blackhole {
-			patience = time.After(10 * time.Second) // the time in which two pings go unacknowledged
+			timeout = time.After(10 * time.Second) // the time in which two pings go unacknowledged
 		}
 		select {
 		case <-changed:
 			continue
-		case <-patience:
+		case <-timeout:
 		case <-conn.Done():
 		}
 		break

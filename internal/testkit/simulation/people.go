@@ -97,7 +97,7 @@ func (w *World) erase(words []string) {
 	p.erasureRequested = true
 	body, _ := json.Marshal(region.Subject{Prefixes: []string{p.name + "/"}, Keys: []string{"cart:" + p.secret()}})
 	w.record.running.Go(func() {
-		for begun := time.Now(); time.Since(begun) < patience; time.Sleep(time.Second) {
+		for begun := time.Now(); time.Since(begun) < requestTimeout; time.Sleep(time.Second) {
 			if status := w.call(words[0], request.Request{Method: "POST", Path: "/erasures", Body: body}); status != 503 {
 				return
 			}
@@ -107,7 +107,7 @@ func (w *World) erase(words []string) {
 
 // call sends a request without recording it in the history. It returns the HTTP status, or 0 if there was no response.
 func (w *World) call(at string, ask request.Request) (status int) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	resp, body, err := ask.Send(ctx, w.httpClient(at), "http://"+at)
 	if err == nil {

@@ -25,8 +25,8 @@ type clientRequest struct {
 	idempotent  bool   // whether the request has an idempotency key
 	expires     string // the schedule time at which the record expires, or "never"
 
-	multiOp  workload.Op   // the atomic batch or read; valid only if it has Lines
-	patience time.Duration // how long the client waits for the response
+	multiOp workload.Op   // the atomic batch or read; valid only if it has Lines
+	timeout time.Duration // how long the client waits for the response
 }
 
 // parseOptions parses the trailing options of a write, and returns the words before them.
@@ -42,7 +42,7 @@ func (q *clientRequest) parseOptions(words []string) []string {
 		case strings.HasPrefix(last, "until="):
 			q.expires = strings.TrimPrefix(last, "until=")
 		case strings.HasPrefix(last, "patience="):
-			q.patience = mustParseDuration(strings.TrimPrefix(last, "patience="))
+			q.timeout = mustParseDuration(strings.TrimPrefix(last, "patience="))
 		default:
 			return words
 		}
@@ -69,7 +69,7 @@ func (q *clientRequest) setHeaders(begun time.Time) {
 // A write may end in "peer" or "all" (X-Ack), "if" (If-Match), "once" (an idempotency key), "until=TIME|never"
 // (X-Expires) and "patience=TIME" (the client's timeout).
 func parseRequest(words []string) (q clientRequest) {
-	q.patience = patience
+	q.timeout = requestTimeout
 	if words[0] == "look" {
 		q.setMultiOp(workload.BatchGroup(words[1]).ReadAll())
 		return q

@@ -114,7 +114,7 @@ func (p *inPostgres) stall() func() {
 }
 
 func (p *inPostgres) waits() {
-	regiontest.Eventually(p.t, regiontest.Patience, func() string {
+	regiontest.Eventually(p.t, regiontest.Timeout, func() string {
 		n := 0
 		must(p.t, p.sql.QueryRow("select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'").Scan(&n))
 		if n == 0 {

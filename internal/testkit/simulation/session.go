@@ -42,10 +42,10 @@ type session struct {
 }
 
 // Acquire implements writer.Store.
-func (d *simStore) Acquire(ctx context.Context, patience time.Duration) (writer.Session, error) {
+func (d *simStore) Acquire(ctx context.Context, timeout time.Duration) (writer.Session, error) {
 	time.Sleep(commitTime)
 	s := &session{disk: d, id: uuid.New()}
-	limited, cancel := context.WithTimeout(ctx, patience)
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	down := false
 	var holder *session
