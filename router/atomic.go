@@ -63,7 +63,7 @@ func handleOp(text []byte) string {
 // isGuardedByClaim reports whether the request is a write that can safely be retried in another region. That holds for
 // an atomic batch in which some handle's only line is a claim, because a second execution finds the handle taken. A
 // request with X-Only-Region does not qualify, because other regions refuse it.
-func (f *flight) isGuardedByClaim() bool {
+func (f *proxyRequest) isGuardedByClaim() bool {
 	if f.atomic != allOrNone || f.hasOnlyRegionHeader() {
 		return false
 	}
@@ -94,7 +94,7 @@ func (a *response) isConclusive() bool {
 
 // checkAtomicPins refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
 // router's own.
-func (f *flight) keepWhole() bool {
+func (f *proxyRequest) keepWhole() bool {
 	if f.atomic != allOrNone || len(f.Pins()) == 0 {
 		return true
 	}
@@ -123,7 +123,7 @@ type lineProblem struct {
 
 // pinnedLines returns one problem for the first line with a pinned key, and one for the first line whose key is pinned
 // to a different region. Each is zero if there is no such line.
-func (f *flight) pinnedLines() (first, other lineProblem) {
+func (f *proxyRequest) pinnedLines() (first, other lineProblem) {
 	n := 0
 	f.anyLine(func(text []byte) bool {
 		n++

@@ -34,7 +34,7 @@ var (
 
 // admitFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
 // and returns false.
-func (f *flight) admitFeed() bool {
+func (f *proxyRequest) admitFeed() bool {
 	switch {
 	case !f.req.Request.Header.IsHTTP11():
 		refuse(f.req, refusal{400, "malformed", "Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1."})
@@ -49,7 +49,7 @@ func (f *flight) admitFeed() bool {
 
 // simplifyQuery removes the query parameter "ticket" and renames "lastEventId" to "after", because regions of release
 // 528b526a refuse both.
-func (f *flight) simplifyQuery() {
+func (f *proxyRequest) simplifyQuery() {
 	_, query, _ := strings.Cut(string(f.uri), "?")
 	if prefixes, after, err := api.ParseChanges(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
 		f.req.Request.Header.SetRequestURI(request.Changes(prefixes, after).Path)
@@ -57,7 +57,7 @@ func (f *flight) simplifyQuery() {
 }
 
 // serveTicket responds to GET /ticket. The router cannot forward it, because regions do not get the client's token.
-func (f *flight) serveTicket() {
+func (f *proxyRequest) serveTicket() {
 	if ticket, err := api.NewTicket(f.cfg.Trust, string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
 		refuse(f.req, refusal{400, "malformed", err.Error()})
 	} else {
@@ -68,18 +68,18 @@ func (f *flight) serveTicket() {
 // feedBody is the body of a response to GET /changes. It forwards complete events. When the stream from one region
 // ends, it resumes from the last event id in the next region, unnoticed by the client (I19).
 type feedBody struct {
-	*flight
+	*proxyRequest
 	source      *response
 	recheckedAt time.Time
 }
 
 // startFeed streams the feed that has begun in a to the client. For the request metrics the request ends now, because
 // the feed may last for hours.
-func (f *flight) startFeed(a *response) {
+func (f *proxyRequest) startFeed(a *response) {
 	f.refs.Add(1)
-	f.table.flights.Add(1) // an open feed keeps health checks at their full rate
+	f.table.activeRequests.Add(1) // an open feed keeps health checks at their full rate
 	f.metrics.watchers.Inc()
-	f.req.Response.SetBodyStream(&feedBody{flight: f, source: a, recheckedAt: time.Now()}, -1)
+	f.req.Response.SetBodyStream(&feedBody{proxyRequest: f, source: a, recheckedAt: time.Now()}, -1)
 }
 
 // WriteTo implements io.WriterTo. It returns an error only if writing to the client fails. In all other cases the
@@ -163,7 +163,7 @@ func (p *feedBody) resume() bool {
 		case <-time.After(time.Until(p.startedAt.Add(minResumeInterval))):
 		}
 		p.tried, p.errorResponses, p.startedAt, p.deadline = nil, 0, time.Now(), until
-		if next := p.fly(); next != nil {
+		if next := p.tryRegions(); next != nil {
 			p.source.release()
 			if p.source = next; next.outcome == outcomeFinal {
 				return next.isFeed() && !next.includesPinnedKeys()
@@ -185,7 +185,7 @@ func (a *response) includesPinnedKeys() bool {
 // appendResumeRequest appends to b a request for the events after the last event id. Of the client's headers it copies
 // only Accept: the client is already authorized, and its minimum version vector may include entries that were lost with
 // the previous region.
-func (f *flight) appendResumeRequest(b []byte, t destination) []byte {
+func (f *proxyRequest) appendResumeRequest(b []byte, t destination) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
 	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
 	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastEventID)), "\r\n"...)
@@ -200,7 +200,7 @@ func (p *feedBody) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 func (p *feedBody) Close() error {
 	p.source.release()
 	p.metrics.watchers.Dec()
-	p.table.flights.Add(-1)
+	p.table.activeRequests.Add(-1)
 	p.unref()
 	return nil
 }

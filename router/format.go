@@ -18,7 +18,7 @@ import (
 // errOlderBuild means that a request was not sent, because the region's build would misinterpret it.
 var errOlderBuild = errors.New("runs an older build")
 
-func (f *flight) olderBuildRefusal(region string) refusal {
+func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 	_, unknown := f.requiredFormat()
 	if f.wantsFeed {
 		unknown = "feed of changes"
@@ -29,7 +29,7 @@ func (f *flight) olderBuildRefusal(region string) refusal {
 
 // requiredFormat returns the format that the request may need, and a description of that format's features. Erasures
 // and stock are included because an older region would respond with a misleading 404.
-func (f *flight) requiredFormat() (version format.Version, what string) {
+func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	switch {
 	case request.IsErasurePath(f.path):
 		return format.Erasure, "erasures"
@@ -46,7 +46,7 @@ func (f *flight) requiredFormat() (version format.Version, what string) {
 // A region can be downgraded between two health checks, but not without closing its connections. So the format is
 // queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
 // connections open, the health checks detect the downgrade.
-func (f *flight) checkFormat(u *upstream, c *conn) error {
+func (f *proxyRequest) checkFormat(u *upstream, c *conn) error {
 	needs, _ := f.requiredFormat()
 	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
 		return nil
@@ -65,7 +65,7 @@ func (f *flight) checkFormat(u *upstream, c *conn) error {
 }
 
 // headersNeedDeletionFormat reports whether the method or a header of a write needs format.Deletion.
-func (f *flight) headersNeedDeletionFormat() bool {
+func (f *proxyRequest) headersNeedDeletionFormat() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
@@ -73,7 +73,7 @@ func (f *flight) headersNeedDeletionFormat() bool {
 
 // batchMayNeedDeletionFormat is a cheap substring search that avoids parsing most batches. If it returns false, no line
 // of the body needs format.Deletion.
-func (f *flight) batchMayNeedDeletionFormat() bool {
+func (f *proxyRequest) batchMayNeedDeletionFormat() bool {
 	if f.path != "/batch" {
 		return false
 	}

@@ -14,7 +14,7 @@ import (
 
 // forwardResponse sends the region's response a to the client. A body that is not fully buffered, or that has trailers,
 // is streamed after the handler has returned, and a and f remain in use until then.
-func (f *flight) forwardResponse(a *response) {
+func (f *proxyRequest) forwardResponse(a *response) {
 	out := &f.req.Response
 	hop := hopByHop(a.resp.Header.PeekAll("Connection"))
 	for name, value := range a.resp.Header.All() {
@@ -62,7 +62,7 @@ func (a *response) copyTo(w io.Writer) (written int64, err error) {
 
 // streamedBody is a response body that is forwarded while it is still arriving from the region.
 type streamedBody struct {
-	*flight
+	*proxyRequest
 	*response
 }
 
@@ -92,7 +92,7 @@ func (p *streamedBody) Read([]byte) (int, error) { return 0, errors.ErrUnsupport
 // Close implements io.Closer. The server calls it after sending the body, or after failing to.
 func (p *streamedBody) Close() error {
 	p.release()
-	p.land()
+	p.finish()
 	p.unref()
 	return nil
 }

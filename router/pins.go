@@ -54,7 +54,7 @@ func pathShape(path string) string {
 // checkPathPin restricts a request for a pinned key to the router's own region. If the key is pinned to another region,
 // it refuses the request and returns false. A request for an unknown route is restricted too, because it may contain
 // any key.
-func (f *flight) keep() bool {
+func (f *proxyRequest) keep() bool {
 	if len(f.Pins()) == 0 {
 		return true
 	}
@@ -81,7 +81,7 @@ func pinnedProblem(prefix, home string) request.Problem {
 }
 
 // restrictToOwnRegion excludes all regions except the router's own, by marking them as tried.
-func (f *flight) stay() {
+func (f *proxyRequest) stay() {
 	for i, r := range f.table.regions {
 		if r.name != f.cfg.Region {
 			f.tried = append(f.tried, i)
@@ -91,7 +91,7 @@ func (f *flight) stay() {
 
 // bodyHasPinnedKey reports whether the body contains, or may contain, a pinned key. Such a request may go only to the
 // router's own region, because otherwise the key or its value would cross a region boundary.
-func (f *flight) bodyHasPinnedKey() bool {
+func (f *proxyRequest) bodyHasPinnedKey() bool {
 	switch {
 	case len(f.Pins()) == 0:
 		return false
@@ -112,7 +112,7 @@ func (f *flight) bodyHasPinnedKey() bool {
 	return false
 }
 
-func (f *flight) erasesPinned() bool {
+func (f *proxyRequest) erasesPinned() bool {
 	body, err := f.decompressedBody()
 	subject, ok := api.ParseErasureSubject(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
@@ -122,13 +122,13 @@ func (f *flight) erasesPinned() bool {
 
 // mustAvoid reports whether sending this list or feed request to region would move pinned keys across a region
 // boundary.
-func (f *flight) mustAvoid(region string) bool {
+func (f *proxyRequest) mustAvoid(region string) bool {
 	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
 }
 
 // watchesPinned reports whether the request is a feed whose query contains a pinned key, or in which region would
 // report pinned keys.
-func (f *flight) watchesPinned(region string) bool {
+func (f *proxyRequest) watchesPinned(region string) bool {
 	if f.path != request.ChangesPath {
 		return false
 	}
@@ -141,7 +141,7 @@ func (f *flight) watchesPinned(region string) bool {
 
 // listsPinned reports whether the request is a list whose query contains a pinned key, or for which region would return
 // pinned keys.
-func (f *flight) listsPinned(region string) bool {
+func (f *proxyRequest) listsPinned(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {
 			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
@@ -155,7 +155,7 @@ func (f *flight) listsPinned(region string) bool {
 
 // anyLine reports whether matches returns true for some line of the body. It also returns true if the body cannot be
 // decompressed.
-func (f *flight) anyLine(matches func(text []byte) bool) bool {
+func (f *proxyRequest) anyLine(matches func(text []byte) bool) bool {
 	body, err := f.decompressedBody()
 	if err != nil {
 		return true
@@ -168,7 +168,7 @@ func (f *flight) anyLine(matches func(text []byte) bool) bool {
 	return false
 }
 
-func (f *flight) decompressedBody() ([]byte, error) {
+func (f *proxyRequest) decompressedBody() ([]byte, error) {
 	if len(f.req.Request.Header.ContentEncoding()) == 0 {
 		return f.body, nil
 	}

@@ -40,7 +40,7 @@ func FuzzPinned(f *testing.F) {
 		if req.Request.Header.Read(bufio.NewReader(strings.NewReader(line+" HTTP/1.1\r\nHost: a\r\n\r\n"))) != nil {
 			return
 		}
-		fl := &flight{Router: home, req: &req, body: []byte(body)}
+		fl := &proxyRequest{Router: home, req: &req, body: []byte(body)}
 		if packed {
 			fl.body = gzipOf(fl.body)
 			req.Request.Header.SetContentEncoding("gzip")
@@ -58,7 +58,7 @@ func FuzzPinned(f *testing.F) {
 }
 
 // mayLeave reads a request as proxy and tryRegions do.
-func mayLeave(f *flight) bool {
+func mayLeave(f *proxyRequest) bool {
 	head := &f.req.Request.Header
 	_, f.path = httpserver.ParseTarget(string(head.RequestURI()))
 	if f.path == "/batch" && f.req.IsPost() {

@@ -13,7 +13,7 @@ import (
 )
 
 // proxyRequest is the state of one client request across its attempts at one or more regions.
-type flight struct {
+type proxyRequest struct {
 	*Router
 	req                 *fasthttp.RequestCtx
 	trace               *trace.Request // nil if the request is not traced
@@ -40,7 +40,7 @@ type flight struct {
 }
 
 // proxy reads and checks the request, sends it to a region, and forwards the response.
-func (f *flight) proxy() {
+func (f *proxyRequest) proxy() {
 	if !strings.HasPrefix(f.path, "/") {
 		refuse(f.req, refusal{400, "malformed", "The request line must have a path, as in GET /counter/a."})
 		return
@@ -70,16 +70,16 @@ func (f *flight) proxy() {
 	}
 	if f.keepWhole() {
 		f.guardedByClaim = f.isGuardedByClaim()
-		f.depart()
+		f.dispatch()
 	}
 }
 
 // dispatch sends the fully read request to a region, and responds to the client.
-func (f *flight) depart() {
+func (f *proxyRequest) dispatch() {
 	f.preferredWait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
 	f.startedAt = time.Now() // the time that the client took to send the body does not count
 	f.deadline, f.responseIdleTimeout = f.startedAt.Add(f.cfg.Timeout+f.preferredWait), 3*f.cfg.Timeout+f.preferredWait
-	if a := f.fly(); a != nil {
+	if a := f.tryRegions(); a != nil {
 		f.respond(a)
 	} else {
 		refuse(f.req, f.noRegionRefusal())
@@ -91,19 +91,19 @@ func (f *flight) depart() {
 const minClientTimeout = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
-func (f *flight) land() {
+func (f *proxyRequest) finish() {
 	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
 	if took > minClientTimeout && !f.streaming && httpserver.ClientGone(f.req) {
 		status = 0
 	}
 	f.traceResponse(status)
 	f.metrics.observeResponse(f.servedBy, status, took)
-	f.table.flights.Add(-1)
+	f.table.activeRequests.Add(-1)
 }
 
 // tryRegions tries one region after another until an attempt may not be retried. It returns the best response, or nil
 // if no region could be tried.
-func (f *flight) fly() *response {
+func (f *proxyRequest) tryRegions() *response {
 	var best *response
 	for {
 		t, ok := f.table.pick(f.preferredRegion, f.tried)
@@ -140,7 +140,7 @@ func (f *flight) fly() *response {
 // minTimeForRetry returns the time that must remain before the deadline for another attempt. A write that was refused
 // late, or was queued for long, would probably time out in an equally busy region. That would turn a definite refusal
 // into an unknown outcome.
-func (f *flight) minTimeForRetry(ended outcome) time.Duration {
+func (f *proxyRequest) minTimeForRetry(ended outcome) time.Duration {
 	switch {
 	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.overloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
@@ -151,13 +151,13 @@ func (f *flight) minTimeForRetry(ended outcome) time.Duration {
 }
 
 // hasOnlyRegionHeader reports whether the client has restricted the request to one region with X-Only-Region.
-func (f *flight) hasOnlyRegionHeader() bool {
+func (f *proxyRequest) hasOnlyRegionHeader() bool {
 	return len(f.req.Request.Header.Peek("X-Only-Region")) > 0
 }
 
 // selectResponse returns the better of best and a, and releases the other. Once a write may have committed, only a
 // conclusive response replaces that unknown outcome.
-func (f *flight) selectResponse(best, a *response) *response {
+func (f *proxyRequest) selectResponse(best, a *response) *response {
 	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
 		return betterResponse(best, a)
 	}
@@ -182,7 +182,7 @@ func betterResponse(best, a *response) *response {
 }
 
 // attempt sends the request to one region, and updates the region's health from the result.
-func (f *flight) attempt(t destination) *response {
+func (f *proxyRequest) attempt(t destination) *response {
 	f.traceAttempt(t.name)
 	begun := time.Now()
 	a := f.responsePool.Get().(*response)

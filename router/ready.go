@@ -17,7 +17,7 @@ type readyResponse struct {
 // serveCachedReady responds to /readyz with the current region's last passed health check, and reports whether it did.
 // A forwarded request would queue behind client requests, and a load balancer would mistake a busy router for a dead
 // one.
-func (f *flight) serveCachedReady() bool {
+func (f *proxyRequest) serveCachedReady() bool {
 	if f.path != readyPath || !f.req.IsGet() && !f.req.IsHead() {
 		return false
 	}

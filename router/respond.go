@@ -8,7 +8,7 @@ import (
 
 // respond forwards the region's response a to the client, or writes the router's own error if the attempt has no usable
 // response.
-func (f *flight) respond(a *response) {
+func (f *proxyRequest) respond(a *response) {
 	switch a.outcome {
 	case outcomeNotSent, outcomeNotReady:
 		refuse(f.req, f.notSentRefusal())
@@ -28,7 +28,7 @@ func (f *flight) respond(a *response) {
 // recordResponseVector records the version vector that the client is about to receive in a. It skips responses about
 // handles, including the 409 of an atomic batch: their vector is that of the handle's owner, not of the responding
 // region.
-func (f *flight) recordResponseVector(a *response) {
+func (f *proxyRequest) recordResponseVector(a *response) {
 	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == allOrNone && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.vector(); v != nil && !owners {
 		f.table.recordSeen(a.destination, v)
@@ -36,7 +36,7 @@ func (f *flight) recordResponseVector(a *response) {
 }
 
 // notSentRefusal returns the error response for a request that no region accepted.
-func (f *flight) notSentRefusal() refusal {
+func (f *proxyRequest) notSentRefusal() refusal {
 	if f.overloaded {
 		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
 	}

@@ -30,7 +30,7 @@ type response struct {
 }
 
 // fetch sends the request f to the region, and reads as much of the response as fits the buffer.
-func (a *response) fetch(f *flight) (err error) {
+func (a *response) fetch(f *proxyRequest) (err error) {
 	if err := a.upstream.acquireBytes(len(f.body)); err != nil {
 		return err
 	}

@@ -98,14 +98,14 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 		}
 		return
 	}
-	f := &flight{Router: r, req: req, path: path, startedAt: time.Now(), servedBy: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
-	r.table.flights.Add(1)
+	f := &proxyRequest{Router: r, req: req, path: path, startedAt: time.Now(), servedBy: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
+	r.table.activeRequests.Add(1)
 	f.route(console)
 	if r.origins.IsPreflight(req) {
 		httpserver.AllowPreflight(req)
 	}
 	if !f.streaming {
-		f.land()
+		f.finish()
 	}
 }
 
@@ -117,7 +117,7 @@ func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 	return html && (req.IsGet() || req.IsHead())
 }
 
-func (f *flight) route(console bool) {
+func (f *proxyRequest) route(console bool) {
 	defer f.recoverPanic(f.req, f.trace)
 	path := f.path
 	own := console || f.pages[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
@@ -139,7 +139,7 @@ func (f *flight) route(console bool) {
 
 // wakeCheckers triggers immediate health checks if this is the first request after an idle period, during which checks
 // are infrequent. It reports whether it did.
-func (f *flight) wakeCheckers() bool {
+func (f *proxyRequest) wakeCheckers() bool {
 	if !f.table.recordRequest(f.startedAt) {
 		return false
 	}

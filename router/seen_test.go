@@ -54,7 +54,7 @@ func TestMemory_TheSameVectorAgain(t *testing.T) {
 // regions, no response shows less than what was delivered before its request was sent.
 func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		type flight struct {
+		type pendingRequest struct {
 			region  int
 			demand  crdt.Vector
 			floor   crdt.Vector // what clients knew when it was sent
@@ -63,7 +63,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 		origins := []crdt.Origin{us, eu, ap}
 		applied := []crdt.Vector{{}, {}, {}}
 		s, delivered, current := seenVectors{}, crdt.Vector{}, 0
-		var flights []*flight
+		var pending []*pendingRequest
 		t.Repeat(map[string]func(*rapid.T){
 			"write": func(t *rapid.T) {
 				i := rapid.IntRange(0, 2).Draw(t, "region")
@@ -75,22 +75,22 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 			},
 			"move": func(t *rapid.T) { current = rapid.IntRange(0, 2).Draw(t, "to") },
 			"send": func(*rapid.T) {
-				flights = append(flights, &flight{region: current, demand: s.requiredFor(origins[current].Region), floor: delivered.Clone()})
+				pending = append(pending, &pendingRequest{region: current, demand: s.requiredFor(origins[current].Region), floor: delivered.Clone()})
 			},
 			"serve": func(t *rapid.T) {
-				if len(flights) == 0 {
+				if len(pending) == 0 {
 					return
 				}
-				f := rapid.SampledFrom(flights).Draw(t, "request")
+				f := rapid.SampledFrom(pending).Draw(t, "request")
 				if f.showing == nil && applied[f.region].Covers(f.demand) {
 					f.showing = applied[f.region].Clone()
 				}
 			},
 			"deliver": func(t *rapid.T) {
-				if len(flights) == 0 {
+				if len(pending) == 0 {
 					return
 				}
-				f := rapid.SampledFrom(flights).Draw(t, "request")
+				f := rapid.SampledFrom(pending).Draw(t, "request")
 				if f.showing == nil {
 					return
 				}

@@ -45,7 +45,7 @@ type regionTable struct {
 	metrics        *metrics
 	createdAt      time.Time
 	lastRequest    atomic.Int64           // the time of the last client request, in nanoseconds after createdAt
-	flights        atomic.Int64           // the number of requests and feeds in progress
+	activeRequests atomic.Int64           // the number of requests and feeds in progress
 	failedOverFrom atomic.Pointer[region] // the previous current region, from its loss until another region has served a client
 
 	*sharedState             // sharedState.mu also guards the following fields
@@ -114,7 +114,7 @@ func (w *regionTable) recordRequest(now time.Time) bool {
 
 // canCheckRarely reports whether region i is healthy and the router is idle.
 func (w *regionTable) canCheckRarely(i int) bool {
-	if w.flights.Load() > 0 || time.Since(w.createdAt)-time.Duration(w.lastRequest.Load()) <= idleAfter {
+	if w.activeRequests.Load() > 0 || time.Since(w.createdAt)-time.Duration(w.lastRequest.Load()) <= idleAfter {
 		return false
 	}
 	w.mu.Lock()

@@ -10,14 +10,14 @@ import (
 )
 
 // traceAttempt logs that a traced request is being sent to region. The trace headers are forwarded like any others.
-func (f *flight) traceAttempt(region string) {
+func (f *proxyRequest) traceAttempt(region string) {
 	if f.trace.Logged() {
 		f.trace.Log(trace.Routed, f.routeAttr(f.req), slog.String("to", region))
 	}
 }
 
 // traceResponse logs the response status of a traced request. The status is 0 if the client has disconnected.
-func (f *flight) traceResponse(status int) {
+func (f *proxyRequest) traceResponse(status int) {
 	if !f.trace.Logged() {
 		return
 	}

@@ -45,7 +45,7 @@ func (o *operator) status(name string) (s region.Status) {
 type backupStatus struct{ before, after region.Status }
 
 // maxUnshipped is the number of most recent entries that a region's stream may lack.
-const inFlight = 50
+const maxUnshipped = 50
 
 // restoreSingleRegion restores the database of a world's only region. If the process has not restarted since the backup
 // and the outbox still has all later entries, the stream has them too, and the region must recover at least the first
@@ -54,7 +54,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	b, now := o.backup, o.status(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
 	promised := b.before.Ready && b.after.Ready && b.before.Instance == now.Instance && b.before.Epoch == now.Epoch &&
-		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+inFlight && o.hasEntry(ctx, log, b.before.Head.Seq)
+		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+maxUnshipped && o.hasEntry(ctx, log, b.before.Head.Seq)
 	o.shop.log.Printf("the restore of %s must recover writes: %v", name, promised)
 	if err := o.Stack.Restore(ctx, name, false); err != nil || !promised {
 		return err
