@@ -71,7 +71,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			}
 		case t.isErasure() && errors.Is(err, ErrNotFound):
 			lacking = err
-		case errors.Is(err, ErrRightsAway):
+		case errors.Is(err, ErrEscrowUnavailable):
 			lacking, t.lastErr = cmp.Or(lacking, err), err
 		case outcome == outcomeFinal:
 			return response, true, err
@@ -84,7 +84,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			t.lastErr = err
 		}
 	}
-	if t.unknownOutcome != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get the units
+	if t.unknownOutcome != nil && errors.Is(lacking, ErrEscrowUnavailable) { // the earlier attempt may still get the units
 		return response, false, nil
 	}
 	return response, lacking != nil, lacking

@@ -21,7 +21,7 @@ const (
 	// ErrEscrowUnavailable means that a stock has enough units left, but the reachable regions cannot sell them. The
 	// missing units are in the share of Problem.Region, or are counted in Problem.Frozen. The problem type is
 	// "rights-away".
-	ErrRightsAway = request.RightsAway
+	ErrEscrowUnavailable = request.EscrowUnavailable
 	// ErrPinned means that the key is pinned to a region for which the client has no address.
 	ErrPinned = request.Reason("pinned")
 	// ErrOutdated means that the text has changed, and the version on which the edit is based has been

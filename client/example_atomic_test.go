@@ -31,5 +31,5 @@ func checkOut(ctx context.Context, s *client.Session, user, number string, cart 
 	if errors.Is(err, client.ErrTaken) { // another press has placed it
 		return false, nil
 	}
-	return err == nil, err // ErrSoldOut: the LineError names the item. ErrRightsAway, ErrUnknown: press again
+	return err == nil, err // ErrSoldOut: the LineError names the item. ErrEscrowUnavailable, ErrUnknown: press again
 }

@@ -25,15 +25,15 @@ func (s *Session) Stock(ctx context.Context, key string) (Stock, error) {
 }
 
 // AddStock puts 1 to 10^12 units on sale.
-func (s *Session) AddStock(ctx context.Context, key string, pieces int64, opts ...Option) (Stock, error) {
-	return parseStock(s.do(ctx, request.AddStock(key, pieces), opts...))
+func (s *Session) AddStock(ctx context.Context, key string, units int64, opts ...Option) (Stock, error) {
+	return parseStock(s.do(ctx, request.AddStock(key, units), opts...))
 }
 
 // TakeStock takes all of the requested units or none. If it takes none, the error is ErrSoldOut, or
 // ErrEscrowUnavailable after every address has been tried. No unit is taken twice. After ErrUnknown the units may have
 // been taken, even if the error also matches ErrSoldOut.
-func (s *Session) TakeStock(ctx context.Context, key string, pieces int64, opts ...Option) (Stock, error) {
-	return parseStock(s.do(ctx, request.TakeStock(key, pieces), opts...))
+func (s *Session) TakeStock(ctx context.Context, key string, units int64, opts ...Option) (Stock, error) {
+	return parseStock(s.do(ctx, request.TakeStock(key, units), opts...))
 }
 
 func parseStock(a request.Response, err error) (Stock, error) {
@@ -41,15 +41,15 @@ func parseStock(a request.Response, err error) (Stock, error) {
 }
 
 // AddStock puts units on sale.
-func (b *Batch) AddStock(key string, pieces int64) { b.writeStock("stock.add", key, pieces) }
+func (b *Batch) AddStock(key string, units int64) { b.writeStock("stock.add", key, units) }
 
 // TakeStock takes all of the requested units or none. Session.Do does not retry a take that fails with
 // ErrEscrowUnavailable.
-func (b *Batch) TakeStock(key string, pieces int64) { b.writeStock("stock.take", key, pieces) }
+func (b *Batch) TakeStock(key string, units int64) { b.writeStock("stock.take", key, units) }
 
-func (b *Batch) writeStock(op, key string, pieces int64) {
+func (b *Batch) writeStock(op, key string, units int64) {
 	if b.nextOptions.hasRecordOptions() {
 		b.recordError(errors.New("the options Until, Forever and IfExists are not for stock"))
 	}
-	b.appendLine(batchLine{Op: op, Key: key, By: &pieces})
+	b.appendLine(batchLine{Op: op, Key: key, By: &units})
 }

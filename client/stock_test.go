@@ -68,8 +68,8 @@ func TestTakeStock_Repeats(t *testing.T) {
 		asked         int // of the second
 	}{
 		"another region has the rights": {[]string{noRights}, []string{ok}, nil, 1},
-		"none has":                      {[]string{noRights, ok}, []string{noRights}, []error{client.ErrRightsAway}, 1},
-		"the one that has is away":      {[]string{noRights, ok}, []string{away}, []error{client.ErrRightsAway}, 1},
+		"none has":                      {[]string{noRights, ok}, []string{noRights}, []error{client.ErrEscrowUnavailable}, 1},
+		"the one that has is away":      {[]string{noRights, ok}, []string{away}, []error{client.ErrEscrowUnavailable}, 1},
 		"sold out":                      {[]string{soldOut}, []string{ok}, []error{client.ErrSoldOut}, 0},
 		"lost, then no rights":          {[]string{lost, noRights}, []string{ok}, []error{client.ErrUnknown}, 0},
 		"lost, then sold out":           {[]string{lost, soldOut}, []string{ok}, []error{client.ErrUnknown, client.ErrSoldOut}, 0},
@@ -80,7 +80,7 @@ func TestTakeStock_Repeats(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 			defer cancel()
 			_, err := session(t, first.URL, second.URL).TakeStock(ctx, "a", 1)
-			for _, reason := range []error{client.ErrRightsAway, client.ErrSoldOut, client.ErrUnknown} {
+			for _, reason := range []error{client.ErrEscrowUnavailable, client.ErrSoldOut, client.ErrUnknown} {
 				if errors.Is(err, reason) != slices.Contains(c.want, reason) {
 					t.Errorf("got %v, want %v", err, c.want)
 				}

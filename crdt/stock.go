@@ -51,27 +51,27 @@ func (s Stock) Join(t Stock) Stock {
 
 // Units returns the balance of each escrow account whose balance is positive. A frozen account can have a negative
 // balance if it sold more than was known when it was written off; it then counts as empty.
-func (s Stock) Pieces() map[Origin]int64 {
-	pieces := map[Origin]int64{}
+func (s Stock) Units() map[Origin]int64 {
+	units := map[Origin]int64{}
 	for line, total := range s {
 		switch line.Move {
 		case Added:
-			pieces[line.Till] += total
+			units[line.Till] += total
 		case Taken:
-			pieces[line.Till] -= total
+			units[line.Till] -= total
 		case Given:
-			pieces[line.Till] -= total
-			pieces[line.Other] += total
+			units[line.Till] -= total
+			units[line.Other] += total
 		case Counted:
-			pieces[line.Other] -= total
+			units[line.Other] -= total
 		}
 	}
-	maps.DeleteFunc(pieces, func(_ Origin, n int64) bool { return n <= 0 })
-	return pieces
+	maps.DeleteFunc(units, func(_ Origin, n int64) bool { return n <= 0 })
+	return units
 }
 
 // Transferred returns the total number of units that the escrow account from has transferred to the account to.
-func (s Stock) Gifts(from, to Origin) (n int64) {
+func (s Stock) Transferred(from, to Origin) (n int64) {
 	for line, total := range s {
 		if line.Move == Given && line.Till == from && line.Other == to {
 			n += total

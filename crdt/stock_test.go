@@ -35,10 +35,10 @@ func TestStock_JoinLaws(t *testing.T) {
 	})
 }
 
-func TestStock_Pieces(t *testing.T) {
+func TestStock_Units(t *testing.T) {
 	s, err := crdt.ParseStock("ap taken ap 9,eu counted sa eu 2,eu given us eu 1,eu taken eu 1,us added us 20,us given ap us 5,us given eu us 5,us given sa us 2,us taken us 2,us taken us.2 1")
 	want := map[crdt.Origin]int64{{Region: "us", Epoch: 1}: 6, {Region: "eu", Epoch: 1}: 3}
-	if got := s.Pieces(); err != nil || !maps.Equal(got, want) {
+	if got := s.Units(); err != nil || !maps.Equal(got, want) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
 }

@@ -157,13 +157,13 @@ func writeStocks(w io.Writer, rows []stockRow) {
 }
 
 // formatByRegion formats unit counts per region, as in "eu 2, us 3".
-func formatByRegion(pieces map[string]int64) string {
-	if len(pieces) == 0 {
+func formatByRegion(units map[string]int64) string {
+	if len(units) == 0 {
 		return "-"
 	}
 	var parts []string
-	for _, name := range slices.Sorted(maps.Keys(pieces)) {
-		parts = append(parts, fmt.Sprint(name, " ", pieces[name]))
+	for _, name := range slices.Sorted(maps.Keys(units)) {
+		parts = append(parts, fmt.Sprint(name, " ", units[name]))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -153,7 +153,7 @@ func (n *Node) openAPI() (err error) {
 	}, api.Backends{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, CountMatches: n.eraser.Count,
-		Rights: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
+		Escrow: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
 		StallReason: func() string { return n.tracker.View().WhyStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {

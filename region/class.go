@@ -98,7 +98,7 @@ const (
 	BeginErasureStage                // advances the erasure Key to Erasure.Stage, after all regions have finished the previous stage
 	AddStock                         // adds By units to the stock Key
 	TakeStock                        // sells By units of the stock Key
-	GiveStock                        // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
+	TransferStock                    // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
 	ReleaseStock                     // puts By frozen units of Key back on sale, and writes off the other frozen units
 	ReclaimExpiry                    // removes the expiry of the absent record Key of RecordClass, if Seen covers the write that emptied it
 )
@@ -116,7 +116,7 @@ func (op Op) Class() Class {
 		return Prefs
 	case SpliceText:
 		return Text
-	case AddStock, TakeStock, GiveStock, ReleaseStock:
+	case AddStock, TakeStock, TransferStock, ReleaseStock:
 		return Stock
 	case StartErasure, FinishErasureStage, BeginErasureStage:
 		return Erasures

@@ -12,7 +12,7 @@ import (
 )
 
 // MaxUnits is the maximum number of stock units that one write may add, take or release.
-const MaxPieces = 1_000_000_000_000
+const MaxUnits = 1_000_000_000_000
 
 // EscrowAccount is the account from which a region's database sells stock without coordination (I18).
 type Till struct {
@@ -60,9 +60,9 @@ func (t Tills) Reported(till crdt.Origin) bool {
 }
 
 // Level computes the stock level from the balance of each escrow account.
-func (t Tills) Level(pieces map[crdt.Origin]int64) StockLevel {
-	l := StockLevel{Here: pieces[t.Own]}
-	for till, n := range pieces {
+func (t Tills) Level(units map[crdt.Origin]int64) StockLevel {
+	l := StockLevel{Here: units[t.Own]}
+	for till, n := range units {
 		if l.Left += n; t.Frozen(till) {
 			l.Frozen += n
 		}
@@ -71,8 +71,8 @@ func (t Tills) Level(pieces map[crdt.Origin]int64) StockLevel {
 }
 
 // Shortage returns the error for a take of more units than this region's account holds.
-func (t Tills) Shortage(key string, requested int64, pieces map[crdt.Origin]int64) *ShortageError {
-	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(pieces)}
+func (t Tills) Shortage(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
+	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(units)}
 	for _, blames := range []func(crdt.Origin) bool{
 		func(till crdt.Origin) bool { return !t.Frozen(till) },
 		func(till crdt.Origin) bool {
@@ -81,9 +81,9 @@ func (t Tills) Shortage(key string, requested int64, pieces map[crdt.Origin]int6
 		func(till crdt.Origin) bool { return t.Frozen(till) && s.NeedsFrozen() },
 	} {
 		var largest int64
-		for _, till := range slices.SortedFunc(maps.Keys(pieces), crdt.Origin.Compare) {
-			if till != t.Own && blames(till) && pieces[till] > largest {
-				s.Region, largest = till.Region, pieces[till]
+		for _, till := range slices.SortedFunc(maps.Keys(units), crdt.Origin.Compare) {
+			if till != t.Own && blames(till) && units[till] > largest {
+				s.Region, largest = till.Region, units[till]
 			}
 		}
 	}

@@ -73,7 +73,7 @@ func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
 	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Parts{Writer: m, Reader: m, Positions: m})
 	api.New(api.Config{Region: "us", Topology: present}, api.Backends{
 		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w data.WorldStatus) { return w },
-		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+		Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}).ServeRequest(req)
 }
 

@@ -70,20 +70,20 @@ func switchMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Mil
 type outcome int
 
 const (
-	outcomeNotSent        outcome = iota // nothing of the request was sent: no effect
-	outcomeNotReady                      // 503 not-ready: no effect
-	outcomeOlderBuild                    // not sent, because the region's build would misinterpret it: no effect
-	outcomeNotCaughtUp                   // 503 not-caught-up: no effect
-	outcomeUnavailable                   // any other 503 of a region, except the problem "reserved": no effect
-	noRights                             // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
-	outcomeGatewayTimeout                // 504: the request may have taken effect
-	outcomeBroken                        // a lost connection or a timeout: the request may have taken effect
+	outcomeNotSent           outcome = iota // nothing of the request was sent: no effect
+	outcomeNotReady                         // 503 not-ready: no effect
+	outcomeOlderBuild                       // not sent, because the region's build would misinterpret it: no effect
+	outcomeNotCaughtUp                      // 503 not-caught-up: no effect
+	outcomeUnavailable                      // any other 503 of a region, except the problem "reserved": no effect
+	outcomeEscrowUnavailable                // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
+	outcomeGatewayTimeout                   // 504: the request may have taken effect
+	outcomeBroken                           // a lost connection or a timeout: the request may have taken effect
 	outcomeFinal
 )
 
 var outcomeNames = [...]string{
 	outcomeNotSent: "refused", outcomeNotReady: "not_ready", outcomeOlderBuild: "older_build", outcomeNotCaughtUp: "not_caught_up", outcomeUnavailable: "unavailable",
-	noRights: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", outcomeFinal: "answered",
+	outcomeEscrowUnavailable: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", outcomeFinal: "answered",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }
@@ -95,7 +95,7 @@ func mayRetry(o outcome, safe bool, errorResponses int) bool {
 	switch o {
 	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
 		return true
-	case outcomeNotCaughtUp, outcomeUnavailable, noRights:
+	case outcomeNotCaughtUp, outcomeUnavailable, outcomeEscrowUnavailable:
 		return errorResponses == 0
 	case outcomeGatewayTimeout:
 		return safe && errorResponses == 0

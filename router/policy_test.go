@@ -53,7 +53,7 @@ func TestMayRepeat(t *testing.T) {
 		{outcomeOlderBuild, always, always},
 		{outcomeNotCaughtUp, once, once},
 		{outcomeUnavailable, once, once},
-		{noRights, once, once},
+		{outcomeEscrowUnavailable, once, once},
 		{outcomeGatewayTimeout, once, never},
 		{outcomeBroken, always, never},
 		{outcomeFinal, never, never},

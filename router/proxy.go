@@ -121,7 +121,7 @@ func (f *proxyRequest) tryRegions() *response {
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponses) || f.guardedByClaim && ended == outcomeBroken
-		if ended == noRights {
+		if ended == outcomeEscrowUnavailable {
 			f.preferredRegion, again = parseProblem(a.buffered).Region, again && !f.hasOnlyRegionHeader()
 		}
 		best = f.selectResponse(best, a)
@@ -131,7 +131,7 @@ func (f *proxyRequest) tryRegions() *response {
 		f.metrics.retries[ended].Inc()
 		f.tried = append(f.tried, t.index)
 		switch ended {
-		case outcomeNotCaughtUp, outcomeUnavailable, noRights, outcomeGatewayTimeout:
+		case outcomeNotCaughtUp, outcomeUnavailable, outcomeEscrowUnavailable, outcomeGatewayTimeout:
 			f.errorResponses++
 		}
 	}
@@ -144,7 +144,7 @@ func (f *proxyRequest) minTimeForRetry(ended outcome) time.Duration {
 	switch {
 	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.overloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
-	case ended == noRights: // the next region may wait just as long for a stock transfer
+	case ended == outcomeEscrowUnavailable: // the next region may wait just as long for a stock transfer
 		return f.cfg.Timeout*2/3 + f.preferredWait
 	}
 	return 0
@@ -205,7 +205,7 @@ func (f *proxyRequest) attempt(t destination) *response {
 
 func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 	switch a.outcome {
-	case outcomeFinal, noRights:
+	case outcomeFinal, outcomeEscrowUnavailable:
 		r.table.recordServed(a.index)
 	case outcomeNotSent:
 		if errors.Is(err, errOverloaded) { // the router's own limit says nothing about the region's health

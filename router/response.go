@@ -104,7 +104,7 @@ func (a *response) classify() outcome {
 			if p.Frozen == p.Left { // no region has a unit to sell
 				return outcomeFinal
 			}
-			return noRights
+			return outcomeEscrowUnavailable
 		}
 		return outcomeUnavailable
 	case http.StatusUnauthorized: // the region rejected this router's certificate; the client is authorized

@@ -13,7 +13,7 @@ import (
 const takePath = "/stock/lamp/take"
 
 // escrowHeldBy responds that a region has the 2 units that are left.
-func rightsAre(region string, frozen int) http.HandlerFunc {
+func escrowHeldBy(region string, frozen int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(503)
@@ -33,16 +33,16 @@ func (s *stage) asked(want ...int64) {
 
 func TestStock_ATakeFollowsTheRightsOnce(t *testing.T) {
 	s := newStage(t, rarelyChecked)
-	s.play(rightsAre("ap", 0), "us")
+	s.play(escrowHeldBy("ap", 0), "us")
 	s.servedBy(s.do("POST", takePath, ""), "ap")
 	s.servedBy(s.do("POST", atomicPath, `{"op":"stock.take","key":"lamp"}`), "ap")
 	s.asked(2, 0, 2)
-	s.play(rightsAre("sa", 0), "us")
+	s.play(escrowHeldBy("sa", 0), "us")
 	s.servedBy(s.do("POST", takePath, ""), "eu")
 	s.asked(1, 1, 0)
 
-	s.play(rightsAre("ap", 0), "us")
-	for _, second := range []http.HandlerFunc{rightsAre("eu", 0), respondsWithProblem(503, "unavailable")} {
+	s.play(escrowHeldBy("ap", 0), "us")
+	for _, second := range []http.HandlerFunc{escrowHeldBy("eu", 0), respondsWithProblem(503, "unavailable")} {
 		s.play(second, "ap")
 		got := s.do("POST", takePath, "")
 		if s.problem(got, 503, "rights-away"); got.header.Get("X-Served-By") != "us" {
@@ -57,13 +57,13 @@ func TestStock_ATakeFollowsTheRightsOnce(t *testing.T) {
 
 func TestStock_ATakeIsNotRepeatedInVain(t *testing.T) {
 	s := newStage(t, rarelyChecked, func(c *Config) { c.Timeout = 1500 * time.Millisecond })
-	s.play(rightsAre("ap", 2), "us")
+	s.play(escrowHeldBy("ap", 2), "us")
 	s.problem(s.do("POST", takePath, ""), 503, "rights-away")
-	s.play(rightsAre("ap", 0), "us")
+	s.play(escrowHeldBy("ap", 0), "us")
 	s.problem(s.do("POST", takePath, "", "X-Only-Region", "us"), 503, "rights-away")
 	s.play(func(w http.ResponseWriter, r *http.Request) {
 		time.Sleep(550 * time.Millisecond) // ap would not have the time that the client allows it
-		rightsAre("ap", 0)(w, r)
+		escrowHeldBy("ap", 0)(w, r)
 	}, "us")
 	s.problem(s.do("POST", takePath, "", "Prefer", "wait=5"), 503, "rights-away")
 	s.asked(3, 0, 0)
@@ -72,7 +72,7 @@ func TestStock_ATakeIsNotRepeatedInVain(t *testing.T) {
 // A region without rights is well: it keeps its clients, and is not checked before its time.
 func TestStock_ARegionWithoutRightsIsNotDoubted(t *testing.T) {
 	s := newStage(t, rarelyChecked)
-	s.play(rightsAre("ap", 0), "us")
+	s.play(escrowHeldBy("ap", 0), "us")
 	us := s.router.table.regions[0]
 	before := us.lastSuccess.Load()
 	s.servedBy(s.do("POST", takePath, ""), "ap")
@@ -84,7 +84,7 @@ func TestStock_ARegionWithoutRightsIsNotDoubted(t *testing.T) {
 func TestStock_PinnedKeysAndReleasesStay(t *testing.T) {
 	s := newStage(t)
 	s.pin(data.Pins{"own:": "us", "gdpr:": "eu"}, "gdpr:a")
-	s.play(rightsAre("ap", 0), "us")
+	s.play(escrowHeldBy("ap", 0), "us")
 	s.problem(s.do("POST", "/stock/own:a/take", ""), 503, "rights-away")
 	s.problem(s.do("POST", atomicPath, `{"op":"stock.take","key":"lamp"}`+"\n"+`{"op":"stock.take","key":"own:a"}`), 503, "rights-away")
 	s.play(respondsWithProblem(503, "unavailable"), "us")

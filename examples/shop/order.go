@@ -17,7 +17,7 @@ import (
 )
 
 // catalog holds each item's price in dollars, and the number of units that each region starts with.
-var catalog = map[string]struct{ price, pieces int64 }{"bike": {640, 1}, "lamp": {45, 10}, "teapot": {28, 20}}
+var catalog = map[string]struct{ price, units int64 }{"bike": {640, 1}, "lamp": {45, 10}, "teapot": {28, 20}}
 
 // cart maps items to quantities. The key "number" holds the time of the last change, which identifies the order.
 type cart map[string]int64
@@ -42,7 +42,7 @@ func (s *shop) addInitialStock(ctx context.Context) error {
 	var b client.Batch
 	b.Claim("shelf/"+s.Name, rand.Text())
 	for item, c := range catalog {
-		b.AddStock("item/"+item, c.pieces)
+		b.AddStock("item/"+item, c.units)
 	}
 	_, err := s.db.Atomic(ctx, &b)
 	return ignoreError(err, client.ErrTaken)
@@ -62,11 +62,11 @@ func showShelf(ctx context.Context, v *visit) (any, error) {
 
 func fillCart(ctx context.Context, v *visit) (any, error) {
 	item := v.form("item")
-	pieces, err := strconv.ParseUint(v.form("pieces"), 10, 8)
+	units, err := strconv.ParseUint(v.form("pieces"), 10, 8)
 	if _, sold := catalog[item]; !sold || err != nil {
 		return nil, refusal("Choose 0 to 255 units of an item on the shelf.")
 	}
-	return message("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(pieces), "number": time.Now().UnixMilli()})
+	return message("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(units), "number": time.Now().UnixMilli()})
 }
 
 func checkOut(ctx context.Context, v *visit) (any, error) {
@@ -89,7 +89,7 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 	switch {
 	case errors.Is(err, client.ErrSoldOut):
 		return nil, refusal("Sorry, too few are left.")
-	case errors.Is(err, client.ErrRightsAway):
+	case errors.Is(err, client.ErrEscrowUnavailable):
 		return nil, refusal("The rest is in a region that we cannot reach. Please try later.")
 	}
 	return message("Your order is placed."), ignoreError(ignoreError(err, client.ErrTaken), client.ErrGone) // these errors mean that another request placed the order

@@ -63,9 +63,9 @@ func stayText(ada, bob *browser) {
 	ada.submit("account", "Saved", "about", "Rides to work")
 }
 
-func (b *browser) add(item string, pieces int) {
+func (b *browser) add(item string, units int) {
 	b.t.Helper()
-	for n := range pieces {
+	for n := range units {
 		b.press("#"+item+" button", "cart is saved")
 		b.shows("#cart", fmt.Sprint(n+1, " × ", item))
 	}

@@ -14,27 +14,27 @@ type Level struct {
 
 // Reasons for refusing to take stock. Both problems include a Level, and mean that nothing was written.
 const (
-	SoldOut    Reason = "sold-out"    // fewer units are left than were requested
-	RightsAway Reason = "rights-away" // enough units are left, but Problem.Region holds them or they are frozen
+	SoldOut           Reason = "sold-out"    // fewer units are left than were requested
+	EscrowUnavailable Reason = "rights-away" // enough units are left, but Problem.Region holds them or they are frozen
 )
 
 // FreezePath is the route that makes a region close its escrow account, which freezes the account's units.
 const FreezePath = "/freeze"
 
 // AddStock returns a request that puts units on sale.
-func AddStock(key string, pieces int64) Request {
-	return postAmount(recordPath("stock", key)+"/add", pieces)
+func AddStock(key string, units int64) Request {
+	return postAmount(recordPath("stock", key)+"/add", units)
 }
 
 // TakeStock returns a request that takes all of the given units or none.
-func TakeStock(key string, pieces int64) Request {
-	return postAmount(recordPath("stock", key)+"/take", pieces)
+func TakeStock(key string, units int64) Request {
+	return postAmount(recordPath("stock", key)+"/take", units)
 }
 
 // ReleaseStock returns a request that puts the given number of frozen units back on sale, and discards the other frozen
 // units.
-func ReleaseStock(key string, pieces int64) Request {
-	return postAmount(recordPath("release", key), pieces)
+func ReleaseStock(key string, units int64) Request {
+	return postAmount(recordPath("release", key), units)
 }
 
 // Freeze returns a request that makes region close its escrow account. Any other region refuses the request.

@@ -95,7 +95,7 @@ func (s *shop) sendOnce(at string, r request.Request) (result reply) {
 		_ = json.Unmarshal(body.Bytes(), &result.StockLevel) // responses to batches and most errors have no top-level stock level
 	}
 	result.soldOut = errors.Is(err, request.SoldOut)
-	result.insufficient = result.soldOut || errors.Is(err, request.RightsAway)
+	result.insufficient = result.soldOut || errors.Is(err, request.EscrowUnavailable)
 	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.IdempotencyKey, time.Since(begun).Milliseconds(), response.Status, body.Bytes(), err)
 	switch {
 	case err == nil:

@@ -45,7 +45,7 @@ type tally struct {
 // orderState says which writes of one order are present in a region.
 type orderState struct {
 	HandleClaimed, Written, Listed, CartEmptied bool
-	Pieces                                      int64
+	Units                                       int64
 }
 
 func (t *tally) add(o order, r orderState) {
@@ -59,7 +59,7 @@ func (t *tally) add(o order, r orderState) {
 		return
 	case r == orderState{}:
 		t.Lost++
-	case r.Pieces > 1:
+	case r.Units > 1:
 		t.Duplicated++
 	default:
 		t.Torn++

@@ -83,11 +83,11 @@ type tally struct {
 }
 
 // summarize returns the tally of the purchases for which picked is true, in a sale of the given number of units.
-func summarize(visits []purchase, pieces int, picked func(purchase) bool) (t tally) {
+func summarize(visits []purchase, units int, picked func(purchase) bool) (t tally) {
 	var took []float64
 	for _, v := range visits {
 		if v.outcome == sold || v.outcome == noResponse {
-			pieces--
+			units--
 		}
 		if !picked(v) {
 			continue
@@ -97,7 +97,7 @@ func summarize(visits []purchase, pieces int, picked func(purchase) bool) (t tal
 			t.Sold, took = t.Sold+1, append(took, 1000*(v.finished-v.due).Seconds())
 		case v.outcome == noResponse:
 			t.NoResponse++
-		case pieces > 0:
+		case units > 0:
 			t.RefusedDespiteStock++
 		}
 	}

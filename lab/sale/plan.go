@@ -19,14 +19,14 @@ import (
 
 // plan holds the parameters of a sale.
 type plan struct {
-	pieces int
-	rate   float64
-	cut    time.Duration // the duration of the partition; 0 for none
+	units int
+	rate  float64
+	cut   time.Duration // the duration of the partition; 0 for none
 }
 
 // sellOutTime returns the time after which as many buyers have arrived as there are units.
 func (p plan) sellOutTime() time.Duration {
-	return time.Duration(float64(p.pieces) / p.rate * float64(time.Second))
+	return time.Duration(float64(p.units) / p.rate * float64(time.Second))
 }
 
 // partitionStart returns when the partition must start in order to end shortly after the units would run out, which is
@@ -34,8 +34,8 @@ func (p plan) sellOutTime() time.Duration {
 func (p plan) partitionStart() time.Duration { return p.sellOutTime() + p.cut/12 - p.cut }
 
 // scaled returns a plan with the same timing for a different number of units.
-func (p plan) scaled(pieces int) plan {
-	return plan{pieces, p.rate * float64(pieces) / float64(p.pieces), p.cut}
+func (p plan) scaled(units int) plan {
+	return plan{units, p.rate * float64(units) / float64(p.units), p.cut}
 }
 
 // The phases of a sale.
@@ -49,7 +49,7 @@ const (
 // result holds the measurements of one sale.
 type result struct {
 	Strategy string            `json:"way"`
-	Pieces   int               `json:"pieces"`
+	Units    int               `json:"pieces"`
 	All      tally             `json:"all"`
 	Phases   [numPhases]tally  `json:"phases"` // purchases, by the phase in which their response arrived
 	Regions  map[string]tally  `json:"regions"`
@@ -61,14 +61,14 @@ type result struct {
 
 // sell runs one sale with the given strategy.
 func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*result, error) {
-	w.Logf("%s: selling %d units", by.name, p.pieces)
-	if err := by.fill(ctx, w, p.pieces); err != nil {
+	w.Logf("%s: selling %d units", by.name, p.units)
+	if err := by.fill(ctx, w, p.units); err != nil {
 		return nil, err
 	}
-	r, c := &result{Strategy: by.name, Pieces: p.pieces, Regions: map[string]tally{}}, &buyerLoad{begun: time.Now()}
+	r, c := &result{Strategy: by.name, Units: p.units, Regions: map[string]tally{}}, &buyerLoad{begun: time.Now()}
 	open, closeShop := context.WithTimeout(ctx, 3*p.sellOutTime())
 	var buyers sync.WaitGroup
-	buyers.Go(func() { c.run(open, w, by, p.rate, 3*p.pieces) })
+	buyers.Go(func() { c.run(open, w, by, p.rate, 3*p.units) })
 	end := func() { closeShop(); buyers.Wait() }
 	defer end()
 	err := r.runPhases(w, c, [numPhases]func() error{
@@ -123,13 +123,13 @@ func (r *result) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]f
 }
 
 func (r *result) count(visits []purchase) {
-	r.All = summarize(visits, r.Pieces, everyone)
+	r.All = summarize(visits, r.Units, everyone)
 	for _, name := range regions() {
-		r.Regions[name] = summarize(visits, r.Pieces, func(v purchase) bool { return v.region == name })
+		r.Regions[name] = summarize(visits, r.Units, func(v purchase) bool { return v.region == name })
 	}
 	begins := time.Duration(0)
 	for phase, ends := range r.phaseEnds {
-		r.Phases[phase] = summarize(visits, r.Pieces, func(v purchase) bool { return begins <= v.finished && v.finished < ends })
+		r.Phases[phase] = summarize(visits, r.Units, func(v purchase) bool { return begins <= v.finished && v.finished < ends })
 		begins = ends
 	}
 	r.curve.Name = r.Strategy
@@ -139,7 +139,7 @@ func (r *result) count(visits []purchase) {
 			n++
 		}
 		if v.finished >= next {
-			r.curve.Points = append(r.curve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Pieces)})
+			r.curve.Points = append(r.curve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Units)})
 			next = v.finished.Truncate(time.Second) + time.Second
 		}
 	}

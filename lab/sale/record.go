@@ -21,7 +21,7 @@ func (f *findings) record(p plan) *report.Record {
 			"%s is cut off for %v from second %.0f on, so over the moment at which the units would run out. Buyers come until every response says that nothing is left. "+
 			"The counter is decremented, and incremented again if the result is below 0. With a handle for each unit there are %d units, and as many times fewer buyers; "+
 			"each is given the name of a free unit, so a sale is one claim. A real shop would have to search for one.",
-			p.rate, p.pieces, busyRegion, partitionedRegion, quietRegion, partitionedRegion, p.cut, p.partitionStart().Seconds(), f.Handles.Pieces),
+			p.rate, p.units, busyRegion, partitionedRegion, quietRegion, partitionedRegion, p.cut, p.partitionStart().Seconds(), f.Handles.Units),
 		Tables: []report.Table{f.salesTable(), f.waitsTable(), f.Turns.table()}, Figures: f,
 		Charts: []report.Chart{{Title: "Units sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
 	}
@@ -40,8 +40,8 @@ func (f *findings) claim(of report.ClaimGroup) {
 	s, c, h := f.Stock, f.Counter, f.Handles
 	of.Claim(s.soldExactly(f.Left) && f.NoPartition.soldExactly(0), "a stock sells all its units and no more, though a region is cut off",
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
-		s.All.Sold, s.Pieces, s.All.NoResponse, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
-	of.ClaimTiming(c.All.Sold > c.Pieces, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Pieces, c.All.Sold-c.Pieces)
+		s.All.Sold, s.Units, s.All.NoResponse, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
+	of.ClaimTiming(c.All.Sold > c.Units, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Units, c.All.Sold-c.Units)
 	of.ClaimTiming(h.All.Latency.Median > s.All.Latency.Median, "a handle for each unit is slower",
 		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Latency.Median, h.All.Latency.P99, s.All.Latency.Median, s.All.Latency.P99)
 	waited, takes := s.Waited[beforePartition]+s.Waited[afterPartition], s.Phases[beforePartition].Sold+s.Phases[afterPartition].Sold
@@ -58,7 +58,7 @@ func (f *findings) claim(of report.ClaimGroup) {
 // soldExactly reports whether every unit may have been sold and none twice. The parameter left is the final level of
 // the stock.
 func (r *result) soldExactly(left int64) bool {
-	return audit.CheckSoldOut(r.Strategy, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.NoResponse)}, left) == nil
+	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.NoResponse)}, left) == nil
 }
 
 func (r *result) totalWaited() uint64 {
@@ -76,7 +76,7 @@ func (f *findings) salesTable() report.Table {
 		add := func(part string, s tally) {
 			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.NoResponse, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.Max))
 		}
-		add(fmt.Sprintf("all %d units", r.Pieces), r.All)
+		add(fmt.Sprintf("all %d units", r.Units), r.All)
 		for phase, name := range phaseNames() {
 			if r != f.NoPartition {
 				add(name, r.Phases[phase])

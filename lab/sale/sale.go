@@ -31,8 +31,8 @@ func Experiment() experiment.Experiment {
 		Usage: "sell a stock while a region is cut off, beside a counter and a handle for each unit",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "units in the stock, and in the counter", Validator: arePieces},
-			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "units that are sold by a handle each", Validator: arePieces},
+			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "units in the stock, and in the counter", Validator: validateUnits},
+			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "units that are sold by a handle each", Validator: validateUnits},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "buyers per second in all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
@@ -43,7 +43,7 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-func arePieces(n int) error {
+func validateUnits(n int) error {
 	if n < 10 || n > 1_000_000 {
 		return errors.New("want 10 to 1000000")
 	}
@@ -72,7 +72,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	p := plan{pieces: l.Int("pieces"), rate: l.Float("rate"), cut: l.Duration("cut")}
+	p := plan{units: l.Int("pieces"), rate: l.Float("rate"), cut: l.Duration("cut")}
 	if p.partitionStart() <= 0 {
 		return errors.New("the cut is longer than the sale: give a shorter -cut, more -pieces or a lower -rate")
 	}
@@ -89,7 +89,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (er
 	}
 	calm := fromStock("calm")
 	calm.name += " without a cut"
-	if f.NoPartition, err = (plan{pieces: p.pieces, rate: p.rate}).sell(ctx, w, calm); err != nil {
+	if f.NoPartition, err = (plan{units: p.units, rate: p.rate}).sell(ctx, w, calm); err != nil {
 		return err
 	}
 	if f.Stock, err = p.sell(ctx, w, fromStock("sale")); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func TestSum_CountsRefusalsWhilePiecesAreLeft(t *testing.T) {
+func TestSummarize_CountsRefusalsWhileUnitsAreLeft(t *testing.T) {
 	visits := []purchase{
 		{region: busyRegion, outcome: refused},
 		{region: partitionedRegion, outcome: sold},
@@ -40,11 +40,11 @@ func TestRecord_BreaksEachClaim(t *testing.T) {
 		f := &findings{
 			Turns: latencyComparison{Takes: []tally{{Latency: trend.Summary{P99: 11}}}, Increments: []tally{{Latency: trend.Summary{P99: 10}}}},
 			Stock: &result{
-				Pieces: 1000, All: tally{Sold: 1000, Latency: trend.Summary{Median: 2}},
+				Units: 1000, All: tally{Sold: 1000, Latency: trend.Summary{Median: 2}},
 				Phases: [numPhases]tally{{Sold: 300}, {Sold: 500}, {Sold: 200}}, Waited: [numPhases]uint64{1, 400, 4},
 			},
-			NoPartition: &result{Pieces: 1000, All: tally{Sold: 1000}, Waited: [numPhases]uint64{4, 0, 6}},
-			Counter:     &result{Pieces: 1000, All: tally{Sold: 1001}},
+			NoPartition: &result{Units: 1000, All: tally{Sold: 1000}, Waited: [numPhases]uint64{4, 0, 6}},
+			Counter:     &result{Units: 1000, All: tally{Sold: 1001}},
 			Handles:     &result{All: tally{Latency: trend.Summary{Median: 200}}},
 		}
 		spoil(f)

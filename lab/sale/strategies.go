@@ -39,7 +39,7 @@ func outcomeOf(err error) outcome {
 // strategy is one way to implement a sale.
 type strategy struct {
 	name string
-	fill func(ctx context.Context, w *experiment.World, pieces int) error
+	fill func(ctx context.Context, w *experiment.World, units int) error
 	buy  func(at *client.Client, buyer int) outcome
 }
 
@@ -55,8 +55,8 @@ func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request)
 func fromStock(key string) strategy {
 	return strategy{
 		name: "stock",
-		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
-			return writeAndSettle(ctx, w, request.AddStock(key, int64(pieces)))
+		fill: func(ctx context.Context, w *experiment.World, units int) error {
+			return writeAndSettle(ctx, w, request.AddStock(key, int64(units)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
 			_, err := at.Call(request.TakeStock(key, 1))
@@ -82,8 +82,8 @@ func unitsLeft(w *experiment.World, key string) (most int64, err error) {
 func fromCounter(key string) strategy {
 	return strategy{
 		name: "counter",
-		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
-			return writeAndSettle(ctx, w, request.Add(key, int64(pieces)))
+		fill: func(ctx context.Context, w *experiment.World, units int) error {
+			return writeAndSettle(ctx, w, request.Add(key, int64(units)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
 			a, err := at.Call(request.Add(key, -1))
@@ -102,10 +102,10 @@ func byHandles(prefix string) strategy {
 	var free chan string
 	return strategy{
 		name: "handles",
-		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
-			free = make(chan string, pieces)
-			for piece := range pieces {
-				free <- prefix + ":" + strconv.Itoa(piece)
+		fill: func(ctx context.Context, w *experiment.World, units int) error {
+			free = make(chan string, units)
+			for unit := range units {
+				free <- prefix + ":" + strconv.Itoa(unit)
 			}
 			return w.AwaitOwners(ctx, w.Topology.Names()...)
 		},

@@ -114,7 +114,7 @@ type Backends struct {
 	Reader    Reader
 	Positions Positions
 	Handles   *handles.Handles
-	Rights    *escrow.Rights
+	Escrow    *escrow.Manager
 	Audit     AuditReader
 	Feed      *feed.Feed
 	// Log reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if

@@ -51,7 +51,7 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 	}
 	parts := api.Backends{
 		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
-		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+		Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}
 	change(&parts)
 	return api.New(cfg, parts)

@@ -45,7 +45,7 @@ func (b *batch) serveAtomic() error {
 		return err
 	}
 	var result region.Result
-	err = b.api.Rights.Sell(b.ctx, all.Lines, time.Now().Add(b.options.ackWait), func() (err error) {
+	err = b.api.Escrow.Sell(b.ctx, all.Lines, time.Now().Add(b.options.ackWait), func() (err error) {
 		result, err = b.commitAtomic(all)
 		return err
 	})

@@ -157,7 +157,7 @@ func (b *batch) encodeResults() {
 
 func (b *batch) commit(writes []region.Write) {
 	ctx := b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.Timeout+b.options.ackWait, time.Now()))
-	results, errs := b.api.Rights.SellEach(ctx, writes, time.Now().Add(b.options.ackWait), b.api.Writer.DoAll)
+	results, errs := b.api.Escrow.SellEach(ctx, writes, time.Now().Add(b.options.ackWait), b.api.Writer.DoAll)
 	entries, i := crdt.Vector{}, 0
 	for n := range b.lines {
 		if l := &b.lines[n]; l.err == nil {

@@ -101,7 +101,7 @@ func parseOp(op []byte, in *memberValues) (w region.Write, err error) {
 		if w.Op = region.AddStock; string(op) == `"stock.take"` {
 			w.Op = region.TakeStock
 		}
-		w.By, err = pieces(in.take(lineBy))
+		w.By, err = parseUnits(in.take(lineBy))
 	case `"handle.put"`, `"handle.delete"`:
 		if w.Op = region.ClaimHandle; string(op) == `"handle.delete"` {
 			w.Op = region.ReleaseHandle

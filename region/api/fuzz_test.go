@@ -53,7 +53,7 @@ func FuzzRequest(f *testing.F) {
 		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: m, Reader: m, Positions: m})
 		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
 			Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
-			Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+			Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 		}).ServeRequest(&req)
 		response, kind := req.Response.Body(), string(req.Response.Header.ContentType())
 		if req.Response.StatusCode() == 500 || bytes.Contains(response, []byte(`"type":"/problems/unknown-outcome"`)) {

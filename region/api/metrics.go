@@ -57,7 +57,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	if reg != nil {
 		reg.MustRegister(m.digests)
 	}
-	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, rightsAway, problemUnknownOutcome, problemNotAcknowledged} {
+	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, problemEscrowUnavailable, problemUnknownOutcome, problemNotAcknowledged} {
 		m.problems.WithLabelValues(k.name)
 	}
 	return m

@@ -23,16 +23,16 @@ func (c *call) getStock() error {
 
 // appendStock appends the JSON members of a stock: its totals, and the sellable and frozen units of each region.
 func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
-	tills, pieces := c.api.Rights.Positions.Tills(), stock.Pieces()
+	tills, units := c.api.Escrow.Positions.Tills(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
-	for till, n := range pieces {
+	for till, n := range units {
 		if tills.Frozen(till) {
 			frozen[till.Region] += n
 		} else {
 			shares[till.Region] += n
 		}
 	}
-	b = appendSums(append(appendLevel(b, tills.Level(pieces)), `,"shares":`...), shares)
+	b = appendSums(append(appendLevel(b, tills.Level(units)), `,"shares":`...), shares)
 	return appendSums(append(b, `,"frozen_in":`...), frozen)
 }
 
@@ -53,11 +53,11 @@ func (c *call) changeStock(op region.Op) (err error) {
 		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
 	}
 	w := region.Write{Op: op, Key: c.key}
-	if w.By, err = c.readPieces(op); err != nil {
+	if w.By, err = c.readUnits(op); err != nil {
 		return err
 	}
 	var result region.Result
-	err = c.api.Rights.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackWait), func() (err error) {
+	err = c.api.Escrow.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackWait), func() (err error) {
 		result, err = c.commitLocally(w)
 		return err
 	})
@@ -74,7 +74,7 @@ func (c *call) changeStock(op region.Op) (err error) {
 	return c.finishObject(http.StatusOK)
 }
 
-func (c *call) readPieces(op region.Op) (n int64, err error) {
+func (c *call) readUnits(op region.Op) (n int64, err error) {
 	in, err := c.readAmount()
 	if err != nil {
 		return 0, err
@@ -86,17 +86,17 @@ func (c *call) readPieces(op region.Op) (n int64, err error) {
 	case string(in[0]) == "0":
 		return 0, nil
 	}
-	if n, err = pieces(in[0]); err != nil && op == region.ReleaseStock {
+	if n, err = parseUnits(in[0]); err != nil && op == region.ReleaseStock {
 		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
 }
 
 // parseUnits parses the member "by" of a stock write.
-func pieces(raw []byte) (int64, error) {
+func parseUnits(raw []byte) (int64, error) {
 	n, err := parseAmount(raw)
-	if err != nil || n < 1 || n > region.MaxPieces {
-		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxPieces))
+	if err != nil || n < 1 || n > region.MaxUnits {
+		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxUnits))
 	}
 	return n, nil
 }
@@ -137,7 +137,7 @@ func (c *call) transferStock() error {
 		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
 			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
-		return c.api.Rights.GrantTransfer(c.ctx, q, c.api.Writer.Do)
+		return c.api.Escrow.GrantTransfer(c.ctx, q, c.api.Writer.Do)
 	})
 }
 
@@ -155,9 +155,9 @@ func stockProblem(err error) *problem {
 	case s.SoldOut():
 		p = problemSoldOut.withDetail("Nothing was taken: %d units are left, as far as this region knows.", s.Left)
 	case s.NeedsFrozen():
-		p = rightsAway.withDetail("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
+		p = problemEscrowUnavailable.withDetail("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
 	default:
-		p = rightsAway.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
+		p = problemEscrowUnavailable.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
 	}
 	if p.level = &s.StockLevel; !s.SoldOut() {
 		p.region = s.Region

@@ -105,7 +105,7 @@ func TestStock_RightsAreAway(t *testing.T) {
 	)
 }
 
-func TestStock_AGiftIsAtMostHalfUnlessTakesWait(t *testing.T) {
+func TestStock_ATransferIsAtMostHalfUnlessTakesWait(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
 	m.SetFaults(fakeregion.Faults{StockPeers: []string{"eu"}})

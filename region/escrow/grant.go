@@ -19,7 +19,7 @@ type TransferRequest struct {
 }
 
 // TransferResponse is the donor's response to a TransferRequest.
-type Gift struct {
+type TransferResponse struct {
 	Transferred bool            `json:"given"`
 	At          region.Position `json:"at,omitzero"` // the entry that has the transfer or shows that there is nothing to transfer; zero if the donor declines
 	// Limit is the total that the requesting account can obtain from the donor: the units transferred so far plus the
@@ -32,8 +32,8 @@ type Gift struct {
 // If takes of the same stock are waiting in both regions, the regions could pass units back and forth until both time
 // out. To prevent that livelock, a region with waiting takes grants only urgent requests from regions whose names sort
 // before its own, and only the minimum amount.
-func (r *Rights) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (Gift, error) {
-	w := region.Write{Op: region.GiveStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
+func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (TransferResponse, error) {
+	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
 	if q.Urgent {
 		w.By = max(1, q.MinUnits)
 	}
@@ -45,22 +45,22 @@ func (r *Rights) GrantTransfer(ctx context.Context, q TransferRequest, commit fu
 	}
 	result, err := commit(ctx, w)
 	if err != nil {
-		return Gift{}, err
+		return TransferResponse{}, err
 	}
 	return r.buildResponse(ctx, q, result), nil
 }
 
 // buildResponse returns the response to q, given the result of committing the transfer.
-func (r *Rights) buildResponse(ctx context.Context, q TransferRequest, result region.Result) Gift {
+func (r *Manager) buildResponse(ctx context.Context, q TransferRequest, result region.Result) TransferResponse {
 	own := r.Positions.Tills().Own
-	gift := Gift{Transferred: result.Position.Seq > 0, At: result.Position}
+	response := TransferResponse{Transferred: result.Position.Seq > 0, At: result.Position}
 	for log, seq := range result.Vector {
-		if !gift.Transferred && log.Region == own.Region && log.Epoch > gift.At.Origin.Epoch {
-			gift.At = region.Position{Origin: log, Seq: seq}
+		if !response.Transferred && log.Region == own.Region && log.Epoch > response.At.Origin.Epoch {
+			response.At = region.Position{Origin: log, Seq: seq}
 		}
 	}
 	if stock, err := r.Reader.Stock(ctx, q.Key); err == nil {
-		gift.Limit = new(stock.Gifts(own, q.Till) + stock.Pieces()[own])
+		response.Limit = new(stock.Transferred(own, q.Till) + stock.Units()[own])
 	}
-	return gift
+	return response
 }

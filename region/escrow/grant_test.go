@@ -11,7 +11,7 @@ import (
 )
 
 // The requests are spelled as on the wire, where released builds read the least number of units from "takes".
-func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
+func TestGrantTransfer_KeepsUnitsForLocalTakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(Parts{Reader: healed{}, Positions: healed{}, Call: func(context.Context, string, string, time.Duration, any, any) error { return nil }}, nil)
 		gives := func(body string, least, most int64) {

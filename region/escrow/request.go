@@ -24,10 +24,10 @@ const (
 // A takeQueue counts the takes of one stock that are waiting for units or committing, and tracks the stock's transfer
 // requests. It exists only while it has a take or a request. Manager.mu guards it.
 type takeQueue struct {
-	key           string
-	takes, pieces int64
-	pending       map[crdt.Origin]*pendingTransfer // requests in progress, by the donor's escrow account
-	changed       chan struct{}                    // closed and replaced when a request fails or finishes
+	key          string
+	takes, units int64
+	pending      map[crdt.Origin]*pendingTransfer // requests in progress, by the donor's escrow account
+	changed      chan struct{}                    // closed and replaced when a request fails or finishes
 }
 
 // pendingTransfer is a transfer request in progress. Both fields are cumulative totals of the units transferred from
@@ -44,7 +44,7 @@ func (q *takeQueue) notify() {
 
 // queue returns the queue for key, and creates it if necessary. The caller must hold mu, and call dropIfIdle if the
 // queue may be left empty.
-func (r *Rights) queue(key string) *takeQueue {
+func (r *Manager) queue(key string) *takeQueue {
 	q := r.queues[key]
 	if q == nil {
 		q = &takeQueue{key: strings.Clone(key), pending: map[crdt.Origin]*pendingTransfer{}, changed: make(chan struct{})}
@@ -53,7 +53,7 @@ func (r *Rights) queue(key string) *takeQueue {
 	return q
 }
 
-func (r *Rights) dropIfIdle(q *takeQueue) {
+func (r *Manager) dropIfIdle(q *takeQueue) {
 	if q.takes == 0 && len(q.pending) == 0 {
 		delete(r.queues, q.key)
 	}
@@ -61,40 +61,40 @@ func (r *Rights) dropIfIdle(q *takeQueue) {
 
 // enqueue adds a take to the queue for key. It returns false instead if earlier takes, not counting spareTakes of them,
 // already need all reachable units.
-func (r *Rights) enqueue(key string, want int64, s shares) bool {
+func (r *Manager) enqueue(key string, want int64, s shares) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.queue(key)
-	if q.takes >= spareTakes && q.pieces-q.pieces/q.takes*spareTakes >= q.reachableUnits(s) {
+	if q.takes >= spareTakes && q.units-q.units/q.takes*spareTakes >= q.reachableUnits(s) {
 		return false
 	}
-	q.takes, q.pieces = q.takes+1, q.pieces+want
+	q.takes, q.units = q.takes+1, q.units+want
 	return true
 }
 
 // reachableUnits returns how many units the queued takes can obtain. It prefers the limit in a donor's response to the
 // local replica, which can be far behind after a partition.
 func (q *takeQueue) reachableUnits(s shares) int64 {
-	n := s.own.pieces
+	n := s.own.units
 	for _, d := range s.peers {
 		if p := q.pending[d.till]; p != nil && p.limit != nil {
-			d.pieces = max(0, *p.limit-s.stock.Gifts(d.till, s.own.till))
+			d.units = max(0, *p.limit-s.stock.Transferred(d.till, s.own.till))
 		}
-		n += d.pieces
+		n += d.units
 	}
 	return n
 }
 
-func (r *Rights) dequeue(key string, want int64) {
+func (r *Manager) dequeue(key string, want int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.queue(key)
-	q.takes, q.pieces = q.takes-1, q.pieces-want
+	q.takes, q.units = q.takes-1, q.units-want
 	r.dropIfIdle(q)
 }
 
 // hasTakes reports whether any take of key is queued.
-func (r *Rights) hasTakes(key string) bool {
+func (r *Manager) hasTakes(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.queues[key]
@@ -103,27 +103,27 @@ func (r *Rights) hasTakes(key string) bool {
 
 // shortfall returns how many units the queued takes will still lack after the pending transfers, and the peers' shares
 // for which no request is pending.
-func (q *takeQueue) shortfall(s shares) (pieces int64, unasked []share) {
-	pieces = q.pieces - s.own.pieces
+func (q *takeQueue) shortfall(s shares) (units int64, unasked []share) {
+	units = q.units - s.own.units
 	for _, d := range s.peers {
 		if p := q.pending[d.till]; p != nil {
-			pieces -= max(0, p.expected-s.stock.Gifts(d.till, s.own.till))
+			units -= max(0, p.expected-s.stock.Transferred(d.till, s.own.till))
 		} else {
 			unasked = append(unasked, d)
 		}
 	}
-	return pieces, unasked
+	return units, unasked
 }
 
 // requestShortfall asks peers for the units that the queued takes of key lack. It returns a channel that is closed when
 // the caller should check the stock again.
-func (r *Rights) requestShortfall(key string, want int64, s shares) <-chan struct{} {
+func (r *Manager) requestShortfall(key string, want int64, s shares) <-chan struct{} {
 	r.sales.fillRecentSales(key, &s, time.Now())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.queue(key)
 	for d, part := range chooseDonors(q.shortfall(s)) {
-		r.startTransfer(q, s, d, TransferRequest{MaxUnits: max(d.surplus(s.own, want), 2*q.pieces), Urgent: true, MinUnits: max(part, q.takes)})
+		r.startTransfer(q, s, d, TransferRequest{MaxUnits: max(d.surplus(s.own, want), 2*q.units), Urgent: true, MinUnits: max(part, q.takes)})
 	}
 	if len(q.pending) == 0 {
 		rested := make(chan struct{})
@@ -135,7 +135,7 @@ func (r *Rights) requestShortfall(key string, want int64, s shares) <-chan struc
 
 // refill requests units in the background from each peer whose share will outlast the local share, so that later takes
 // need not wait.
-func (r *Rights) refill(key string, want int64, s shares) {
+func (r *Manager) refill(key string, want int64, s shares) {
 	if len(s.peers) == 0 {
 		return
 	}
@@ -148,19 +148,19 @@ func (r *Rights) refill(key string, want int64, s shares) {
 			r.startTransfer(q, s, d, TransferRequest{MaxUnits: most})
 			r.dropIfIdle(q)
 			r.mu.Unlock()
-			s.own.pieces += min(most, d.pieces/2)
+			s.own.units += min(most, d.units/2)
 		}
 	}
 }
 
 // startTransfer sends request to donor in the background, unless a request for this stock is already pending there or
 // maxPendingRequests is reached. The caller must hold mu.
-func (r *Rights) startTransfer(q *takeQueue, s shares, donor share, request TransferRequest) {
+func (r *Manager) startTransfer(q *takeQueue, s shares, donor share, request TransferRequest) {
 	if _, asked := q.pending[donor.till]; asked || r.numPending == maxPendingRequests {
 		return
 	}
-	request.Key, request.Till, request.AlreadyReceived = q.key, s.own.till, s.stock.Gifts(donor.till, s.own.till)
-	p := &pendingTransfer{expected: request.AlreadyReceived + min(donor.pieces, max(request.MinUnits, min(request.MaxUnits, donor.pieces/2)))}
+	request.Key, request.Till, request.AlreadyReceived = q.key, s.own.till, s.stock.Transferred(donor.till, s.own.till)
+	p := &pendingTransfer{expected: request.AlreadyReceived + min(donor.units, max(request.MinUnits, min(request.MaxUnits, donor.units/2)))}
 	q.pending[donor.till] = p
 	r.numPending++
 	go func() {
@@ -183,20 +183,20 @@ func (r *Rights) startTransfer(q *takeQueue, s shares, donor share, request Tran
 
 // requestTransfer calls the donor, waits until the donor's entry is applied locally, and returns the outcome label for
 // the metric. It does not use a client's context, because all takes of the stock share the transfer.
-func (r *Rights) requestTransfer(p *pendingTransfer, donor crdt.Origin, request TransferRequest) (outcome string) {
+func (r *Manager) requestTransfer(p *pendingTransfer, donor crdt.Origin, request TransferRequest) (outcome string) {
 	ctx, cancel := context.WithTimeout(context.Background(), transferTimeout)
 	defer cancel()
-	var gift Gift
-	if r.Call(ctx, donor.Region, "/give", 0, request, &gift) != nil {
+	var response TransferResponse
+	if r.Call(ctx, donor.Region, "/give", 0, request, &response) != nil {
 		return "failed"
 	}
 	r.mu.Lock()
-	p.limit = gift.Limit
+	p.limit = response.Limit
 	r.mu.Unlock()
 	switch {
-	case r.Positions.WaitApplied(ctx, gift.At.Vector()) != nil:
+	case r.Positions.WaitApplied(ctx, response.At.Vector()) != nil:
 		return "failed"
-	case gift.Transferred:
+	case response.Transferred:
 		return "given"
 	}
 	return "empty"

@@ -29,7 +29,7 @@ func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
 	return ctx.Err()
 }
 
-func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
+func TestSell_OnlyTakesThatMayGetUnitsWait(t *testing.T) {
 	for reply, want := range map[string]int{
 		`{"given":false,"limit":5}`:  spareTakes,
 		`{"given":true,"limit":105}`: spareTakes + 100,

@@ -20,28 +20,28 @@ type shares struct {
 
 type share struct {
 	till        crdt.Origin
-	pieces      int64
+	units       int64
 	recentSales int64 // units sold recently; set by salesHistory.fillRecentSales
 }
 
 // readShares returns the current shares of the stock key. They are empty if the stock cannot be read, in which case the
 // commit fails too. Peers' shares are omitted until this region's log is verified, because the next commit may open a
 // new escrow account, which would freeze any units transferred to the current one.
-func (r *Rights) readShares(ctx context.Context, key string) shares {
+func (r *Manager) readShares(ctx context.Context, key string) shares {
 	stock, _ := r.Reader.Stock(ctx, key)
-	tills, pieces := r.Positions.Tills(), stock.Pieces()
-	s := shares{stock: stock, own: share{till: tills.Own, pieces: pieces[tills.Own]}, totalUnits: pieces[tills.Own]}
+	tills, units := r.Positions.Tills(), stock.Units()
+	s := shares{stock: stock, own: share{till: tills.Own, units: units[tills.Own]}, totalUnits: units[tills.Own]}
 	for _, peer := range tills.Peers {
-		if n := pieces[peer.Name]; peer.Near && tills.LogVerified && n > 0 {
-			s.peers, s.totalUnits = append(s.peers, share{till: peer.Name, pieces: n}), s.totalUnits+n
+		if n := units[peer.Name]; peer.Near && tills.LogVerified && n > 0 {
+			s.peers, s.totalUnits = append(s.peers, share{till: peer.Name, units: n}), s.totalUnits+n
 		}
 	}
-	slices.SortStableFunc(s.peers, func(a, b share) int { return cmp.Compare(b.pieces, a.pieces) })
+	slices.SortStableFunc(s.peers, func(a, b share) int { return cmp.Compare(b.units, a.units) })
 	return s
 }
 
 // needsTransfer reports whether the local share is too small for a take, and reachable peers have the remainder.
-func (s shares) needsTransfer(want int64) bool { return s.own.pieces < want && want <= s.totalUnits }
+func (s shares) needsTransfer(want int64) bool { return s.own.units < want && want <= s.totalUnits }
 
 // chooseDonors yields the peers' shares from which to request a shortfall, each with an amount proportional to its
 // size. It uses the fewest peers that can cover the shortfall with half of their shares, or all peers if that is
@@ -50,11 +50,11 @@ func chooseDonors(lacking int64, near []share) iter.Seq2[share, int64] {
 	var n int
 	var halves, all int64
 	for ; halves < lacking && n < len(near); n++ {
-		halves, all = halves+max(1, near[n].pieces/2), all+near[n].pieces
+		halves, all = halves+max(1, near[n].units/2), all+near[n].units
 	}
 	return func(yield func(share, int64) bool) {
 		for _, d := range near[:n] {
-			if !yield(d, int64(math.Ceil(float64(d.pieces)*min(1, float64(lacking)/float64(all))))) {
+			if !yield(d, int64(math.Ceil(float64(d.units)*min(1, float64(lacking)/float64(all))))) {
 				return
 			}
 		}
@@ -69,7 +69,7 @@ const assumedTakes = 8
 // sell a lot, and four times as long if they sell little. The margin keeps units from moving back and forth.
 func (d share) outlasts(own share, take int64) bool {
 	assumed := assumedTakes * float64(take)
-	return d.pieces > 1 && float64(d.pieces)*(float64(own.recentSales)+assumed) > float64(own.pieces)*(float64(d.recentSales)*9/8+4*assumed)
+	return d.units > 1 && float64(d.units)*(float64(own.recentSales)+assumed) > float64(own.units)*(float64(d.recentSales)*9/8+4*assumed)
 }
 
 // surplus returns how many units d must transfer to own so that both shares last equally long. The result is at least
@@ -77,5 +77,5 @@ func (d share) outlasts(own share, take int64) bool {
 func (d share) surplus(own share, take int64) int64 {
 	assumed := assumedTakes * float64(take)
 	part := (float64(own.recentSales) + assumed) / (float64(own.recentSales+d.recentSales) + 2*assumed)
-	return max(1, int64(math.Round(part*float64(own.pieces+d.pieces)))-own.pieces)
+	return max(1, int64(math.Round(part*float64(own.units+d.units)))-own.units)
 }

@@ -16,16 +16,16 @@ func TestShares_FollowTheSales(t *testing.T) {
 		own, other share
 		take, asks int64
 	}{
-		"few sales, a third":         {share{pieces: 10}, share{pieces: 30}, 1, 0},
-		"few sales, a fifth":         {share{pieces: 10}, share{pieces: 50}, 1, 20},
-		"one large take":             {share{pieces: 200, recentSales: 100}, share{pieces: 300}, 100, 0},
-		"the last unit remains":      {share{recentSales: 900}, share{pieces: 1}, 1, 0},
-		"the busy one, equal shares": {share{pieces: 5000, recentSales: 8992}, share{pieces: 5000, recentSales: 992}, 1, 4000},
-		"the busy one, its part":     {share{pieces: 8900, recentSales: 8992}, share{pieces: 1100, recentSales: 992}, 1, 0},
-		"the quiet one, its part":    {share{pieces: 950, recentSales: 992}, share{pieces: 9050, recentSales: 8992}, 1, 0},
-		"the quiet one, too little":  {share{pieces: 500, recentSales: 992}, share{pieces: 9500, recentSales: 8992}, 1, 500},
-		"the quiet one, nothing":     {share{}, share{pieces: 20, recentSales: 8992}, 1, 1},
-		"the greatest totals":        {share{recentSales: 1 << 52}, share{pieces: 1 << 52, recentSales: 1 << 52}, 1e12, 1 << 51},
+		"few sales, a third":         {share{units: 10}, share{units: 30}, 1, 0},
+		"few sales, a fifth":         {share{units: 10}, share{units: 50}, 1, 20},
+		"one large take":             {share{units: 200, recentSales: 100}, share{units: 300}, 100, 0},
+		"the last unit remains":      {share{recentSales: 900}, share{units: 1}, 1, 0},
+		"the busy one, equal shares": {share{units: 5000, recentSales: 8992}, share{units: 5000, recentSales: 992}, 1, 4000},
+		"the busy one, its part":     {share{units: 8900, recentSales: 8992}, share{units: 1100, recentSales: 992}, 1, 0},
+		"the quiet one, its part":    {share{units: 950, recentSales: 992}, share{units: 9050, recentSales: 8992}, 1, 0},
+		"the quiet one, too little":  {share{units: 500, recentSales: 992}, share{units: 9500, recentSales: 8992}, 1, 500},
+		"the quiet one, nothing":     {share{}, share{units: 20, recentSales: 8992}, 1, 1},
+		"the greatest totals":        {share{recentSales: 1 << 52}, share{units: 1 << 52, recentSales: 1 << 52}, 1e12, 1 << 51},
 	} {
 		asks := int64(0)
 		if c.other.outlasts(c.own, c.take) {
@@ -34,7 +34,7 @@ func TestShares_FollowTheSales(t *testing.T) {
 		if asks != c.asks {
 			t.Errorf("%s: asks for %d units, want %d", name, asks, c.asks)
 		}
-		if c.own.pieces, c.other.pieces = c.own.pieces+asks, c.other.pieces-asks; asks > 1 && c.own.outlasts(c.other, c.take) {
+		if c.own.units, c.other.units = c.own.units+asks, c.other.units-asks; asks > 1 && c.own.outlasts(c.other, c.take) {
 			t.Errorf("%s: the donor asks for units back", name)
 		}
 	}
@@ -69,7 +69,7 @@ func TestDemand_KeepsTheStocksInUse(t *testing.T) {
 func TestDonors_AreAsFewAsKeepHalf(t *testing.T) {
 	for lacking, want := range map[int64][]int64{0: nil, 1: {1}, 300: {300}, 400: {300, 100}, 601: {451, 151}, 800: {600, 200}, 1 << 60: {600, 200}} {
 		var parts []int64
-		for _, part := range chooseDonors(lacking, []share{{pieces: 600}, {pieces: 200}}) {
+		for _, part := range chooseDonors(lacking, []share{{units: 600}, {units: 200}}) {
 			parts = append(parts, part)
 		}
 		if !slices.Equal(parts, want) {

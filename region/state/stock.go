@@ -40,33 +40,33 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	if result.Outcome = region.Done; len(totals) > 0 {
 		result = p.emit(region.Event{Kind: region.StockSet, Key: w.Key, Stock: totals})
 	}
-	result.Value = p.Tills.Level(cell.New.Pieces()).String()
+	result.Value = p.Tills.Level(cell.New.Units()).String()
 	return result, nil
 }
 
 // stockDeltas returns the amount by which w raises each total of the stock. It never lets the local escrow account
 // spend more than its balance (I18). The caller fills in the account and the log of each crdt.Line.
 func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
-	own, pieces := p.Tills.Own, stock.Pieces()
+	own, units := p.Tills.Own, stock.Units()
 	switch w.Op {
 	case region.TakeStock:
-		if pieces[own] < w.By {
-			return nil, p.Tills.Shortage(w.Key, w.By, pieces)
+		if units[own] < w.By {
+			return nil, p.Tills.Shortage(w.Key, w.By, units)
 		}
 		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
-	case region.GiveStock:
-		if !p.Tills.Reported(w.Stock.Recipient) || stock.Gifts(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
+	case region.TransferStock:
+		if !p.Tills.Reported(w.Stock.Recipient) || stock.Transferred(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
 			return crdt.Stock{}, nil
 		}
-		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: gift(w, pieces[own])}, nil
+		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: transferAmount(w, units[own])}, nil
 	case region.ReleaseStock:
-		return p.releaseFrozen(w, pieces)
+		return p.releaseFrozen(w, units)
 	}
 	return p.distributeUnits(w), nil
 }
 
 // transferAmount returns the number of units that an account with the given balance transfers for the request w.
-func gift(w *region.Write, balance int64) int64 {
+func transferAmount(w *region.Write, balance int64) int64 {
 	n := balance / 2
 	if w.Stock.Limit > 0 {
 		n = min(n, w.Stock.Limit)
@@ -87,12 +87,12 @@ func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 }
 
 // releaseFrozen writes off all frozen units, and adds the w.By units that an operator has confirmed to be unsold.
-func (p *Plan) releaseFrozen(w *region.Write, pieces map[crdt.Origin]int64) (crdt.Stock, error) {
-	if frozen := p.Tills.Level(pieces).Frozen; frozen < w.By {
+func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
+	if frozen := p.Tills.Level(units).Frozen; frozen < w.By {
 		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)
 	}
 	moves := p.distributeUnits(w)
-	for till, n := range pieces {
+	for till, n := range units {
 		if p.Tills.Frozen(till) {
 			moves[crdt.Line{Move: crdt.Counted, Other: till}] = n
 		}

@@ -30,7 +30,7 @@ create table if not exists till (
 )`
 
 // selectUnitsLeft selects the unsold units of each stock, summed over all escrow accounts.
-const piecesLeft = `select key, sum(greatest(pieces, 0)) as value from (
+const selectUnitsLeft = `select key, sum(greatest(pieces, 0)) as value from (
 	select key, sum(change) as pieces from stock, lateral (values
 		(till, case move when 'added' then total when 'counted' then 0 else -total end),
 		(other, case move when 'given' then total when 'counted' then -total else 0 end)) moved(holder, change)
@@ -50,7 +50,7 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 			class: region.Stock, table: "stock", createSQL: createStockTables,
 			selectKeys:   "select key from stock",
 			selectParts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // the collation that readItems expects
-			selectReport: piecesLeft,
+			selectReport: selectUnitsLeft,
 		},
 		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeys: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
 		cells:       cells, put: putStocks, toRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },

@@ -12,7 +12,7 @@ import (
 // A region starts with removed fields, long texts and prefixes to pin, as after a peer was away for a day. Postgres has no
 // statistics of the tables. All of it is done, and meanwhile no write waits for it.
 func TestGarbageCollection_DelaysNoClient(t *testing.T) {
-	const fields, pieces, prefixes = 60_000, 60_000, 2000
+	const fields, runs, prefixes = 60_000, 60_000, 2000
 	r := &rig{dsn: newDatabase(t), editable: time.Second}
 	open := func() (stop func()) {
 		r.store, r.tracker, r.writer = r.open(t, r.dsn, nil)
@@ -26,7 +26,7 @@ func TestGarbageCollection_DelaysNoClient(t *testing.T) {
 		fmt.Sprintf(`insert into prefs (key, field, stamp, origin, seq, ordinal) select i / 1000, i %% 1000, i, 'us', 1, 1 from generate_series(0, %d - 1) i`, fields),
 		fmt.Sprintf(`insert into text_run (key, place, origin, letter, value, seq, seen)
 			select text, i * 1000000::bigint, case when i > 0 then 'us' else '' end, 2 * i, case when i > 0 then 'x' else '' end, sign(i), case when i %% 50 = 0 then '' end
-			from generate_series(1, 5) text, generate_series(0, %d) i`, pieces),
+			from generate_series(1, 5) text, generate_series(0, %d) i`, runs),
 	} {
 		if _, err := db.Exec(t.Context(), insert); err != nil {
 			t.Fatal(err)

@@ -28,7 +28,7 @@ func (w *Writer) noteOffer(written *region.Entry) {
 func (w *Writer) noteLostTills(rows *state.Rows) {
 	own, present := w.session.Head().Origin, w.session.Till().Name
 	for _, cell := range rows.Stock {
-		for till := range cell.New.Pieces() {
+		for till := range cell.New.Units() {
 			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
 				w.ReportRollback(own, till.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", till))
 				w.noteEvent(recovery.RollbackHinted, w.session)

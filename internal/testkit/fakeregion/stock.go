@@ -12,7 +12,7 @@ import (
 )
 
 // Rights returns an escrow manager for r, whose requests to peers always fail.
-func (r *Region) Rights() *escrow.Rights {
+func (r *Region) Rights() *escrow.Manager {
 	unreachable := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
 	}

@@ -158,7 +158,7 @@ func (w *World) stockLevel(at, key string) (l audit.StockLevel) {
 }
 
 // transferEvents returns the trigger event "donates" if e transfers units to another escrow account.
-func gifts(e *region.Entry) []string {
+func transferEvents(e *region.Entry) []string {
 	for _, ev := range e.Events {
 		for line := range ev.Stock {
 			if line.Move == crdt.Given {

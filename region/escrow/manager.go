@@ -34,7 +34,7 @@ type Parts struct {
 }
 
 // A Manager obtains units from peers for one region's takes, and serves the peers' transfer requests.
-type Rights struct {
+type Manager struct {
 	Parts
 	waitSeconds   prometheus.Histogram
 	requestsTotal *prometheus.CounterVec
@@ -47,8 +47,8 @@ type Rights struct {
 }
 
 // New returns a Manager and registers its metrics. It starts no goroutines.
-func New(parts Parts, metrics prometheus.Registerer) *Rights {
-	return &Rights{
+func New(parts Parts, metrics prometheus.Registerer) *Manager {
+	return &Manager{
 		Parts: parts, queues: map[string]*takeQueue{},
 		waitSeconds: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
 			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for transfers of stock from other regions. Those that did not wait are left out.",
@@ -64,7 +64,7 @@ func New(parts Parts, metrics prometheus.Registerer) *Rights {
 // concurrent take may use them first. Sell therefore retries until deadline while commit returns a *region.ShortageError
 // that peers can cover. Peers' transfer requests may be declined while commit runs, so commit should not wait for peer
 // acknowledgements.
-func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
+func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
 	needed := unitsNeeded(writes)
 	if len(needed) == 0 {
 		return commit()
@@ -84,7 +84,7 @@ func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.
 }
 
 // SellEach is like Sell for writes that succeed or fail independently. It retries only the takes that lacked units.
-func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
+func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
 	needed := r.satisfiableUnits(ctx, writes)
@@ -127,7 +127,7 @@ func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 
 // satisfiableUnits sums the takes in writes by stock key, skipping each take for which the reachable regions have too
 // few units.
-func (r *Rights) satisfiableUnits(ctx context.Context, writes []region.Write) map[string]int64 {
+func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) map[string]int64 {
 	needed, all := unitsNeeded(writes), map[string]int64{}
 	for key := range needed {
 		needed[key], all[key] = 0, r.readShares(ctx, key).totalUnits
@@ -142,10 +142,10 @@ func (r *Rights) satisfiableUnits(ctx context.Context, writes []region.Write) ma
 
 // recomputeShortage rewrites a *region.ShortageError in err to describe what the whole batch needs of that stock, because a
 // refused batch writes none of its lines.
-func (r *Rights) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
+func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
-			*short = *r.Positions.Tills().Shortage(short.Key, needed[short.Key], stock.Pieces())
+			*short = *r.Positions.Tills().Shortage(short.Key, needed[short.Key], stock.Units())
 		}
 	}
 }
@@ -153,7 +153,7 @@ func (r *Rights) recomputeShortage(ctx context.Context, err error, needed map[st
 // acquireAndCommit waits until the local account has the needed units of each stock, or cannot get them by deadline,
 // and then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full. The
 // takes remain queued until commit returns, so that GrantTransfer does not send the units straight back.
-func (r *Rights) acquireAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
+func (r *Manager) acquireAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
 	var joined map[string]int64
 	for key, want := range needed {
 		switch s := r.readShares(ctx, key); {
@@ -199,13 +199,13 @@ func waitForAll(ctx context.Context, changes []<-chan struct{}, deadline time.Ti
 
 // shouldRetry reports whether err is a shortage, deadline has not passed, and this region and its reachable peers
 // together have enough units.
-func (r *Rights) shouldRetry(ctx context.Context, err error, deadline time.Time) bool {
+func (r *Manager) shouldRetry(ctx context.Context, err error, deadline time.Time) bool {
 	short, ok := errors.AsType[*region.ShortageError](err)
 	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.readShares(ctx, short.Key).totalUnits >= short.Requested
 }
 
 // afterSale records the waiting time, and starts background refills for the stocks that are running low.
-func (r *Rights) afterSale(ctx context.Context, needed map[string]int64, waited time.Duration) {
+func (r *Manager) afterSale(ctx context.Context, needed map[string]int64, waited time.Duration) {
 	if waited > 0 {
 		r.waitSeconds.Observe(waited.Seconds())
 	}
