@@ -49,8 +49,8 @@ func TestFresh_RegionWithoutPeersServesIsolated(t *testing.T) {
 	w.Cut(t, "ap", "eu", links.BothWays, links.Blackhole)
 	begin := time.Now()
 	w.Start(t, "eu")
-	if took := time.Since(begin); took < position.Silence || took > position.Silence+3*time.Second {
-		t.Errorf("eu was ready after %s, want %s", took, position.Silence)
+	if took := time.Since(begin); took < position.ReportTimeout || took > position.ReportTimeout+3*time.Second {
+		t.Errorf("eu was ready after %s, want %s", took, position.ReportTimeout)
 	}
 	if s := w.Status(t, "eu"); !s.Ready || !s.Isolated {
 		t.Errorf("eu says ready %t, isolated %t", s.Ready, s.Isolated)
@@ -78,7 +78,7 @@ func TestFresh_WorldStartsTogether(t *testing.T) {
 	for _, name := range w.Names() {
 		w.WaitReady(t, name)
 	}
-	if took := time.Since(begin); took >= position.Silence {
+	if took := time.Since(begin); took >= position.ReportTimeout {
 		t.Errorf("the last region was ready after %s: it waited for the others", took)
 	}
 }

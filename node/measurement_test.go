@@ -28,14 +28,14 @@ func measured(peers ...position.PeerState) *measurement {
 
 func at(name string, ofUs, ofEu uint64) position.PeerState {
 	return position.PeerState{
-		Region: name, Registered: true, Heard: true, Reachable: true, Reported: time.Now(),
+		Region: name, Registered: true, HasReported: true, Reachable: true, Reported: time.Now(),
 		Stored: crdt.Vector{us: ofUs, eu: ofEu}, Applied: crdt.Vector{us: ofUs, eu: ofEu},
 	}
 }
 
 // silent is a peer that has not reported for so long.
 func silent(p position.PeerState, d time.Duration) position.PeerState {
-	p.Reachable, p.Silent, p.Reported = false, d, p.Reported.Add(-d)
+	p.Reachable, p.SinceReport, p.Reported = false, d, p.Reported.Add(-d)
 	return p
 }
 
@@ -104,9 +104,9 @@ func TestMeasurement_ForecastsTheFirstLimit(t *testing.T) {
 // that is well below the limit and the own log reaches back to what it has.
 func TestMeasurement_ShouldRegister(t *testing.T) {
 	out := func(p position.PeerState) position.PeerState { p.Registered = false; return p }
-	unheard := func(p position.PeerState) position.PeerState { p.Heard = false; return p }
+	unreported := func(p position.PeerState) position.PeerState { p.HasReported = false; return p }
 	listened := silent(at("ap", 199, 100), time.Hour) // remembered as of long ago
-	listened.Silent = time.Second
+	listened.SinceReport = time.Second
 	for _, c := range []struct {
 		what  string
 		peer  position.PeerState
@@ -120,7 +120,7 @@ func TestMeasurement_ShouldRegister(t *testing.T) {
 		{"away for too long", silent(at("ap", 199, 100), 61*time.Second), 1000, false},
 		{"away for as long as this process knows", listened, 1000, true},
 		{"out, up to date", out(at("ap", 199, 100)), 1000, true},
-		{"out, and no report yet", unheard(out(at("ap", 199, 100))), 1000, false},
+		{"out, and no report yet", unreported(out(at("ap", 199, 100))), 1000, false},
 		{"out, at half the limit", out(at("ap", 149, 90)), 1200, true},
 		{"out, above half the limit", out(at("ap", 149, 90)), 1199, false},
 		{"out, lacks the first entry that is kept", out(at("ap", 99, 100)), 1 << 20, true},

@@ -53,7 +53,7 @@ func (c metricsCollector) collectPeers(gauge gaugeFunc) {
 		peer := prometheus.Labels{"peer": p.Region}
 		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", boolToFloat(p.Registered), peer)
 		gauge("peer_reachable", "1 if the peer has reported within 5 s.", boolToFloat(p.Reachable), peer)
-		gauge("peer_silent_seconds", "Time since the peer's last report.", p.Silent.Seconds(), peer)
+		gauge("peer_silent_seconds", "Time since the peer's last report.", p.SinceReport.Seconds(), peer)
 		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.View().ClockOffset(p.Region).Seconds(), peer)
 	}
 }

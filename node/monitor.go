@@ -167,7 +167,7 @@ func samePosition(now, saved store.Peer) bool {
 // commit.
 func (k *monitor) abortAbandonedReservations(ctx context.Context) error {
 	view := k.node.tracker.View()
-	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
+	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.AllRegisteredAcknowledge() {
 		return nil
 	}
 	return k.node.handles.AbortAbandoned(ctx)

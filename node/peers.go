@@ -42,12 +42,12 @@ func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerS
 		return true, ""
 	}
 	readsOn := p.Stored[m.ownLog]+1 >= m.floors[m.ownLog] // this region's log still has the next entry that the peer needs
-	return p.Heard && p.Reachable && held <= limits.PeerBytes/2 && readsOn, ""
+	return p.HasReported && p.Reachable && held <= limits.PeerBytes/2 && readsOn, ""
 }
 
 // timeSinceReport returns the time since p's last report, but at most the time since this process started.
 func timeSinceReport(p position.PeerState) time.Duration {
-	return min(time.Since(p.Reported), p.Silent)
+	return min(time.Since(p.Reported), p.SinceReport)
 }
 
 // retainedBytes estimates the size of the stored log entries that applied does not cover. It assumes that all entries

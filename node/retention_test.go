@@ -31,7 +31,7 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
 	w.WaitConverged(t)
-	regiontest.Throughout(t, position.Silence+2*time.Second, func() string { // until ap counts as unreachable
+	regiontest.Throughout(t, position.ReportTimeout+2*time.Second, func() string { // until ap counts as unreachable
 		needed := w.QueryInt(t, "ap", "select applied + 1 from vector where origin = 'us'")
 		for name, table := range map[string]string{"us": "outbox", "eu": "inbox"} {
 			if oldest := w.QueryInt(t, name, "select min(seq) from "+table); oldest > needed {

@@ -115,7 +115,7 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	err := s.node.writer.Deliver(ctx, run)
 	peers := s.node.tracker.View().Peers()
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
-		return p.Reachable && (!p.Heard || p.Stored[log] > before) // this peer may have the missing entries
+		return p.Reachable && (!p.HasReported || p.Stored[log] > before) // this peer may have the missing entries
 	}) {
 		err = fmt.Errorf("%w: %w", errGapUnreachable, err)
 	}

@@ -44,7 +44,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 		}
 		return ""
 	})
-	regiontest.Throughout(t, position.Silence+2*time.Second, func() string { // it waits for no peer then
+	regiontest.Throughout(t, position.ReportTimeout+2*time.Second, func() string { // it waits for no peer then
 		if a, err := w.Try(t, "us", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
 			return fmt.Sprintf("it serves %d %s", a.Status, a.Body)
 		}

@@ -140,7 +140,7 @@ func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 		}
 		return ""
 	})
-	time.Sleep(2 * position.Silence)
+	time.Sleep(2 * position.ReportTimeout)
 	for _, goOn := range release {
 		goOn()
 	}
@@ -305,7 +305,7 @@ func TestSeed_IsNeededByTheNextProcessToo(t *testing.T) {
 	w.Stop(t, "eu")
 	release()
 	w.Launch(t, "eu")
-	alone := time.Now().Add(position.Silence + 3*time.Second) // by then it waits for nobody
+	alone := time.Now().Add(position.ReportTimeout + 3*time.Second) // by then it waits for nobody
 	for time.Now().Before(alone) {
 		if a, err := w.Try(t, "eu", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
 			t.Fatalf("eu serves %d %s", a.Status, a.Body)

@@ -168,7 +168,7 @@ func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin
 		return ""
 	}
 	return slices.MaxFunc(behind, func(a, b position.PeerState) int {
-		return cmp.Or(cmp.Compare(m.heldBytes[a.Region], m.heldBytes[b.Region]), cmp.Compare(a.Silent, b.Silent))
+		return cmp.Or(cmp.Compare(m.heldBytes[a.Region], m.heldBytes[b.Region]), cmp.Compare(a.SinceReport, b.SinceReport))
 	}).Region
 }
 

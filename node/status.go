@@ -41,7 +41,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
-			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), Silent: lag.Silent, Via: lag.Via,
+			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, Via: lag.Via,
 		}
 	}
 	s.Seed = n.seeder.Status()
@@ -79,8 +79,8 @@ func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerSt
 		Region: p.Region, Registered: p.Registered, Reachable: p.Reachable, Ready: p.Ready,
 		LastReportSeconds: -1, Stored: p.Stored[own], Applied: p.Applied[own], HeldBytes: held,
 	}
-	if p.Heard {
-		s.LastReportSeconds = p.Silent.Seconds()
+	if p.HasReported {
+		s.LastReportSeconds = p.SinceReport.Seconds()
 	}
 	return s
 }

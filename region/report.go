@@ -31,7 +31,7 @@ type Report struct {
 	Round            uint64         // how many times the sender has started a freshness check with its peers (I13)
 	Format           format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
 	SentAt           time.Time      // the send time, by the sender's physical clock
-	Beat             time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
+	Heartbeat        time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
 	Echoes           map[string]Echo
 	Parting          []string // regions removed from the sender's topology.yaml whose entries it may still store
 
@@ -50,7 +50,7 @@ type Report struct {
 	Able         bool              // the sender is eligible to be a leader for handles
 	Resigned     map[string]uint64 // for each home region, the latest term from which the sender has resigned as leader
 	FoldsNames   bool              // the sender's build normalizes handle names with Fold
-	Ask          uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds
+	Probe        uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds
 }
 
 // Feature reports whether the build that sent a report supports a capability that older builds lack. Regions use a
@@ -66,7 +66,7 @@ func ReadsFormat(version format.Version) Feature {
 func FoldsNames(r *Report) bool { return r.FoldsNames }
 
 // SupportsElections reports whether the sender of r takes part in leader elections for handles.
-func SupportsElections(r *Report) bool { return r.Ask > 0 }
+func SupportsElections(r *Report) bool { return r.Probe > 0 }
 
 // Head identifies the last entry of a log.
 type Head struct {
@@ -78,14 +78,14 @@ type Head struct {
 // Echo acknowledges a peer's latest report. It returns the report's round and send time together with its arrival time,
 // from which the peer estimates the clock offset as NTP does (RFC 5905, section 8).
 type Echo struct {
-	Instance   string    // the peer's process that is acknowledged; "" if none can be acknowledged yet
-	Round      uint64    // the Round of the acknowledged report
-	Epoch      uint32    // the peer's highest known epoch; 0 if unknown
-	Former     uint32    // the peer's highest epoch that was known before its current process first reported
-	Ask        uint64    // the Probe of the peer's latest report
-	Promised   Ballot    // a ballot that the peer promised earlier, if higher than the one that it now reports; otherwise zero
-	SentAt     time.Time // when the report was sent, by the clock of its sender
-	ReceivedAt time.Time // when the report arrived, by the clock of its receiver
+	Instance      string    // the peer's process that is acknowledged; "" if none can be acknowledged yet
+	Round         uint64    // the Round of the acknowledged report
+	Epoch         uint32    // the peer's highest known epoch; 0 if unknown
+	PreviousEpoch uint32    // the peer's highest epoch that was known before its current process first reported
+	Probe         uint64    // the Probe of the peer's latest report
+	Promised      Ballot    // a ballot that the peer promised earlier, if higher than the one that it now reports; otherwise zero
+	SentAt        time.Time // when the report was sent, by the clock of its sender
+	ReceivedAt    time.Time // when the report arrived, by the clock of its receiver
 }
 
 // Lag is how far a region is behind one log.
@@ -96,7 +96,7 @@ type Lag struct {
 	Age time.Duration
 	// OriginUnreachable is true if no reachable region receives reports from the log's region. Age is then the time
 	// since the last contact.
-	Silent bool
+	OriginUnreachable bool
 	// Via is the peer that reports the log's head while the log's region is not directly reachable.
 	Via string
 	// TimeToCatchUp estimates when the lag will reach zero, from the recent write and apply rates. It is negative while

@@ -70,12 +70,12 @@ type LinkStatus struct {
 
 // LagStatus is the JSON form of a Lag.
 type LagStatus struct {
-	Entries     uint64  `json:"entries"`
-	Writes      uint64  `json:"writes"`
-	Seconds     float64 `json:"seconds"`
-	SecondsLeft float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
-	Silent      bool    `json:"silent,omitempty"` // the log's region is unreachable, and Seconds is the time since the last contact
-	Via         string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
+	Entries           uint64  `json:"entries"`
+	Writes            uint64  `json:"writes"`
+	Seconds           float64 `json:"seconds"`
+	SecondsLeft       float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
+	OriginUnreachable bool    `json:"silent,omitempty"` // the log's region is unreachable, and Seconds is the time since the last contact
+	Via               string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
 }
 
 // HandleStatus reports which handles this region owns (I10), and how durable an acknowledged claim is.

@@ -43,7 +43,7 @@ type PeerTill struct {
 	Name        crdt.Origin
 	Epoch       uint32 // the peer's current epoch; 0 if the peer has not reported
 	LogVerified bool   // the peer's log is verified, so its next write will not open a new account
-	Near        bool   // the peer is reachable and serves clients
+	Available   bool   // the peer is reachable and serves clients
 }
 
 // Frozen reports whether no region sells from account, because its region has opened another account or has left
@@ -76,7 +76,7 @@ func (t Tills) Shortage(key string, requested int64, units map[crdt.Origin]int64
 	for _, blames := range []func(crdt.Origin) bool{
 		func(till crdt.Origin) bool { return !t.Frozen(till) },
 		func(till crdt.Origin) bool {
-			return !t.Frozen(till) && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Near && p.Name == till })
+			return !t.Frozen(till) && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Available && p.Name == till })
 		},
 		func(till crdt.Origin) bool { return t.Frozen(till) && s.NeedsFrozen() },
 	} {

@@ -172,8 +172,8 @@ func (w *regionTable) recordCheck(i int, v checkResult, reason string, start tim
 // onReadyChange updates the connection pools and the outage record when region r becomes ready or stops being ready.
 func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Time) {
 	if r.ready {
-		r.upstream.heard()
-		r.feedUpstream.heard()
+		r.upstream.markReachable()
+		r.feedUpstream.markReachable()
 		w.endOutage(r, now)
 		w.cfg.Log.Info("region is ready", "peer", r.name)
 		return

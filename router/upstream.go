@@ -195,7 +195,7 @@ func (u *upstream) markUnreachable(all bool) {
 }
 
 // markReachable allows round trips again after markUnreachable.
-func (u *upstream) heard() {
+func (u *upstream) markReachable() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.unreachable = false

@@ -97,7 +97,7 @@ func (l *Link) setLag(to region.Status, relay topology.Relay) {
 		}
 		l.Via = cmp.Or(l.Via, lag.Via)
 		if lag.Seconds > *l.LagSeconds {
-			*l.LagSeconds, l.NoContact = lag.Seconds, lag.Silent
+			*l.LagSeconds, l.NoContact = lag.Seconds, lag.OriginUnreachable
 		}
 	}
 	for _, p := range to.Peers {

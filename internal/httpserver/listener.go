@@ -44,7 +44,7 @@ type conn struct {
 	plain         net.Conn     // the accepted connection without wrappers; safe for concurrent reads
 	socket        *socket.Conn // the same connection with fast system calls; nil unless it uses TCP
 	listener      *listener
-	heard         bool        // the client has sent at least one byte
+	receivedData  bool        // the client has sent at least one byte
 	sawEOF        bool        // the client has closed its side of the connection
 	lastFullyRead uint64      // the number of the last request whose body was read completely
 	clientSending atomic.Bool // the client may still be sending its last request
@@ -125,7 +125,7 @@ func (cs *listener) closeAll() {
 // Read implements net.Conn. It is not safe for concurrent use.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if !c.heard && n > 0 && p[0] == tlsHandshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
+	if !c.receivedData && n > 0 && p[0] == tlsHandshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
 		_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
 		c.clientSending.Store(true)
 		return 0, io.EOF
@@ -133,7 +133,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
 		err = nil
 	}
-	c.heard, c.sawEOF = c.heard || n > 0, errors.Is(err, io.EOF)
+	c.receivedData, c.sawEOF = c.receivedData || n > 0, errors.Is(err, io.EOF)
 	return n, err
 }
 

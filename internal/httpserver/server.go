@@ -113,7 +113,7 @@ func (s *Server) requestConfig(head *fasthttp.RequestHeader) (c fasthttp.Request
 // would mistake that for the response to its next request.
 func (s *Server) refuse(req *fasthttp.RequestCtx, err error) {
 	c := req.Conn().(*conn)
-	if !c.heard {
+	if !c.receivedData {
 		_ = c.plain.Close()
 		return
 	}

@@ -105,14 +105,14 @@ func (p *player) receiveEntry(e *region.Entry) {
 }
 
 // receiveReport stores the parts of the region's report r that the player's next report must echo.
-func (p *player) hear(r region.Report) {
+func (p *player) receiveReport(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	echo := p.report.Echoes[r.Origin.Region]
-	if echo.Round != r.Round || echo.Ask != r.Ask {
+	if echo.Round != r.Round || echo.Probe != r.Probe {
 		p.requestReport()
 	}
-	echo.Round, echo.Ask, echo.SentAt, echo.ReceivedAt = r.Round, r.Ask, r.SentAt, time.Now()
+	echo.Round, echo.Probe, echo.SentAt, echo.ReceivedAt = r.Round, r.Probe, r.SentAt, time.Now()
 	p.report.Echoes[r.Origin.Region] = echo
 }
 

@@ -66,7 +66,7 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 }
 
 // replacePeer kills peer right after its next report, and starts a player that continues from that report. The gap must
-// be shorter than position.Absent, or the region would start an election.
+// be shorter than position.FailoverTimeout, or the region would start an election.
 func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
 	last, err := nextReport(ctx, peer)
 	if err != nil {
@@ -114,7 +114,7 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 // listen receives the region's reports and its log through the link, until ctx ends.
 func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	name := regionUnderTest(world).Name
-	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.hear})
+	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
 	if err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func injectAndHeal(ctx context.Context, fault chaos.Fault) error {
 // that region.
 func (t *trial) writeLate(r *round) error {
 	for _, o := range r.orders {
-		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.Unheard) {
+		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.ErrUnknownErasure) {
 			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", partitionedRegion, o.ID, s, err)
 		}
 		r.LateWrites += t.people.WriteLate(o.Person, t.Regions[partitionedRegion])

@@ -102,7 +102,7 @@ func (t *erasureLoad) writeLate(order *people.Order) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
 		writing.Go(func() {
-			if _, err := order.Status(c); errors.Is(err, people.Unheard) && !t.plan.mayGetOldDisks(t.names[i]) {
+			if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayGetOldDisks(t.names[i]) {
 				t.logf("%s takes %d late writes of person %d", t.names[i], t.WriteLate(order.Person, c), order.Person)
 			}
 		})
@@ -146,7 +146,7 @@ func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *e
 		}
 		_, err := order.Status(w.Regions[w.Topology.Names()[0]])
 		switch {
-		case !errors.Is(err, people.Unheard):
+		case !errors.Is(err, people.ErrUnknownErasure):
 			orders = append(orders, order)
 		case t.plan.load.ack != "local" || len(t.plan.regionsLosingDisks()) == 0:
 			return nil, audit.Erasure{LostID: order.ID}.Check()

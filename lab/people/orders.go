@@ -40,7 +40,7 @@ func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error
 }
 
 // ErrUnknownErasure is returned by Order.Status if the region has not received the erasure.
-const Unheard = request.Reason("absent")
+const ErrUnknownErasure = request.Reason("absent")
 
 // Status asks a region how far the erasure has come.
 func (o *Order) Status(at *client.Client) (s region.ErasureStatus, err error) {

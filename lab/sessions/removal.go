@@ -31,7 +31,7 @@ func (p regionClients) remove(ctx context.Context, i item) removal {
 	}
 	removed, err := p.effect.Call(request.RemoveTag(i.key, mark(i.n).Token))
 	if err == nil {
-		r.acknowledged, r.reordered = true, p.hearsFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
+		r.acknowledged, r.reordered = true, p.storesFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
 	}
 	return r
 }
@@ -44,7 +44,7 @@ func writePosition(a request.Response, region string) crdt.Vector {
 
 // storesFirst polls until the observer region has stored either of two log positions, and reports whether it had stored
 // only the first.
-func (p regionClients) hearsFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
+func (p regionClients) storesFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
 		stored, err := meter.Stored(p.observer)
 		has, hasOther := stored.Covers(one), stored.Covers(other)

@@ -20,7 +20,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func TestStopIsHeard(t *testing.T) {
+func TestStopDeliversTheSignal(t *testing.T) {
 	f := files(t)
 	f.start(t, `trap 'echo told; exit' TERM; echo up; while :; do sleep 0.05; done`)
 	f.awaitLog(t, "up")

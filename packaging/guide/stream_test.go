@@ -28,14 +28,14 @@ func (w *world) triesStream(t *testing.T, from *host, region, foreign string) {
 		"PUB $JS.API.STREAM.INFO.LOG_%[1]s _INBOX.%[2]s.guide 0\r\n\r\nPUB position.%[1]s %[3]d\r\n%[4]s\r\nPING\r\n", region, peer, len(forged), forged)
 	listener := w.sendToNATS(t, w.desk, region, w.tls(t, w.desk.read(t, folder+"trust/certs/region-"+peer+".pem")), words)
 	for how, config := range map[string]*tls.Config{"plain": nil, "no certificate": w.tls(t, ""), "a foreign certificate": w.tls(t, foreign)} {
-		heard, open := hear(t, w.sendToNATS(t, from, region, config, words), 20*time.Second)
-		if open || strings.Contains(heard, "MSG") || strings.Contains(heard, "PONG") {
-			t.Errorf("the stream of %s, with %s: the connection is open: %v; it says %q", region, how, open, heard)
+		received, open := receive(t, w.sendToNATS(t, from, region, config, words), 20*time.Second)
+		if open || strings.Contains(received, "MSG") || strings.Contains(received, "PONG") {
+			t.Errorf("the stream of %s, with %s: the connection is open: %v; it says %q", region, how, open, received)
 		}
 	}
-	heard, _ := hear(t, listener, 3*time.Second)
-	says(t, heard, `"name":"LOG_`+region, "MSG position."+region, `Permissions Violation for Publish to "position.`+region)
-	if strings.Contains(heard, forged) {
+	received, _ := receive(t, listener, 3*time.Second)
+	says(t, received, `"name":"LOG_`+region, "MSG position."+region, `Permissions Violation for Publish to "position.`+region)
+	if strings.Contains(received, forged) {
 		t.Errorf("a forged report of %s was published", region)
 	}
 }
@@ -61,7 +61,7 @@ func (w *world) sendToNATS(t *testing.T, from *host, region string, config *tls.
 }
 
 // receive returns all that arrives within some time, and whether the connection is open then. It closes it.
-func hear(t *testing.T, c net.Conn, within time.Duration) (heard string, open bool) {
+func receive(t *testing.T, c net.Conn, within time.Duration) (received string, open bool) {
 	t.Helper()
 	defer c.Close()
 	must(t, c.SetReadDeadline(time.Now().Add(within)))

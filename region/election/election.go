@@ -135,8 +135,8 @@ func (c *Election) busy() bool {
 func (c *Election) idleTimeout(v *view) time.Duration {
 	wait := idleInterval
 	for _, p := range v.Peers {
-		if p.Silent < position.Absent {
-			wait = min(wait, position.Absent-p.Silent)
+		if p.SinceReport < position.FailoverTimeout {
+			wait = min(wait, position.FailoverTimeout-p.SinceReport)
 		}
 	}
 	return max(wait, minStepInterval)

@@ -50,7 +50,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		}
 		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
 		// Their reports can show a new file up to 2 s late.
-		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveDecisions(a))
+		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveDecisions(a))
 		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }

@@ -35,10 +35,10 @@ func (c *Election) diagnose(v *view) (why string, canElect bool) {
 	return "", true
 }
 
-// noPeerTimedOut reports whether every peer has reported within position.Absent, or this process is younger than that.
+// noPeerTimedOut reports whether every peer has reported within position.FailoverTimeout, or this process is younger than that.
 func (v *view) noPeerTimedOut() bool {
 	for _, p := range v.Peers {
-		if p.Silent >= position.Absent {
+		if p.SinceReport >= position.FailoverTimeout {
 			return false
 		}
 	}

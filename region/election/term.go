@@ -145,7 +145,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 	c.mu.Unlock()
 	for _, q := range slices.Backward(probes) {
 		echoed := func(name string) bool {
-			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].Ask))
+			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].Probe))
 		}
 		if !q.Sent.After(leaseStart) {
 			return

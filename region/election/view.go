@@ -16,7 +16,7 @@ type view struct {
 	HasOwnDecisions bool            // the database has every decision that this region has written
 	DBReplacements  uint64          // number of times that the database was replaced while this process ran
 	World           region.World
-	Peers           map[string]position.Heard
+	Peers           map[string]position.VoterReport
 
 	self, process string
 	vote          region.Vote
@@ -61,7 +61,7 @@ func (v *view) votersMatching(matches func(*region.Vote) bool) regionSet {
 	}
 	for name := range voters {
 		for other := range voters {
-			if echo, heard := v.Peers[other].Echoes[name]; heard && name != other && v.reachable(other) && echo.Instance != v.processOf(name) {
+			if echo, ok := v.Peers[other].Echoes[name]; ok && name != other && v.reachable(other) && echo.Instance != v.processOf(name) {
 				delete(voters, name)
 			}
 		}
@@ -76,10 +76,10 @@ func (v *view) processOf(name string) string {
 	return v.Peers[name].Instance
 }
 
-// reachable reports whether name is this region, or a peer that has reported within position.Absent.
+// reachable reports whether name is this region, or a peer that has reported within position.FailoverTimeout.
 func (v *view) reachable(name string) bool {
 	p, known := v.Peers[name]
-	return name == v.self || known && p.Instance != "" && p.Silent < position.Absent
+	return name == v.self || known && p.Instance != "" && p.SinceReport < position.FailoverTimeout
 }
 
 // allVoteWithSameTopology reports whether every voter in topology.yaml is reachable, reports a vote, and has the same
@@ -98,7 +98,7 @@ func (v *view) allHaveSameTopology() bool {
 // quorumLostContact reports whether a quorum, counting this region, has had no report from the region lost for
 // followerTimeout. If not, only a link may be down, and the other members would refuse to replace that region as
 // leader.
-func (v *view) unheard(a *region.Assignment, lost string) bool {
+func (v *view) quorumLostContact(a *region.Assignment, lost string) bool {
 	return a.IsChosen(func(name string) bool {
 		if name == v.self {
 			return true
@@ -120,12 +120,12 @@ const (
 // mayReplaceLeader reports whether this region can accept a successor to leader without violating a lease. That is the
 // case if the leader has restarted, has resigned, has accepted a successor itself, or has not reported for
 // followerTimeout. For a leader that was removed from topology.yaml, the timeout counts from lastListed.
-func (v *view) mayReplaceLeader(home string, leader region.Leader, heard time.Time) bool {
+func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed time.Time) bool {
 	p, known := v.Peers[leader.Region]
 	switch {
 	case !known: // the leader is no longer in topology.yaml
-		return time.Since(heard) >= followerTimeout
-	case p.Instance != "" && p.Instance != leader.Process, p.Resigned[home] >= leader.Term, p.Silent >= followerTimeout:
+		return time.Since(lastListed) >= followerTimeout
+	case p.Instance != "" && p.Instance != leader.Process, p.Resigned[home] >= leader.Term, p.SinceReport >= followerTimeout:
 		return true
 	}
 	later := p.Vote // a leader that never learned of its election reports no resignation

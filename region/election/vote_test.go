@@ -10,17 +10,17 @@ import (
 
 // seen is what us sees of ap and eu, which have seen each other's present processes.
 func seen() *view {
-	heard := func(process string, others ...string) position.Heard {
+	received := func(process string, others ...string) position.VoterReport {
 		r := region.Report{Instance: process, Vote: &region.Vote{}, Echoes: map[string]region.Echo{}}
 		for _, other := range others {
 			r.Echoes[other[:2]] = region.Echo{Instance: other}
 		}
-		return position.Heard{Report: r}
+		return position.VoterReport{Report: r}
 	}
 	return &view{
 		self: "us", process: "us1",
-		World: region.World{Regions: []string{"ap", "eu", "us"}}, Peers: map[string]position.Heard{
-			"ap": heard("ap1", "eu1", "us1"), "eu": heard("eu1", "ap1", "us1"),
+		World: region.World{Regions: []string{"ap", "eu", "us"}}, Peers: map[string]position.VoterReport{
+			"ap": received("ap1", "eu1", "us1"), "eu": received("eu1", "ap1", "us1"),
 		},
 	}
 }
@@ -35,16 +35,16 @@ func ledBy(process string, term uint64) *region.Assignment {
 // the leader has resigned, was restarted, or follows a later one itself.
 func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(eu *position.Heard)
+		change func(eu *position.VoterReport)
 		wants  bool
 	}{
-		"reported now":          {func(*position.Heard) {}, false},
-		"reported in its lease": {func(eu *position.Heard) { eu.Silent = leaseDuration + 100*time.Millisecond }, false},
-		"silent":                {func(eu *position.Heard) { eu.Silent = followerTimeout }, true},
-		"resigned":              {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
-		"resigned before":       {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
-		"restarted":             {func(eu *position.Heard) { eu.Instance = "eu2" }, true},
-		"follows another": {func(eu *position.Heard) {
+		"reported now":          {func(*position.VoterReport) {}, false},
+		"reported in its lease": {func(eu *position.VoterReport) { eu.SinceReport = leaseDuration + 100*time.Millisecond }, false},
+		"silent":                {func(eu *position.VoterReport) { eu.SinceReport = followerTimeout }, true},
+		"resigned":              {func(eu *position.VoterReport) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
+		"resigned before":       {func(eu *position.VoterReport) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
+		"restarted":             {func(eu *position.VoterReport) { eu.Instance = "eu2" }, true},
+		"follows another": {func(eu *position.VoterReport) {
 			eu.Vote = &region.Vote{Accepted: region.Ballot{N: 2}, Assignment: ledBy("ap1", 2)}
 		}, true},
 	} {
@@ -92,7 +92,7 @@ func TestBacking_IsOfPresentProcesses(t *testing.T) {
 	if got := v.votersMatching(all); got["eu"] || len(got) != 2 {
 		t.Errorf("%v back it, and ap has seen a later process of eu", got)
 	}
-	ap.Silent = position.Absent
+	ap.SinceReport = position.FailoverTimeout
 	v.Peers["ap"] = ap
 	if got := v.votersMatching(all); len(got) != 3 {
 		t.Errorf("%v back it, and what ap had seen is outdated", got)

@@ -173,7 +173,7 @@ func (c *Election) successor(v *view, a *region.Assignment, home, leader string)
 	switch {
 	case !since.IsZero() && time.Since(since) >= failbackAfter && a.CanLead(home):
 		return home
-	case a.CanLead(leader) && (c.isAble(leader) || !v.reachable(leader) && !v.unheard(a, leader)):
+	case a.CanLead(leader) && (c.isAble(leader) || !v.reachable(leader) && !v.quorumLostContact(a, leader)):
 		return leader
 	}
 	at := max(0, slices.Index(a.Members, home))

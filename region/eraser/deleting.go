@@ -25,7 +25,7 @@ func (c cleanStreak) next(before, after position.View) cleanStreak {
 	switch {
 	case c.since == nil || !before.Local().Applied.Covers(c.since): // the database was replaced
 		return cleanStreak{since: after.Local().Applied}
-	case before.HearsAll() && before.Stable().Covers(c.since):
+	case before.AllReporting() && before.Stable().Covers(c.since):
 		return cleanStreak{after.Local().Applied, c.barriers + 1}
 	}
 	return c

@@ -21,7 +21,7 @@ func (healed) Stock(context.Context, string) (crdt.Stock, error) {
 }
 
 func (healed) Tills() region.Tills {
-	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Epoch: 1, LogVerified: true, Near: true}}}
+	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Epoch: 1, LogVerified: true, Available: true}}}
 }
 
 func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
@@ -73,7 +73,7 @@ func (threeRegions) Stock(context.Context, string) (crdt.Stock, error) {
 }
 
 func (threeRegions) Tills() region.Tills {
-	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Near: true}, {Name: ap, Near: true}}}
+	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Available: true}, {Name: ap, Available: true}}}
 }
 
 func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {

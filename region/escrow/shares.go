@@ -32,7 +32,7 @@ func (r *Manager) readShares(ctx context.Context, key string) shares {
 	tills, units := r.Positions.Tills(), stock.Units()
 	s := shares{stock: stock, own: share{till: tills.Own, units: units[tills.Own]}, totalUnits: units[tills.Own]}
 	for _, peer := range tills.Peers {
-		if n := units[peer.Name]; peer.Near && tills.LogVerified && n > 0 {
+		if n := units[peer.Name]; peer.Available && tills.LogVerified && n > 0 {
 			s.peers, s.totalUnits = append(s.peers, share{till: peer.Name, units: n}), s.totalUnits+n
 		}
 	}

@@ -30,7 +30,7 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, err
 	}
 	view := j.Tracker.View()
-	if len(page) == 0 || !view.HearsAll() {
+	if len(page) == 0 || !view.AllReporting() {
 		p := Progress{Backlog: j.backlog + len(page)}
 		if j.after, j.backlog = "", 0; p.Backlog > 0 {
 			p.WaitsFor = DescribeUnreachable(view)

@@ -39,7 +39,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	}
 	view := j.Tracker.View()
 	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
-	if !view.HearsAll() {
+	if !view.AllReporting() {
 		horizon.Stable = nil
 	}
 	due := j.selectDue(page, view, horizon)

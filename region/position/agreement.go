@@ -77,7 +77,7 @@ func (v View) inContact(p *peer) bool {
 
 // isolationTimeout is how long a peer must have sent no report before it is certain to have noticed the partition too.
 // It adds the report interval and the network delay to ReportTimeout.
-const isolationTimeout = Silence + reportInterval + 500*time.Millisecond
+const isolationTimeout = ReportTimeout + reportInterval + 500*time.Millisecond
 
 // peersWithUnknownDecisions returns the peers that may store decisions about handles which are missing here.
 //
@@ -98,7 +98,7 @@ func (v View) peersWithUnknownDecisions() []string {
 			missing = append(missing, p)
 		}
 	}
-	if gone == 0 && len(missing) == 1 && len(v.peers) > 1 && v.silent(missing[0]) >= isolationTimeout {
+	if gone == 0 && len(missing) == 1 && len(v.peers) > 1 && v.sinceReport(missing[0]) >= isolationTimeout {
 		return nil
 	}
 	return peerNames(missing)
@@ -130,7 +130,7 @@ func (v View) mayBeReplaced() bool { return len(v.peers) > 1 && v.Isolated() }
 // Isolated reports whether the region has registered peers, but none that could confirm a decision now.
 func (v View) Isolated() bool {
 	registered := v.registered()
-	return len(registered) > 0 && !slices.ContainsFunc(registered, func(p *peer) bool { return v.hears(p) && v.sameTopology(p) })
+	return len(registered) > 0 && !slices.ContainsFunc(registered, func(p *peer) bool { return v.isReporting(p) && v.sameTopology(p) })
 }
 
 // SettledWorld returns the membership that the database should record: the current one or, if the region is leaving,

@@ -118,7 +118,7 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 		l := has(us, 1, nil)
 		l.Log = recovery.Verified
 		tracker.Advance(l)
-		hear := func(instance string, eus uint64) {
+		observe := func(instance string, eus uint64) {
 			for _, r := range []region.Report{report(eu, eus, nil), report(ap, 0, nil)} {
 				r.Instance = instance
 				tracker.Observe(r)
@@ -129,7 +129,7 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 			eus      uint64
 			leads    bool
 		}{{"first", 0, true}, {"first", 3, true}, {"second", 5, false}} {
-			hear(step.instance, step.eus)
+			observe(step.instance, step.eus)
 			if why := tracker.WhyNotLeading(); (why == "") != step.leads {
 				t.Errorf("%+v: %q", step, why)
 			}
@@ -138,7 +138,7 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 				t.Error("it decides while it is cut off")
 			}
 		}
-		hear("second", 5)
+		observe("second", 5)
 		caught := has(us, 1, crdt.Vector{eu: 5})
 		caught.Log = recovery.Verified
 		tracker.Advance(caught)
@@ -155,7 +155,7 @@ func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.SetMembership(world("new", "ap", "eu", "us"))
 		tracker.Advance(has(us, 0, nil))
-		hear := func(origin crdt.Origin, world string, knows bool) {
+		observe := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)
 			if r.WorldDigest = world; !knows {
 				delete(r.Echoes, "us")
@@ -163,12 +163,12 @@ func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 			tracker.Observe(r)
 		}
 		for range 10 {
-			hear(eu, "old", false)
-			hear(ap, "old", false)
+			observe(eu, "old", false)
+			observe(ap, "old", false)
 			beat(tracker, time.Second)
 		}
 		wantUnready(t, tracker, "no reachable region has this one")
-		hear(eu, "new", true)
+		observe(eu, "new", true)
 		wantReady(t, tracker)
 	})
 }

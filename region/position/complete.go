@@ -17,7 +17,7 @@ func writtenUntil(r region.Report, self string) time.Time {
 	if asked.IsZero() {
 		return time.Time{}
 	}
-	return earlier(asked, r.SentAt.Add(-Silence-readinessTTL))
+	return earlier(asked, r.SentAt.Add(-ReportTimeout-readinessTTL))
 }
 
 // begunBefore returns a time on this region's monotonic clock such that the last report of the ready peer p covers
@@ -28,9 +28,9 @@ func (v View) begunBefore(p *peer) time.Time {
 	if p.reportMadeAfter.IsZero() || echo.SentAt.IsZero() {
 		return time.Time{}
 	}
-	sinceBeat := Silence + readinessTTL // This upper bound applies to builds that do not report their heartbeat.
-	if !r.Beat.IsZero() {
-		sinceBeat = r.SentAt.Sub(r.Beat)
+	sinceBeat := ReportTimeout + readinessTTL // This upper bound applies to builds that do not report their heartbeat.
+	if !r.Heartbeat.IsZero() {
+		sinceBeat = r.SentAt.Sub(r.Heartbeat)
 	}
 	sinceMade := max(0, v.at.Sub(p.reportMadeAfter)-r.SentAt.Sub(echo.ReceivedAt))
 	return v.at.Add(-sinceMade - sinceBeat)

@@ -12,7 +12,7 @@ import (
 )
 
 // underWay is how long before a peer's report a write may have been stamped that the report does not count.
-const underWay = position.Silence + 10*time.Millisecond
+const underWay = position.ReportTimeout + 10*time.Millisecond
 
 func wantUntil(t *testing.T, when string, tracker *position.Tracker, name string, want time.Time) {
 	t.Helper()
@@ -80,7 +80,7 @@ func TestCompleteUntil_StaysBeforeACommitUnderWay(t *testing.T) {
 			if got := behind(); got > 2200*time.Millisecond {
 				t.Errorf("with a clock %s ahead, and no commit under way, it is %s behind", ahead, got)
 			}
-			for begun := time.Now(); time.Since(begun) < 3*position.Silence; time.Sleep(100 * time.Millisecond) {
+			for begun := time.Now(); time.Since(begun) < 3*position.ReportTimeout; time.Sleep(100 * time.Millisecond) {
 				if here.Heartbeat(); behind() < time.Since(begun) {
 					t.Fatalf("with a clock %s ahead, it is only %s behind when a commit has taken %s", ahead, behind(), time.Since(begun))
 				}

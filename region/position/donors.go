@@ -27,7 +27,7 @@ func (v View) mayStopServing() bool {
 		}
 		serves = true
 	}
-	return serves && (v.snapshotPostponed() || v.at.Sub(v.data.GapSince) >= Silence)
+	return serves && (v.snapshotPostponed() || v.at.Sub(v.data.GapSince) >= ReportTimeout)
 }
 
 // findGap looks for an entry that is missing here and that no reachable peer still has in its log.

@@ -13,16 +13,16 @@ import (
 // RegionExists reports whether this region or a peer has ever known a region called name. It also returns true while a
 // registered peer is unreachable, because that peer may know the name.
 func (v View) RegionExists(name string) bool {
-	return v.local == nil || v.heardOf(name) || v.registeredPeerMissing()
+	return v.local == nil || v.knowsRegion(name) || v.registeredPeerMissing()
 }
 
-func (v View) heardOf(name string) bool {
+func (v View) knowsRegion(name string) bool {
 	if name == v.self || v.peer(name) != nil || v.wasPeer(name) || mentions(name, v.local.Stored, v.local.MissingDeps) {
 		return true
 	}
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		_, heard := p.report.Echoes[name]
-		return heard || mentions(name, p.report.Stored, p.report.MissingDeps)
+		_, received := p.report.Echoes[name]
+		return received || mentions(name, p.report.Stored, p.report.MissingDeps)
 	})
 }
 
@@ -34,13 +34,13 @@ func (v View) heardOf(name string) bool {
 // so every reporting peer must then have the same file, and must never have received a report from it.
 func (v View) permanentlyGone(name string) bool {
 	p := v.peer(name)
-	if name == v.self || !v.heardOf(name) || v.registeredPeerMissing() || p != nil && (p.registered || v.reachable(p)) {
+	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registered || v.reachable(p)) {
 		return false
 	}
-	others := v.peersWhere(v.hears)
+	others := v.peersWhere(v.isReporting)
 	return (len(v.peers) == 0 || len(others) > 0) && !slices.ContainsFunc(others, func(q *peer) bool {
 		echo, ever := q.report.Echoes[name]
-		lately := ever && q.report.SentAt.Sub(echo.ReceivedAt) < Silence
+		lately := ever && q.report.SentAt.Sub(echo.ReceivedAt) < ReportTimeout
 		return !q.report.Ready || lately || p == nil && (ever || !v.sameTopology(q))
 	})
 }
@@ -72,7 +72,7 @@ func (v View) currentLog(name string) crdt.Origin {
 // unchanged unless all registered peers have passed the barrier and no region is replaying its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
-	if v.salvaging() || v.registeredPeerMissing() || !v.united(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
+	if v.salvaging() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
 		return vec
 	}
 	known, out := v.storedByPeers(), vec.Clone()
@@ -86,7 +86,7 @@ func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 
 // lostAfter is how long every region must have reported that it lacks an entry before the entry counts as lost. Until
 // then the entry may still be in transit.
-const lostAfter = 2 * Silence
+const lostAfter = 2 * ReportTimeout
 
 // LastRecoverable lowers seq to the last entry of log that is not permanently lost. An entry is lost if its log has
 // ended, no region still reads that log, and no region stores the entry although all regions, including de-registered
@@ -102,7 +102,7 @@ func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint
 // made after since, when vec was received, shows that such an epoch was lost.
 func (v View) mayNameNewEpoch(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		return v.hears(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.reportMadeAfter.Before(since)
+		return v.isReporting(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.reportMadeAfter.Before(since)
 	})
 }
 
@@ -113,7 +113,7 @@ func (v View) allReadyLongEnough() bool {
 
 // allReady reports whether all regions are reachable and ready.
 func (v View) allReady() bool {
-	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.salvaging() && v.united(v.peers)
+	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.salvaging() && v.passedBarrier(v.peers)
 	for _, p := range v.peers {
 		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.Salvaging
 	}

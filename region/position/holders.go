@@ -87,7 +87,7 @@ func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration)
 	switch {
 	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
-	case relayAfter > 0 && (v.silent(p) >= relayAfter || v.relayEarly[log] >= next && v.silent(p) >= Absent):
+	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.relayEarly[log] >= next && v.sinceReport(p) >= FailoverTimeout):
 		return true
 	case p.lastSeen.IsZero():
 		return false

@@ -83,7 +83,7 @@ func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 
 // Of a peer that was never heard of it is not known which log is its present one: its
 // logs are read from others when it counts as silent.
-func TestWanted_APeerNeverHeardOf(t *testing.T) {
+func TestLogsToRelay_APeerThatNeverReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 3, nil))
@@ -100,7 +100,7 @@ func TestWanted_TheHolders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap", "af", "sa")
 		tracker.Observe(report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 99}))
-		time.Sleep(position.Silence) // sa is out of reach
+		time.Sleep(position.ReportTimeout) // sa is out of reach
 		tracker.Observe(report(eu2, 0, nil))
 		tracker.Observe(report(af, 0, crdt.Vector{eu: 3}))
 		trimmed := report(ap, 0, crdt.Vector{eu: 5})

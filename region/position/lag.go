@@ -58,9 +58,9 @@ func (v View) Lag() map[crdt.Origin]region.Lag {
 		lags[o] = v.lag(o, head)
 	}
 	for _, p := range v.peers {
-		if p.lastSeen.IsZero() && v.local != nil && v.silent(p) > Absent { // The peer has been unreachable since this process started.
+		if p.lastSeen.IsZero() && v.local != nil && v.sinceReport(p) > FailoverTimeout { // The peer has been unreachable since this process started.
 			o := crdt.Origin{Region: p.name, Epoch: max(1, lastEpoch(p.name, v.local.Stored), lastEpoch(p.name, v.storedByPeers()))}
-			lags[o] = v.silenced(lags[o], p)
+			lags[o] = v.lagOfUnreachable(lags[o], p)
 		}
 	}
 	return lags
@@ -81,28 +81,28 @@ func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 	if since := p.heads.firstBeyond(o, v.local.Applied[o]); !since.IsZero() {
 		lag.Age = max(lag.Age, v.clock.Sub(since)+v.clockOffset(p))
 	}
-	if v.silent(p) <= Absent {
+	if v.sinceReport(p) <= FailoverTimeout {
 		return lag
 	}
-	return v.silenced(lag, p)
+	return v.lagOfUnreachable(lag, p)
 }
 
 // lagOfUnreachable adjusts lag for a peer p whose reports do not reach this region.
-func (v View) silenced(lag region.Lag, p *peer) region.Lag {
+func (v View) lagOfUnreachable(lag region.Lag, p *peer) region.Lag {
 	if near := v.intermediaries(p.name); len(near) > 0 {
 		lag.Via = near[0]
-	} else if unheard := v.sinceContact(p); unheard > lag.Age {
-		lag.Age, lag.Silent = unheard, true
+	} else if unreported := v.sinceContact(p); unreported > lag.Age {
+		lag.Age, lag.OriginUnreachable = unreported, true
 	}
 	return lag
 }
 
 // sinceContact returns the time since any region is known to have received a report from p.
 func (v View) sinceContact(p *peer) time.Duration {
-	least := v.silent(p)
+	least := v.sinceReport(p)
 	for _, other := range v.peers {
-		if echo, heard := other.report.Echoes[p.name]; heard && other != p {
-			least = min(least, v.silent(other)+max(0, other.report.SentAt.Sub(echo.ReceivedAt)))
+		if echo, received := other.report.Echoes[p.name]; received && other != p {
+			least = min(least, v.sinceReport(other)+max(0, other.report.SentAt.Sub(echo.ReceivedAt)))
 		}
 	}
 	return least

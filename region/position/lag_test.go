@@ -84,7 +84,7 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 			t.Errorf("after 2 s of silence: %+v", lag)
 		}
 		time.Sleep(time.Minute)
-		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second, OriginUnreachable: true}) {
 			t.Errorf("after 62 s of silence: %+v", lag)
 		}
 	})
@@ -135,7 +135,7 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		}
 		for applied, want := range []time.Duration{29 * time.Second, 28 * time.Second} {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: uint64(applied)}))
-			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.Silent {
+			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.OriginUnreachable {
 				t.Errorf("%d of 30 applied: %+v, want %s by way of ap", applied, lag, want)
 			}
 		}
@@ -149,19 +149,19 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		deaf := report(ap, 0, crdt.Vector{eu: 30})
 		deaf.Echoes["eu"] = last
 		tracker.Observe(deaf)
-		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, OriginUnreachable: true}) {
 			t.Errorf("ap has not heard eu for 7 s: %+v", lag)
 		}
 	})
 }
 
 // A region that starts during a cut has no report to go by.
-func TestLag_BehindAPeerThatWasNeverHeard(t *testing.T) {
+func TestLag_BehindAPeerThatNeverReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		time.Sleep(time.Minute)
-		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: time.Minute, Silent: true}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: time.Minute, OriginUnreachable: true}) {
 			t.Errorf("after a minute alone: %+v", lag)
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))

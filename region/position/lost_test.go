@@ -69,7 +69,7 @@ func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
 		tracker.Observe(report(eu2, 1, nil))
-		time.Sleep(position.Silence)
+		time.Sleep(position.ReportTimeout)
 		tracker.Observe(report(eu2, 1, nil))
 		for range 5 {
 			time.Sleep(time.Second)

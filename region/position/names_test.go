@@ -32,19 +32,19 @@ func TestExists(t *testing.T) {
 		for _, name := range []string{"us", "eu", "ap", "sa"} {
 			want(name, true)
 		}
-		for _, heard := range []func(*region.Report){
+		for _, received := range []func(*region.Report){
 			func(r *region.Report) { r.Stored = crdt.Vector{af: 1} },
 			func(r *region.Report) { r.MissingDeps = crdt.Vector{af: 1} },
 			func(r *region.Report) { r.Echoes["af"] = region.Echo{} },
 		} {
 			r := report(eu, 1, nil)
-			heard(&r)
+			received(&r)
 			tracker.Observe(r)
 			want("af", true)
 			tracker.Observe(report(eu, 1, nil))
 		}
 		want("af", false)
-		time.Sleep(position.Silence)
+		time.Sleep(position.ReportTimeout)
 		want("af", true)
 	})
 }
@@ -52,10 +52,10 @@ func TestExists(t *testing.T) {
 // A client has seen entry 7 of a region, of which nobody stores more than 5.
 func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 	lost := crdt.Vector{ap: 7}
-	hears := func(name string, ago time.Duration) func(*region.Report) {
+	receives := func(name string, ago time.Duration) func(*region.Report) {
 		return func(r *region.Report) { r.Echoes[name] = region.Echo{ReceivedAt: r.SentAt.Add(-ago)} }
 	}
-	neverHeard := func(r *region.Report) { delete(r.Echoes, "ap") }
+	neverReceived := func(r *region.Report) { delete(r.Echoes, "ap") }
 	deregister := func(names ...string) func(*position.Tracker) {
 		return func(t *position.Tracker) {
 			for _, name := range names {
@@ -70,29 +70,29 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		eu     func(*region.Report) // nil: silent
 		want   error
 	}{
-		"registered":                              {[]string{"eu", "ap"}, lost, deregister(), hears("ap", time.Hour), errWaiting},
-		"de-registered":                           {[]string{"eu", "ap"}, lost, deregister("ap"), hears("ap", time.Hour), nil},
-		"de-registered, and eu hears it":          {[]string{"eu", "ap"}, lost, deregister("ap"), hears("ap", time.Second), errWaiting},
+		"registered":                              {[]string{"eu", "ap"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
+		"de-registered":                           {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Hour), nil},
+		"de-registered, and eu hears it":          {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Second), errWaiting},
 		"de-registered, and eu is silent":         {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
 		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, deregister("ap", "eu"), nil, errWaiting},
-		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), hears("ap", time.Hour), nil},
+		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), receives("ap", time.Hour), nil},
 		"removed, and eu is silent":               {[]string{"eu"}, lost, deregister(), nil, errWaiting},
 		"removed, and eu is de-registered":        {[]string{"eu"}, lost, deregister("eu"), nil, errWaiting},
-		"removed":                                 {[]string{"eu"}, lost, deregister(), neverHeard, nil},
-		"removed, and eu has the old file still":  {[]string{"eu"}, lost, deregister(), hears("ap", time.Hour), errWaiting},
-		"removed, and eu has another file":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverHeard(r); r.WorldDigest = "another" }, errWaiting},
-		"removed, and eu has just started":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverHeard(r); r.Ready = false }, errWaiting},
+		"removed":                                 {[]string{"eu"}, lost, deregister(), neverReceived, nil},
+		"removed, and eu has the old file still":  {[]string{"eu"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
+		"removed, and eu has another file":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.WorldDigest = "another" }, errWaiting},
+		"removed, and eu has just started":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.Ready = false }, errWaiting},
 		"removed, as are all others":              {nil, lost, deregister(), nil, nil},
-		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverHeard, errWaiting},
+		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverReceived, errWaiting},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, c.peers...)
 				tracker.Observe(report(ap, 6, nil)) // it is lost with that
 				last := report(af, 1, nil)
-				hears("ap", 0)(&last)
+				receives("ap", 0)(&last)
 				tracker.Observe(last)
-				time.Sleep(position.Silence)
+				time.Sleep(position.ReportTimeout)
 				tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
 				c.before(tracker)
 				if c.eu != nil {

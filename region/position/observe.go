@@ -60,8 +60,8 @@ func (t *Tracker) Observe(r region.Report) {
 // statusDiffers reports whether two reports of a peer differ in more than their positions.
 func (t *Tracker) statusDiffers(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
-	heard := before.Instance == now.Instance && before.Round == now.Round && before.Ask == now.Ask && before.Promised == now.Promised
-	return !heard || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Able != is.Able || was.Ready != is.Ready ||
+	received := before.Instance == now.Instance && before.Round == now.Round && before.Probe == now.Probe && before.Promised == now.Promised
+	return !received || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Able != is.Able || was.Ready != is.Ready ||
 		reportedBallots(was) != reportedBallots(is) || !maps.Equal(was.Resigned, is.Resigned)
 }
 

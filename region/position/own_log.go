@@ -12,7 +12,7 @@ func (v View) Survey() (s recovery.Survey) {
 	if v.local == nil {
 		return s
 	}
-	s.Complete, s.Finished = true, v.heardEnough()
+	s.Complete, s.Finished = true, v.surveyFinished()
 	for _, p := range v.peers {
 		r := v.peerRecord(p)
 		if !p.lastSeen.IsZero() {
@@ -30,7 +30,7 @@ func (v View) Survey() (s recovery.Survey) {
 // database may then have written entries under that epoch, which a client may have seen, so their numbers must not be
 // used again.
 func (v View) epochMayBeReused(p *peer) bool {
-	return v.local.Suspicion == region.SuspectEmpty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
+	return v.local.Suspicion == region.SuspectEmpty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
 }
 
 func (v View) peerRecord(p *peer) recovery.PeerRecord {

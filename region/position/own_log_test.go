@@ -180,7 +180,7 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 		l.Waiting = map[crdt.Origin]position.Waiting{us: {On: region.Position{Origin: ap, Seq: 4}}}
 		tracker.Advance(l)
 		tracker.Observe(report(eu, 1, crdt.Vector{us: 5}))
-		beat(tracker, position.Silence)
+		beat(tracker, position.ReportTimeout)
 		wantReady(t, tracker)
 		tracker = track("us", 0, "eu", "ap")
 		tracker.Advance(l)
@@ -191,7 +191,7 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 		tracker = track("us", 0, "eu", "ap")
 		tracker.Advance(l)
 		tracker.Observe(report(eu, 2, crdt.Vector{us: 5}))
-		beat(tracker, position.Silence)
+		beat(tracker, position.ReportTimeout)
 		wantReady(t, tracker)
 		tracker = track("us", 0, "eu", "ap")
 		tracker.Advance(l)
@@ -266,7 +266,7 @@ func deaf(r region.Report) region.Report {
 
 // A peer that is heard, and does not hear this region, still tells what is missing here
 // and what contradicts its log: a link may be cut one way.
-func TestReadiness_APeerThatDoesNotHearUsCounts(t *testing.T) {
+func TestReadiness_APeerThatDoesNotAcknowledgeCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 4, nil))
@@ -391,7 +391,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 		tracker.Advance(empty)
 		r := report(eu, 1, nil)
 		echo := r.Echoes["us"]
-		echo.Former = former
+		echo.PreviousEpoch = former
 		r.Echoes["us"] = echo
 		tracker.Observe(r)
 		if claims, _, _ := survey(tracker); claims[0].EpochReused != want {

@@ -33,7 +33,7 @@ func (v View) partingFrom() (names []string) {
 
 // stillRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
 func (v View) stillRead(name string) bool {
-	reads := func(p *peer) bool { return v.hears(p) && slices.Contains(p.report.Parting, name) }
+	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.report.Parting, name) }
 	return slices.Contains(v.partingFrom(), name) || slices.ContainsFunc(v.peers, reads)
 }
 
@@ -50,5 +50,5 @@ func (v View) Departed(name string) bool {
 			return false
 		}
 	}
-	return v.united(v.peersWhere(v.hears))
+	return v.passedBarrier(v.peersWhere(v.isReporting))
 }

@@ -101,16 +101,16 @@ func peerNames(peers []*peer) (names []string) {
 
 // PeerState is a copy of the tracker's knowledge of a peer.
 type PeerState struct {
-	Region     string
-	Registered bool
-	Reachable  bool
-	Ready      bool
-	Heard      bool          // whether the peer has reported since this process started
-	Silent     time.Duration // the time since the peer's last report
-	Reported   time.Time
-	Head       region.Position
-	Stored     crdt.Vector
-	Applied    crdt.Vector
+	Region      string
+	Registered  bool
+	Reachable   bool
+	Ready       bool
+	HasReported bool          // whether the peer has reported since this process started
+	SinceReport time.Duration // the time since the peer's last report
+	Reported    time.Time
+	Head        region.Position
+	Stored      crdt.Vector
+	Applied     crdt.Vector
 }
 
 // Peers lists the states of all peers by name.
@@ -119,7 +119,7 @@ func (v View) Peers() []PeerState {
 	for _, p := range v.peers {
 		states = append(states, PeerState{
 			Region: p.name, Registered: p.registered, Reachable: v.reachable(p), Ready: p.report.Ready,
-			Heard: !p.lastSeen.IsZero(), Silent: v.silent(p), Reported: p.lastReported,
+			HasReported: !p.lastSeen.IsZero(), SinceReport: v.sinceReport(p), Reported: p.lastReported,
 			Head:   region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq},
 			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
 		})
@@ -142,17 +142,17 @@ func (v View) PeerHead(name string) region.Position {
 }
 
 // VoterReport is the last report of a peer or of the witness.
-type Heard struct {
+type VoterReport struct {
 	region.Report
-	Silent       time.Duration // the time since the report arrived or, if none has, since this process started
+	SinceReport  time.Duration // the time since the report arrived or, if none has, since this process started
 	Acknowledged bool          // whether the report acknowledges this process
 }
 
 // Voters returns the last report of each peer and of the witness.
-func (v View) Voters() map[string]Heard {
-	heard := make(map[string]Heard, len(v.peers))
+func (v View) Voters() map[string]VoterReport {
+	received := make(map[string]VoterReport, len(v.peers))
 	for _, p := range v.voters() {
-		heard[p.name] = Heard{Report: p.report, Silent: v.silent(p), Acknowledged: !p.lastSeen.IsZero() && v.acknowledgedBy(p)}
+		received[p.name] = VoterReport{Report: p.report, SinceReport: v.sinceReport(p), Acknowledged: !p.lastSeen.IsZero() && v.acknowledgedBy(p)}
 	}
-	return heard
+	return received
 }

@@ -80,7 +80,7 @@ func (v View) pinEnded(prefix, home string) bool {
 	case p == nil:
 		return v.pins.own[prefix] != home
 	default:
-		return v.hears(p) && p.report.WorldDigest == v.World().Digest && len(p.report.Pins) < maxReportedPins && p.report.Pins[prefix] != home
+		return v.isReporting(p) && p.report.WorldDigest == v.World().Digest && len(p.report.Pins) < maxReportedPins && p.report.Pins[prefix] != home
 	}
 }
 

@@ -10,10 +10,10 @@ import (
 
 // ReportTimeout is how long a peer may send no report before it counts as unreachable. It is also how long the writer
 // may be blocked before the region becomes stale (I13).
-const Silence = recovery.Timeout
+const ReportTimeout = recovery.Timeout
 
 // FailoverTimeout is how long a region may send no report before others may take over its handles.
-const Absent = 2 * time.Second
+const FailoverTimeout = 2 * time.Second
 
 // Reachable reports whether the named peer has reported within ReportTimeout. It is true for a region that is not a
 // peer.
@@ -22,11 +22,11 @@ func (v View) Reachable(name string) bool {
 	return p == nil || v.reachable(p)
 }
 
-func (v View) reachable(p *peer) bool { return v.silent(p) < Silence }
+func (v View) reachable(p *peer) bool { return v.sinceReport(p) < ReportTimeout }
 
 // sinceReport returns the time since the last report of p or, if there was none, since the region began to wait for
 // one.
-func (v View) silent(p *peer) time.Duration {
+func (v View) sinceReport(p *peer) time.Duration {
 	if p.lastSeen.IsZero() {
 		return max(0, min(v.at.Sub(v.data.RoundBegan), v.at.Sub(p.addedAt)))
 	}
@@ -35,16 +35,16 @@ func (v View) silent(p *peer) time.Duration {
 
 // isReporting reports whether p has sent a report within ReportTimeout. Unlike reachable, it grants no grace period
 // after a start.
-func (v View) hears(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
+func (v View) isReporting(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
 
 // AllRegisteredAcknowledge reports whether every registered peer is reachable and has acknowledged this process.
-func (v View) HearsRegistered() bool {
+func (v View) AllRegisteredAcknowledge() bool {
 	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.acknowledgedBy(p) })
 }
 
 // registeredPeerMissing reports whether a registered peer is unreachable, or has not reported yet.
 func (v View) registeredPeerMissing() bool {
-	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.hears(p) })
+	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.isReporting(p) })
 }
 
 // acknowledgedBy reports whether the last report of p echoes this process and its current round. Only such a report is
@@ -57,13 +57,13 @@ func (v View) acknowledgedBy(p *peer) bool {
 
 // unacknowledgedPeers returns the registered peers that have not acknowledged the current round. If no peer is
 // registered, all peers count, because this region was probably the isolated one.
-func (v View) unheard() []string {
+func (v View) unacknowledgedPeers() []string {
 	none := len(v.registered()) == 0
 	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.acknowledgedBy(p) }))
 }
 
 // surveyFinished reports whether every registered peer has acknowledged the current round, or the round has timed out.
-func (v View) heardEnough() bool { return !v.data.AwaitsPeers(v.unheard(), v.at) }
+func (v View) surveyFinished() bool { return !v.data.AwaitsPeers(v.unacknowledgedPeers(), v.at) }
 
 // RoutesTo returns the regions through which a request can reach the named region, best first: that region itself
 // unless it is unreachable, and the peers that receive its reports.
@@ -71,7 +71,7 @@ func (v View) RoutesTo(name string) []string {
 	p, ways := v.peer(name), v.intermediaries(name)
 	switch {
 	case p == nil: // The region is not in topology.yaml, so its address is unknown.
-	case v.silent(p) < Absent:
+	case v.sinceReport(p) < FailoverTimeout:
 		ways = slices.Insert(ways, 0, name)
 	case v.reachable(p):
 		ways = append(ways, name)
@@ -82,8 +82,8 @@ func (v View) RoutesTo(name string) []string {
 // intermediaries returns the peers that have recently received a report from the named region, nearest first.
 func (v View) intermediaries(name string) []string {
 	near := v.peersWhere(func(p *peer) bool {
-		echo, heard := p.report.Echoes[name]
-		return p.name != name && v.hears(p) && v.silent(p) < Absent && heard && p.report.SentAt.Sub(echo.ReceivedAt) < Absent
+		echo, received := p.report.Echoes[name]
+		return p.name != name && v.isReporting(p) && v.sinceReport(p) < FailoverTimeout && received && p.report.SentAt.Sub(echo.ReceivedAt) < FailoverTimeout
 	})
 	slices.SortStableFunc(near, func(a, b *peer) int { return cmp.Compare(a.clock.rtt, b.clock.rtt) })
 	return peerNames(near)

@@ -10,11 +10,11 @@ import (
 
 // Readiness describes whether the region serves clients. GET /readyz returns it.
 type Readiness struct {
-	Ready     bool
-	Log, Data recovery.State
-	Reason    string   // why the region is not ready
-	Isolated  bool     // whether all peers are unreachable
-	Silent    []string // unreachable peers, which the region does not wait for
+	Ready       bool
+	Log, Data   recovery.State
+	Reason      string   // why the region is not ready
+	Isolated    bool     // whether all peers are unreachable
+	Unreachable []string // unreachable peers, which the region does not wait for
 
 	at time.Time
 }
@@ -42,12 +42,12 @@ func (t *Tracker) checkReadiness(v View) Readiness {
 	t.data = t.data.Step(in)
 	r := &Readiness{
 		Ready: t.data.State.Permits(recovery.Serve), Log: in.Log, Data: t.data.State, Reason: t.data.Reason,
-		at: v.at, Silent: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
+		at: v.at, Unreachable: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
 	}
 	if why := v.WhyStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
 		r.Reason += "; " + why
 	}
-	r.Isolated = len(t.peers) > 0 && len(r.Silent) == len(t.peers)
+	r.Isolated = len(t.peers) > 0 && len(r.Unreachable) == len(t.peers)
 	t.ready.Store(r)
 	return *r
 }
@@ -66,7 +66,7 @@ func (t *Tracker) markStale(reason string) {
 // recordHeartbeat records that the writer is alive. If the writer was blocked, the region may have missed any number
 // of entries, and becomes stale.
 func (t *Tracker) recordHeartbeat() {
-	if blocked := time.Since(t.heartbeat); blocked > Silence && !t.heartbeat.IsZero() {
+	if blocked := time.Since(t.heartbeat); blocked > ReportTimeout && !t.heartbeat.IsZero() {
 		t.markStale(fmt.Sprintf("the writer was blocked for %s", blocked.Round(time.Second)))
 	}
 	t.heartbeat, t.writerError = time.Now(), ""

@@ -38,7 +38,7 @@ func beat(tracker *position.Tracker, d time.Duration) {
 }
 
 // A region that starts hears every peer, and applies what they had (I13).
-func TestReadiness_HearsEveryPeerAndCatchesUp(t *testing.T) {
+func TestReadiness_AwaitsEveryPeerAndCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		wantUnready(t, tracker, "the database is not open")
@@ -120,20 +120,20 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 // A silent peer is left out after Silence, and named. With nobody else the region is
 // isolated.
 func TestReadiness_LeavesSilentPeersOut(t *testing.T) {
-	for name, heard := range map[string]bool{"one of two": true, "both": false} {
+	for name, received := range map[string]bool{"one of two": true, "both": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
 				tracker.Advance(has(us, 0, nil))
 				want := []string{"ap", "eu"}
 				beat(tracker, 4*time.Second)
-				if heard {
+				if received {
 					tracker.Observe(report(eu, 0, nil))
 					want = []string{"ap"}
 				}
 				wantUnready(t, tracker, "waiting for a report from ap")
 				beat(tracker, time.Second)
-				if r := tracker.Readiness(); !r.Ready || r.Isolated == heard || !slices.Equal(r.Silent, want) {
+				if r := tracker.Readiness(); !r.Ready || r.Isolated == received || !slices.Equal(r.Unreachable, want) {
 					t.Errorf("after 5 s: %+v, want it to be ready without %v", r, want)
 				}
 				tracker.Observe(report(eu, 9, nil))
@@ -170,7 +170,7 @@ func TestReadiness_AWriterThatStoodStillStartsOver(t *testing.T) {
 		tracker.Advance(has(us, 0, nil))
 		tracker.Observe(report(eu, 0, nil))
 		wantReady(t, tracker)
-		time.Sleep(position.Silence)
+		time.Sleep(position.ReportTimeout)
 		wantReady(t, tracker)
 		piledUp := early(report(eu, 0, nil))
 		time.Sleep(time.Second)
@@ -206,7 +206,7 @@ func TestReadiness_NamesWhatTheWriterFailedOf(t *testing.T) {
 		wantUnready(t, tracker, "the database is not open: no such database")
 		tracker.Advance(has(us, 0, nil))
 		wantReady(t, tracker)
-		time.Sleep(position.Silence + time.Second)
+		time.Sleep(position.ReportTimeout + time.Second)
 		tracker.SetFailure(errors.New("it went away"))
 		wantUnready(t, tracker, "the writer has been blocked for 6s: it went away")
 	})
@@ -225,7 +225,7 @@ func TestReadiness_DoesNotWaitForUnregisteredPeers(t *testing.T) {
 		tracker.SetRegistered("eu", false)
 		tracker.SetRegistered("ap", false)
 		wantUnready(t, tracker, "waiting for a report from ap")
-		time.Sleep(position.Silence)
+		time.Sleep(position.ReportTimeout)
 		wantReady(t, tracker)
 	})
 }
@@ -242,7 +242,7 @@ func TestReadiness_WithoutTheGuardStaleIsReady(t *testing.T) {
 		tracker.Observe(report(eu, 7, crdt.Vector{us: 3}))
 		wantReady(t, tracker)
 		tracker.Advance(has(us, 3, crdt.Vector{eu: 2})) // of which entry 3 is not kept any more
-		beat(tracker, position.Silence)
+		beat(tracker, position.ReportTimeout)
 		tracker.Observe(keeps(report(eu, 7, crdt.Vector{us: 3}), crdt.Vector{eu: 5}))
 		wantNeed(t, tracker, "no reachable region keeps entry 3 of eu")
 		wantReady(t, tracker)

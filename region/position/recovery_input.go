@@ -16,9 +16,9 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 	}
 	in := recovery.DataInput{
 		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Suspicion, Empty: v.databaseEmpty(), Gap: v.findGap(),
-		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.unheard(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlisted(),
+		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.unacknowledgedPeers(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlisted(),
 	}
-	if blocked := v.at.Sub(v.heartbeat); blocked > Silence {
+	if blocked := v.at.Sub(v.heartbeat); blocked > ReportTimeout {
 		in.Blocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
 	}
 	for _, p := range v.peers {

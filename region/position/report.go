@@ -97,11 +97,11 @@ func (t *Tracker) buildReport() region.Report {
 		Unverified: l.Log != recovery.Verified, Salvaging: v.salvaging(), MayLackDecisions: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, Till: l.Till.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Ask: t.lastProbe.N,
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,
 		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
-	r.Beat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false
+	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
 			r.Echoes[p.name] = t.echo(p, r.SentAt)
@@ -120,12 +120,12 @@ func (t *Tracker) buildReport() region.Report {
 // echo returns the echo of the last report of p. It acknowledges the peer's process and round only if mayAcknowledge
 // allows that.
 func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
-	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), Former: p.epochBeforeRestart, Ask: p.report.Ask}
-	p.echoedProbe = e.Ask
+	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, Probe: p.report.Probe}
+	p.echoedProbe = e.Probe
 	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
 		e.Promised = p.promised
 	}
-	if t.lockedView().vouches(p) {
+	if t.lockedView().mayAcknowledge(p) {
 		p.acknowledgedRound = roundOf(p.report)
 		e.Instance, e.Round = p.acknowledgedRound.instance, p.acknowledgedRound.round
 	}

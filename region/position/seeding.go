@@ -23,7 +23,7 @@ func (t *Tracker) MayNeedSnapshot() bool {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
-	return t.local != nil && v.databaseEmpty() && (!v.heardEnough() || t.snapshotReason(v) != "")
+	return t.local != nil && v.databaseEmpty() && (!v.surveyFinished() || t.snapshotReason(v) != "")
 }
 
 // snapshotReason returns why the region needs a snapshot, or "" if it does not.

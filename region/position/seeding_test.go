@@ -140,7 +140,7 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 		tracker.Observe(report(ap, 1, crdt.Vector{us: 3, eu: 4}))
 		wantReady(t, tracker)
 
-		hear := func(apReady, apNeeds, euReady bool) {
+		observe := func(apReady, apNeeds, euReady bool) {
 			a, e := keeps(report(ap, 1, crdt.Vector{us: 3, eu: 4}), crdt.Vector{ap: 1}), keeps(report(eu, 9, crdt.Vector{us: 3, ap: 1}), crdt.Vector{eu: 7})
 			a.Ready, a.Needs, e.Ready = apReady, apNeeds, euReady
 			tracker.Observe(a)
@@ -159,7 +159,7 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 			"nobody else needs one":   {true, false, true, []string{"eu"}},
 		} {
 			for range 6 {
-				hear(c.apReady, c.apNeeds, c.euReady)
+				observe(c.apReady, c.apNeeds, c.euReady)
 				tracker.SnapshotNeed() // as the seeder asks, all the time
 				time.Sleep(time.Second)
 			}
@@ -177,7 +177,7 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		za := crdt.Origin{Region: "za", Epoch: 1}
 		tracker := track("us", 0, "za", "eu")
-		hear := func(seconds int, zaNeeds bool) {
+		observe := func(seconds int, zaNeeds bool) {
 			for range seconds {
 				z, e := report(za, 3, crdt.Vector{eu: 4}), keeps(report(eu, 9, crdt.Vector{za: 3}), crdt.Vector{eu: 7})
 				z.Needs = zaNeeds
@@ -200,16 +200,16 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 				t.Errorf("us announces that it needs a snapshot: %t", !needs)
 			}
 		}
-		hear(6, true)
+		observe(6, true)
 		want(true, "eu") // before za
 		tracker.PostponeSnapshot()
-		hear(2, true)
+		observe(2, true)
 		want(false)
-		hear(2, false)
+		observe(2, false)
 		want(false, "eu") // nobody else needs one
-		hear(29, true)
+		observe(29, true)
 		want(true) // it is announced again first
-		hear(5, true)
+		observe(5, true)
 		want(true, "eu")
 	})
 }

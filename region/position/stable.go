@@ -36,7 +36,7 @@ func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 // any region stores is applied here, or is covered by the head that its origin reports. A region whose database was
 // lost or restored may report a lower head than others store.
 func (v View) reportsConclusive() bool {
-	if !v.acquainted() || !v.united(v.peers) || v.salvaging() {
+	if !v.fullMeshSeen() || !v.passedBarrier(v.peers) || v.salvaging() {
 		return false
 	}
 	coming := v.local.Applied.Clone()
@@ -55,7 +55,7 @@ func (v View) Stable() crdt.Vector {
 
 // AllReporting reports whether every peer has reported within ReportTimeout. A peer that has not may have been restored
 // since, and may lack events that Stable covers.
-func (v View) HearsAll() bool { return len(v.peersWhere(v.hears)) == len(v.peers) }
+func (v View) AllReporting() bool { return len(v.peersWhere(v.isReporting)) == len(v.peers) }
 
 // CompleteUntil returns a time on WorldClock such that every write that a peer began earlier is applied here or has
 // failed, however long its commit took. It is zero until every peer has reported.
@@ -75,7 +75,7 @@ func (v View) CompleteUntil() time.Time {
 func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 	longest := time.Duration(-1)
 	for _, p := range v.peers {
-		if silent := v.silent(p); silent > longest && !p.stable.settled.Covers(vec) {
+		if silent := v.sinceReport(p); silent > longest && !p.stable.settled.Covers(vec) {
 			name, longest = p.name, silent
 		}
 	}

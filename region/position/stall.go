@@ -43,7 +43,7 @@ func (v View) MergeFails() bool {
 
 // WhyStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
 func (v View) WhyStalled() string {
-	if !v.MergeFails() || v.stall.last.Sub(v.stall.first) < Silence {
+	if !v.MergeFails() || v.stall.last.Sub(v.stall.first) < ReportTimeout {
 		return ""
 	}
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.at.Sub(v.stall.first).Round(time.Second), v.stall.err)
@@ -54,9 +54,9 @@ func (v View) WhyStalled() string {
 // region.
 func (v View) healthyPeersSuffice() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
-		return v.hears(p) && p.report.Ready && !p.report.Stalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
+		return v.isReporting(p) && p.report.Ready && !p.report.Stalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
 	})
-	return 2*len(healthy) > len(v.peersWhere(v.hears))
+	return 2*len(healthy) > len(v.peersWhere(v.isReporting))
 }
 
 // updateWithdrawal returns why failing merges keep the region from serving, or "" if they do not. It marks the region

@@ -18,7 +18,7 @@ func (v View) Tills() region.Tills {
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerTill{
 			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.Unverified,
-			Near: v.reachable(p) && p.report.Ready && p.report.Till > 0,
+			Available: v.reachable(p) && p.report.Ready && p.report.Till > 0,
 		}
 	}
 	return t

@@ -117,12 +117,12 @@ func TestRemember(t *testing.T) {
 		wantFetched(t, tracker, 7)
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 6})
 		wantVector(t, "stable is", tracker.View().Stable(), nil) // it says nothing of eu's own log
-		if p := tracker.View().Peers()[0]; p.Heard || !p.Reported.Equal(earlier) {
+		if p := tracker.View().Peers()[0]; p.HasReported || !p.Reported.Equal(earlier) {
 			t.Errorf("%+v", p)
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 8}))
 		tracker.RestorePeer("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		if p := tracker.View().Peers()[0]; !p.Heard || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
+		if p := tracker.View().Peers()[0]; !p.HasReported || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
 			t.Errorf("%+v", p)
 		}
 	})

@@ -83,7 +83,7 @@ func (t *Tracker) updateInitialSync(v View) {
 	if m.withReady.done && m.withSynced.done || t.local == nil {
 		return
 	}
-	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.hears(p) && v.acknowledgedBy(p) }), crdt.Vector{}
+	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }), crdt.Vector{}
 	for _, p := range acknowledging {
 		if all.Join(p.report.Applied); p.report.Ready {
 			m.withReady.update(p.name, p.report.Applied, t.local.Applied)

@@ -79,7 +79,7 @@ func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts 
 func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error {
 	return t.wait(ctx, func() bool {
 		return !slices.ContainsFunc(t.peers, func(p *peer) bool {
-			return slices.Contains(regions, p.name) && !p.applied.Covers(v) && t.lockedView().silent(p) < Absent
+			return slices.Contains(regions, p.name) && !p.applied.Covers(v) && t.lockedView().sinceReport(p) < FailoverTimeout
 		})
 	})
 }

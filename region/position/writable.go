@@ -72,8 +72,8 @@ func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 	case v.local != nil && v.local.Format >= version:
 		return ""
 	}
-	if unheard := peerNames(v.peersWhere(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
-		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unheard, " and "))
+	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unreported) > 0 {
+		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unreported, " and "))
 	}
 	return ""
 }

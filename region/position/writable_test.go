@@ -30,7 +30,7 @@ func TestUneditable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "ap", "eu")
 		tracker.Advance(has(us, 3, nil))
-		time.Sleep(position.Silence) // it serves alone by now
+		time.Sleep(position.ReportTimeout) // it serves alone by now
 		wantUneditable(t, tracker, "no other region has been in reach")
 		former := newBuild(eu, 7, nil)
 		former.Echoes["us"] = region.Echo{Instance: "the process before"}

@@ -65,9 +65,9 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 // The subject is discarded when the stage Deleting ends. If this database has not finished that stage by then, it
 // cannot determine which conflicts contain erased data, so it drops all of them (I17).
 func (c *Cycle) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
-	heard, was := *step, cell.New
-	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
-	cell.New = was.Join(&heard)
+	received, was := *step, cell.New
+	received.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
+	cell.New = was.Join(&received)
 	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.localRegion)) {
 		c.Ledger.DropConflicts = true
 	}

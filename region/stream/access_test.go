@@ -84,11 +84,11 @@ func TestAccess_APeerOnlyReads(t *testing.T) {
 func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 	t.Parallel()
 	s, world := securedServer(t)
-	heard := make(chan string, 16)
+	gotReports := make(chan string, 16)
 	dial := func(name string) *stream.Peer {
 		p, err := stream.Dial(stream.PeerConfig{
 			Self: "eu", Name: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
-			OnReport: func(r region.Report) { heard <- r.Origin.Region },
+			OnReport: func(r region.Report) { gotReports <- r.Origin.Region },
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -97,14 +97,14 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 		return p
 	}
 	ap, us := dial("ap"), dial("us")
-	for <-us.Up(); len(heard) == 0; time.Sleep(100 * time.Millisecond) {
+	for <-us.Up(); len(gotReports) == 0; time.Sleep(100 * time.Millisecond) {
 		for _, name := range []string{"ap", "us"} {
 			if err := s.PublishReport(region.Report{Origin: crdt.Origin{Region: name, Epoch: 1}}); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	if name := <-heard; name != "us" || ap.Connected() {
+	if name := <-gotReports; name != "us" || ap.Connected() {
 		t.Errorf("received a report of %s; the server of us counts as that of ap: %t", name, ap.Connected())
 	}
 }

@@ -17,10 +17,10 @@ import (
 
 // endsWith connects eu to an address, and checks that remove ends the link. Meanwhile own publishes reports, which eu must receive at first.
 func endsWith(t *testing.T, remove func(), own *stream.Server, address string, ofEU *topology.Topology) {
-	heard := make(chan bool, 1000)
+	gotReports := make(chan bool, 1000)
 	p, err := stream.Dial(stream.PeerConfig{
 		Self: "eu", Name: "us", Address: address, Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
-		OnReport: func(region.Report) { heard <- true },
+		OnReport: func(region.Report) { gotReports <- true },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +33,7 @@ func endsWith(t *testing.T, remove func(), own *stream.Server, address string, o
 			}
 		}
 	}
-	await("no report arrives", func() bool { return len(heard) > 0 && p.Connected() })
+	await("no report arrives", func() bool { return len(gotReports) > 0 && p.Connected() })
 	remove()
 	await("the link is still up", func() bool { return !p.Connected() })
 }

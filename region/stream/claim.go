@@ -44,7 +44,7 @@ type nameClaim struct {
 
 	// The remaining fields describe rivals: other processes that report under the same names.
 
-	heard           time.Time // when the last report from a rival arrived
+	lastRivalReport time.Time // when the last report from a rival arrived
 	rivalReady      bool      // whether the rival was ready in that report
 	olderRivalSince time.Time // when a ready rival with an older claim was first seen
 	warned          bool      // a rival with a newer claim has been logged
@@ -78,7 +78,7 @@ func (c *nameClaim) acquire() (since time.Time, err error) {
 		return c.heldSince, nil
 	case c.connectedAt.IsZero(), now.Sub(c.connectedAt) < namesFreeAfter:
 		return since, errClaimPending
-	case now.Sub(c.heard) >= namesFreeAfter:
+	case now.Sub(c.lastRivalReport) >= namesFreeAfter:
 	case now.Sub(c.firstAttemptAt) < rivalTimeout:
 		return since, errClaimPending
 	case c.rivalReady:
@@ -97,23 +97,23 @@ func (c *nameClaim) markLost() {
 }
 
 // observeReport handles a message on the region's own report subject, and detects rivals.
-func (c *nameClaim) hear(m *nats.Msg) {
+func (c *nameClaim) observeReport(m *nats.Msg) {
 	var r wireReport
 	if err := json.Unmarshal(m.Data, &r); err != nil || r.Instance == c.instance {
 		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.heard, c.rivalReady = time.Now(), r.Ready
+	c.lastRivalReport, c.rivalReady = time.Now(), r.Ready
 	switch {
 	case !r.Ready:
 		c.olderRivalSince = time.Time{}
 	case c.lost || c.heldSince.IsZero():
 	case r.claimedBefore(c.heldSince, c.instance):
 		if c.olderRivalSince.IsZero() {
-			c.olderRivalSince = c.heard
+			c.olderRivalSince = c.lastRivalReport
 		}
-		if c.heard.Sub(c.olderRivalSince) >= rivalTimeout {
+		if c.lastRivalReport.Sub(c.olderRivalSince) >= rivalTimeout {
 			c.markLost()
 		}
 	case !c.warned:

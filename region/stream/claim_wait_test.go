@@ -13,7 +13,7 @@ func TestClaim_WaitsForAProcessThatHasJustEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &nameClaim{connectedAt: time.Now(), rivalReady: true}
 		time.Sleep(10 * time.Second)
-		c.heard = time.Now() // its last report
+		c.lastRivalReport = time.Now() // its last report
 		if _, err := c.acquire(); !errors.Is(err, errClaimPending) {
 			t.Errorf("got %v, want %v", err, errClaimPending)
 		}

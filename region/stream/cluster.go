@@ -45,7 +45,7 @@ func ConnectCluster(cfg ClusterConfig) (*Server, error) {
 	options := reconnectOptions(cfg.Region, cfg.Credentials, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
 	err := s.connect(cfg.URL, append(options, s.claim.connectionHandlers()...)...)
 	if err == nil {
-		_, err = s.conn.Subscribe(s.names.reportSubject(), s.claim.hear)
+		_, err = s.conn.Subscribe(s.names.reportSubject(), s.claim.observeReport)
 	}
 	if err != nil {
 		_ = s.Close()

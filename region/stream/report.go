@@ -57,14 +57,14 @@ type wireHead struct {
 }
 
 type wireEcho struct {
-	Instance   string        `json:"instance"`
-	Round      uint64        `json:"round"`
-	Epoch      uint32        `json:"epoch,omitempty"`
-	Former     uint32        `json:"former,omitempty"`
-	Ask        uint64        `json:"ask,omitempty"`
-	Promised   region.Ballot `json:"promised,omitzero"`
-	SentAt     time.Time     `json:"sent_at"`
-	ReceivedAt time.Time     `json:"received_at"`
+	Instance      string        `json:"instance"`
+	Round         uint64        `json:"round"`
+	Epoch         uint32        `json:"epoch,omitempty"`
+	PreviousEpoch uint32        `json:"former,omitempty"`
+	Probe         uint64        `json:"ask,omitempty"`
+	Promised      region.Ballot `json:"promised,omitzero"`
+	SentAt        time.Time     `json:"sent_at"`
+	ReceivedAt    time.Time     `json:"received_at"`
 }
 
 // wireVector is a version vector that is encoded in JSON as a string, such as "eu=3,us=7".
@@ -84,9 +84,9 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.Ordinals),
 		MissingDeps: wireVector(r.MissingDeps), Floors: wireVector(r.FirstRetained),
 		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, Till: r.Till,
-		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Beat, ClaimedAt: since,
+		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Heartbeat, ClaimedAt: since,
 		Echoes: make(map[string]wireEcho, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
-		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Able: r.Able, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Ask,
+		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Able: r.Able, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
 	}
 	for peer, e := range r.Echoes {
 		w.Echoes[peer] = wireEcho(e)
@@ -107,9 +107,9 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		MissingDeps: crdt.Vector(w.MissingDeps), FirstRetained: crdt.Vector(w.Floors),
 		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, Till: w.Till,
-		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Beat: w.Heartbeat,
+		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Heartbeat: w.Heartbeat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
-		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Able: w.Able, Resigned: w.Resigned, FoldsNames: w.Folds, Ask: w.Probe,
+		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Able: w.Able, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,
 	}
 	for peer, e := range w.Echoes {
 		r.Echoes[peer] = region.Echo(e)

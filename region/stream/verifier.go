@@ -19,7 +19,7 @@ type verifier struct {
 
 	mu           sync.Mutex
 	firstCheckAt time.Time // when checkStream was first called
-	heard        bool      // at least one report has arrived
+	gotReport    bool      // at least one report has arrived
 	confirmed    string    // the last process id that the peer confirmed
 	err          error     // why the last report was not confirmed; nil if it was
 	failures     int       // number of consecutive failed confirmations
@@ -36,7 +36,7 @@ func (v *verifier) acceptReport(instance string) bool {
 		return true
 	}
 	v.mu.Lock()
-	known := v.heard && v.confirmed == instance
+	known := v.gotReport && v.confirmed == instance
 	v.mu.Unlock()
 	if known {
 		v.recordResult(instance, nil)
@@ -54,8 +54,8 @@ func (v *verifier) acceptReport(instance string) bool {
 func (v *verifier) recordResult(instance string, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if !v.heard {
-		v.heard = true
+	if !v.gotReport {
+		v.gotReport = true
 		close(v.firstReport)
 	}
 	if v.err = err; err == nil {

@@ -103,7 +103,7 @@ func (w *Writer) mayAppend() bool { return w.ownLog.State.Permits(recovery.Appen
 // detectPause revokes the verification if the writer was paused for long, because another process may have taken over.
 func (w *Writer) detectPause() {
 	now := time.Now()
-	if now.Sub(w.lastStepAt) > position.Silence && !w.lastStepAt.IsZero() && w.mayAppend() {
+	if now.Sub(w.lastStepAt) > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {
 		w.noteEvent(recovery.WriterPaused, w.session)
 		w.publishState()
 	}

@@ -80,7 +80,7 @@ func TestTogether_ARefusedEntry(t *testing.T) {
 	}
 }
 
-// While a table is locked, writer and merge wait for it once each: after more than position.Silence in one step the region
+// While a table is locked, writer and merge wait for it once each: after more than position.ReportTimeout in one step the region
 // would doubt its log.
 func TestTogether_ALockedTable(t *testing.T) {
 	t.Parallel()
@@ -98,7 +98,7 @@ func TestTogether_ALockedTable(t *testing.T) {
 	next, done, begun := eu.entry(nil), make(chan error, 1), time.Now()
 	go func() { done <- r.writer.Deliver(t.Context(), []*region.Entry{next}) }()
 	_, err = r.writer.Do(t.Context(), incr("a"))
-	if delivered := <-done; err == nil || delivered == nil || time.Since(begun) >= position.Silence {
+	if delivered := <-done; err == nil || delivered == nil || time.Since(begun) >= position.ReportTimeout {
 		t.Errorf("after %v: written: %v, delivered: %v", time.Since(begun), err, delivered)
 	}
 }

@@ -30,7 +30,7 @@ func (r *Region) tills() region.Tills {
 	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, LogVerified: true}
 	for _, name := range r.faults.StockPeers {
 		near := !slices.Contains(r.faults.Unreachable, name)
-		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Near: near, LogVerified: true})
+		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Available: near, LogVerified: true})
 	}
 	return t
 }

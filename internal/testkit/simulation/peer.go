@@ -87,7 +87,7 @@ func (p *peer) receive(conn context.Context, r region.Report) {
 	p.mu.Unlock()
 	time.AfterFunc(time.Until(at), func() {
 		if cut, _, _ := p.net.state(p.link); cut == "" && conn.Err() == nil {
-			p.heard.Store(r.Origin, true)
+			p.reportedLogs.Store(r.Origin, true)
 			p.cfg.OnReport(r)
 		}
 	})

@@ -150,7 +150,7 @@ func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 // us is lost twice. In between it has written an entry that a client has seen and nobody has stored.
 // Peers have learned of that log, so its name is not given again (I14): the client's vector would be
 // taken for one of other entries.
-func TestEpoch_ANameThatPeersHaveHeardOfIsNotGivenAgain(t *testing.T) {
+func TestEpoch_ANameThatPeersKnowIsNotReused(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	w.OK(t, "us", "POST", "/counter/a/incr", "")

@@ -31,24 +31,24 @@ type roundID struct {
 func roundOf(r region.Report) roundID { return roundID{r.Instance, r.Round} }
 
 // mayAcknowledge reports whether this region may acknowledge the current round of p.
-func (v View) vouches(p *peer) bool { return v.deliveries.ended(p.deliveriesBefore) }
+func (v View) mayAcknowledge(p *peer) bool { return v.deliveries.ended(p.deliveriesBefore) }
 
 // owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
-		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.vouches(p) || p.echoedProbe != p.report.Ask)
+		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.mayAcknowledge(p) || p.echoedProbe != p.report.Probe)
 	})
 }
 
 // passedBarrier reports whether this region and those of peers that have reported have all acknowledged each other's
 // current rounds, and have the same topology.yaml. After that, none of them can store an entry of an earlier process
 // that no report shows.
-func (v View) united(peers []*peer) bool {
+func (v View) passedBarrier(peers []*peer) bool {
 	for _, q := range peers {
 		if q.lastSeen.IsZero() {
 			continue
 		}
-		if !v.vouches(q) || !v.acknowledgedBy(q) || !v.sameTopology(q) {
+		if !v.mayAcknowledge(q) || !v.acknowledgedBy(q) || !v.sameTopology(q) {
 			return false
 		}
 		for _, p := range peers {
@@ -63,8 +63,8 @@ func (v View) united(peers []*peer) bool {
 // hasAcknowledged reports whether p has acknowledged the current round of q. If p has never received a report from q,
 // it is true only if q is unreachable from here too.
 func (v View) hasAcknowledged(p, q *peer) bool {
-	echo, heard := p.report.Echoes[q.name]
-	if !heard {
+	echo, received := p.report.Echoes[q.name]
+	if !received {
 		return !v.reachable(q)
 	}
 	return echo.Instance == q.report.Instance && echo.Round >= q.report.Round
@@ -72,11 +72,11 @@ func (v View) hasAcknowledged(p, q *peer) bool {
 
 // fullMeshSeen reports whether every peer has reported to this region and to every other peer. Otherwise a peer may
 // store writes that appear in no report.
-func (v View) acquainted() bool {
+func (v View) fullMeshSeen() bool {
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return p.lastSeen.IsZero() || slices.ContainsFunc(v.peers, func(q *peer) bool {
-			_, heard := p.report.Echoes[q.name]
-			return q != p && !heard
+			_, received := p.report.Echoes[q.name]
+			return q != p && !received
 		})
 	})
 }
