@@ -112,7 +112,7 @@ func TestFormat_TheNextAddressGetsTheWrite(t *testing.T) {
 }
 
 // ErrOlderBuild would say that nothing was written.
-func TestFormat_AWriteThatMayHaveHappenedStaysUnknown(t *testing.T) {
+func TestFormat_AWriteThatMayHaveHappenedRemainsUnknown(t *testing.T) {
 	t.Parallel()
 	b := newBuild(t, false)
 	b.loses.Store(true)

@@ -59,7 +59,7 @@ func TestDots_AddAfterRemoval(t *testing.T) {
 	}
 }
 
-func TestDots_HotTagStaysOneDot(t *testing.T) {
+func TestDots_HotTagKeepsOneDot(t *testing.T) {
 	var ds, replaced crdt.Dots
 	for n := range uint64(100) {
 		ds, replaced = ds.Add(dot("us", n+1), ds)

@@ -22,7 +22,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestLag_StaysSmallInACutWithRelay(t *testing.T) {
+func TestLag_RemainsSmallInACutWithRelay(t *testing.T) {
 	w := live(t)
 	s := watch(t, w)
 	shown := w.cutUnderLoad(t, func() { s.lasts(t, `min(pangea_peer_silent_seconds{region="eu",peer="us"}) > 30`) })

@@ -165,9 +165,9 @@ func refuseBadConditions(t *testing.T, w *regiontest.World) {
 
 // expireOverARestart also reads what outliveAWrongClock wrote: ap has ended other records since, and has started anew.
 func expireOverARestart(t *testing.T, w *regiontest.World) {
-	end, stays, ends := endIn(30*time.Minute), recordsOf(t, w, "us", "stays"), recordsOf(t, w, "us", "goes")
-	for i := range stays {
-		stays[i].write(1, "X-Expires", end)
+	end, remains, ends := endIn(30*time.Minute), recordsOf(t, w, "us", "stays"), recordsOf(t, w, "us", "goes")
+	for i := range remains {
+		remains[i].write(1, "X-Expires", end)
 		ends[i].write(1, "X-Expires", endIn(500*time.Millisecond))
 	}
 	w.Stop(t, "us")
@@ -175,7 +175,7 @@ func expireOverARestart(t *testing.T, w *regiontest.World) {
 	w.StartAll(t)
 	w.WaitConverged(t)
 	for i, clock := range recordsOf(t, w, "ap", "clock") {
-		stays[i].wantEnd(end)
+		remains[i].wantEnd(end)
 		ends[i].waitEnded()
 		clock.wantEverywhere(clock.only(1))
 	}

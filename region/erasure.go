@@ -90,9 +90,9 @@ func (e *Erasure) Join(f *Erasure) *Erasure {
 }
 
 // WithoutPinned returns a copy of e without the pinned prefixes and keys, which must not leave this region (I11).
-func (e *Erasure) Shared(pins Pins) *Erasure {
-	shared, stays := *e, func(key string) bool { return pins.Keep(Profile, key) }
-	shared.Prefixes, shared.Keys = slices.DeleteFunc(slices.Clone(e.Prefixes), stays), slices.DeleteFunc(slices.Clone(e.Keys), stays)
+func (e *Erasure) WithoutPinned(pins Pins) *Erasure {
+	shared, isPinned := *e, func(key string) bool { return pins.IsPinned(Profile, key) }
+	shared.Prefixes, shared.Keys = slices.DeleteFunc(slices.Clone(e.Prefixes), isPinned), slices.DeleteFunc(slices.Clone(e.Keys), isPinned)
 	return &shared
 }
 

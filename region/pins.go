@@ -99,20 +99,20 @@ func UnicodeForms(prefix string) []string {
 }
 
 // IsPinned reports whether the record with the given class and key is pinned to a region.
-func (p Pins) Keep(class Class, key string) bool {
+func (p Pins) IsPinned(class Class, key string) bool {
 	_, home := p.Find(key)
 	return home != "" && class.Pinnable()
 }
 
 // ErrPinnedPeerAck rejects a write to a pinned key that asks for a peer's acknowledgement. Nothing was written.
-var ErrKept = errors.New("no other region may store this key")
+var ErrPinnedPeerAck = errors.New("no other region may store this key")
 
 // PinnedError reports that a key is pinned to another region. Nothing was written.
-type Pinned struct{ Prefix, Home string }
+type PinnedError struct{ Prefix, Home string }
 
-func (e *Pinned) Error() string {
+func (e *PinnedError) Error() string {
 	return fmt.Sprintf("keys with the prefix %s are pinned to %s", e.Prefix, e.Home)
 }
 
 // Unwrap returns ErrUnavailable.
-func (e *Pinned) Unwrap() error { return ErrUnavailable }
+func (e *PinnedError) Unwrap() error { return ErrUnavailable }

@@ -94,7 +94,7 @@ func (a *response) isConclusive() bool {
 
 // checkAtomicPins refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
 // router's own.
-func (f *proxyRequest) keepWhole() bool {
+func (f *proxyRequest) checkAtomicPins() bool {
 	if f.atomic != allOrNone || len(f.Pins()) == 0 {
 		return true
 	}

@@ -54,7 +54,7 @@ func pathShape(path string) string {
 // checkPathPin restricts a request for a pinned key to the router's own region. If the key is pinned to another region,
 // it refuses the request and returns false. A request for an unknown route is restricted too, because it may contain
 // any key.
-func (f *proxyRequest) keep() bool {
+func (f *proxyRequest) checkPathPin() bool {
 	if len(f.Pins()) == 0 {
 		return true
 	}
@@ -62,11 +62,11 @@ func (f *proxyRequest) keep() bool {
 	switch home {
 	case "":
 		if err != nil || f.routes[pathShape(f.path)] == "" {
-			f.stay()
+			f.restrictToOwnRegion()
 		}
 		return true
 	case f.cfg.Region:
-		f.stay()
+		f.restrictToOwnRegion()
 		return true
 	}
 	refuseWith(f.req, http.StatusMisdirectedRequest, pinnedProblem(prefix, home))
@@ -81,7 +81,7 @@ func pinnedProblem(prefix, home string) request.Problem {
 }
 
 // restrictToOwnRegion excludes all regions except the router's own, by marking them as tried.
-func (f *proxyRequest) stay() {
+func (f *proxyRequest) restrictToOwnRegion() {
 	for i, r := range f.table.regions {
 		if r.name != f.cfg.Region {
 			f.tried = append(f.tried, i)
@@ -104,7 +104,7 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 	case f.path == "/read":
 		return f.anyLine(func(text []byte) bool {
 			ref, ok := api.ReadLineRef(text)
-			return !ok || f.Pins().Keep(ref.Class, ref.Key)
+			return !ok || f.Pins().IsPinned(ref.Class, ref.Key)
 		})
 	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
 		return f.erasesPinned()
@@ -116,7 +116,7 @@ func (f *proxyRequest) erasesPinned() bool {
 	body, err := f.decompressedBody()
 	subject, ok := api.ParseErasureSubject(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
-		return f.Pins().Keep(data.Profile, key)
+		return f.Pins().IsPinned(data.Profile, key)
 	})
 }
 
@@ -135,7 +135,7 @@ func (f *proxyRequest) watchesPinned(region string) bool {
 	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
 	prefixes, _, err := api.ParseChanges(query)
 	return err != nil || slices.ContainsFunc(prefixes, func(prefix string) bool {
-		return f.Pins().Keep(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.Pins().Overlapping(prefix))), region)
+		return f.Pins().IsPinned(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.Pins().Overlapping(prefix))), region)
 	})
 }
 
@@ -147,7 +147,7 @@ func (f *proxyRequest) listsPinned(region string) bool {
 			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
 			r, err := api.ParseRange(class, query)
 			homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
-			return err != nil || f.Pins().Keep(class, r.Prefix) || f.Pins().Keep(class, r.After) || slices.Contains(homes, region)
+			return err != nil || f.Pins().IsPinned(class, r.Prefix) || f.Pins().IsPinned(class, r.After) || slices.Contains(homes, region)
 		}
 	}
 	return false

@@ -65,7 +65,7 @@ func mayLeave(f *proxyRequest) bool {
 		f.atomic = atomicityOf(head.RequestURI())
 	}
 	f.guardedByClaim = f.isGuardedByClaim()
-	return strings.HasPrefix(f.path, "/") && f.keep() && f.keepWhole() && len(f.tried) == 0 && !f.bodyHasPinnedKey() && !f.listsPinned("us")
+	return strings.HasPrefix(f.path, "/") && f.checkPathPin() && f.checkAtomicPins() && len(f.tried) == 0 && !f.bodyHasPinnedKey() && !f.listsPinned("us")
 }
 
 func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {

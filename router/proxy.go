@@ -49,11 +49,11 @@ func (f *proxyRequest) proxy() {
 		f.serveTicket()
 		return
 	}
-	if !f.keep() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
+	if !f.checkPathPin() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
 		return
 	}
 	if strings.HasPrefix(f.path, "/release/") { // only one region may release stock; another region's 421 would hide why that one failed
-		f.stay()
+		f.restrictToOwnRegion()
 	}
 	limit := maxBodyBytes
 	if f.path == "/batch" || f.path == "/read" {
@@ -68,7 +68,7 @@ func (f *proxyRequest) proxy() {
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = atomicityOf(f.req.Request.Header.RequestURI())
 	}
-	if f.keepWhole() {
+	if f.checkAtomicPins() {
 		f.guardedByClaim = f.isGuardedByClaim()
 		f.dispatch()
 	}
@@ -111,7 +111,7 @@ func (f *proxyRequest) tryRegions() *response {
 			return best
 		}
 		if t.name != f.cfg.Region && f.bodyHasPinnedKey() {
-			f.stay()
+			f.restrictToOwnRegion()
 			continue
 		}
 		if f.mustAvoid(t.name) {

@@ -27,7 +27,7 @@ func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 	}
 	of := request.Range{Prefix: r.URL.Query().Get("prefix"), After: r.URL.Query().Get("after"), PageSize: pageSize}
 	homes := slices.Collect(maps.Values(c.cfg.Pins().Overlapping(of.Prefix)))
-	names := c.cfg.Pins().Keep(class, of.Prefix) || c.cfg.Pins().Keep(class, of.After)
+	names := c.cfg.Pins().IsPinned(class, of.Prefix) || c.cfg.Pins().IsPinned(class, of.After)
 	reply := errorReply(c.top.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
 	for _, from := range c.regionsOwnFirst() {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
@@ -66,7 +66,7 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 		asked = request.ReadHandleLocally(key)
 	}
 	writeJSON(w, forEachRegion(c.top.Regions, func(in topology.Region) Reply {
-		if refusal, stays := c.stays(class, key, in); stays {
+		if refusal, pinned := c.refusePinned(class, key, in); pinned {
 			return refusal
 		}
 		return c.callRegion(r.Context(), in, asked)
@@ -75,7 +75,7 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 
 // refusePinned returns a refusal and true for a pinned key, unless both the console and the target region are in the
 // key's home region (I11).
-func (c *Console) stays(class region.Class, key string, in topology.Region) (Reply, bool) {
+func (c *Console) refusePinned(class region.Class, key string, in topology.Region) (Reply, bool) {
 	_, home := c.cfg.Pins().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
 		return Reply{}, false
@@ -130,8 +130,8 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	class, _, _ := strings.Cut(asked.stringMember("op"), ".")
-	reply, stays := c.stays(region.ClassNamed(class), asked.stringMember("key"), in)
-	if !stays {
+	reply, pinned := c.refusePinned(region.ClassNamed(class), asked.stringMember("key"), in)
+	if !pinned {
 		reply = c.callRegion(r.Context(), in, asked.request())
 	}
 	if own := (struct{ Status int }{}); json.Unmarshal(reply.Body, &own) == nil && own.Status != 0 {

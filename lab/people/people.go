@@ -39,9 +39,9 @@ func New(seed uint64) *People {
 
 // dataItem is one kind of personal data, such as a profile or a tag.
 type dataItem struct {
-	name   string
-	stays  bool                                          // whether the marker must remain in every region's record tables
-	writes func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
+	name       string
+	persistent bool                                          // whether the marker must remain in every region's record tables
+	writes     func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
 }
 
 // Indexes of the data items that have a special role.
@@ -106,7 +106,7 @@ func (p *People) Write(person int, regions []*client.Client, ack string) error {
 		}
 		writing.Go(func() {
 			errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.writes(p.prefix(person), p.marker(person, i)))
-			if errs[i] == nil && t.stays {
+			if errs[i] == nil && t.persistent {
 				p.mu.Lock()
 				defer p.mu.Unlock()
 				p.acknowledged[person*markersPerPerson+i] = true

@@ -117,7 +117,7 @@ func (b *batch) checkHome() error {
 	if home == "" || home == b.api.cfg.Region {
 		return nil
 	}
-	return b.lineProblem(first, b.api.stays(b.lines[first].write.Key))
+	return b.lineProblem(first, b.api.checkPin(b.lines[first].write.Key))
 }
 
 func (b *batch) commitAtomic(all region.Write) (region.Result, error) {

@@ -132,7 +132,7 @@ func (c *call) checkErasureHome(keys []string) error {
 			return problemInvalid.withDetail("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
 		}
 	}
-	return c.api.stays(first)
+	return c.api.checkPin(first)
 }
 
 func (c *call) getErasure() error {

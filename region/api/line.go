@@ -42,7 +42,7 @@ func (b *batch) parseLine(raw []byte) (l batchLine) {
 	case err == nil && b.options.mustExist && !l.write.MustExist:
 		l.err = problemMalformed.withDetail(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
 	case err == nil:
-		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.stays(l.write.Key)
+		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.checkPin(l.write.Key)
 	}
 	return l
 }

@@ -94,7 +94,7 @@ func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 			page.Next = page.Items[i-1].Key
 			break
 		}
-		if c.api.refStays(item.Ref) == nil {
+		if c.api.checkRefPin(item.Ref) == nil {
 			b = appendString(append(append(b, comma...), `{"key":`...), item.Key)
 			b, comma = append(c.appendItem(b, &item), '}'), ","
 		}

@@ -8,7 +8,7 @@ import (
 
 // checkPin returns a problem if key is pinned to another region (I11). For a key in the path, it runs before the body
 // is read.
-func (a *API) stays(key string) error {
+func (a *API) checkPin(key string) error {
 	if prefix, home := a.cfg.Topology().Pins.Find(key); home != "" && home != a.cfg.Region {
 		return pinnedToProblem(prefix, home)
 	}
@@ -16,11 +16,11 @@ func (a *API) stays(key string) error {
 }
 
 // checkRefPin is like checkPin, but accepts any record of a class that cannot be pinned.
-func (a *API) refStays(ref region.Ref) error {
+func (a *API) checkRefPin(ref region.Ref) error {
 	if !ref.Class.Pinnable() {
 		return nil
 	}
-	return a.stays(ref.Key)
+	return a.checkPin(ref.Key)
 }
 
 func pinnedToProblem(prefix, home string) *problem {
@@ -31,10 +31,10 @@ func pinnedToProblem(prefix, home string) *problem {
 
 // pinProblem maps the errors about pinned keys to problems. It returns nil for other errors.
 func pinProblem(err error) *problem {
-	if errors.Is(err, region.ErrKept) {
+	if errors.Is(err, region.ErrPinnedPeerAck) {
 		return problemInvalid.withDetail("Leave out X-Ack: no other region may store this key.")
 	}
-	if p := (*region.Pinned)(nil); errors.As(err, &p) {
+	if p := (*region.PinnedError)(nil); errors.As(err, &p) {
 		return pinnedToProblem(p.Prefix, p.Home)
 	}
 	return nil

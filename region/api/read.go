@@ -50,7 +50,7 @@ func (c *call) parseReadLines() (lines []readRequestLine, err error) {
 			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecords)
 		}
 		ref, err := parseRef(text)
-		lines = append(lines, readRequestLine{ref, cmp.Or(err, c.api.refStays(ref))})
+		lines = append(lines, readRequestLine{ref, cmp.Or(err, c.api.checkRefPin(ref))})
 	}
 	if lines == nil {
 		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)

@@ -177,7 +177,7 @@ func (c *call) matchRoute(path string) (err error) {
 		return problemBadKey.withDetail("Name a key, or list records with GET /%s, without the last slash.", s.root)
 	}
 	if err = checkKey(c.key); err == nil && found.hasPinnableKey {
-		err = c.api.stays(c.key)
+		err = c.api.checkPin(c.key)
 	}
 	return err
 }

@@ -104,7 +104,7 @@ func parseUnits(raw []byte) (int64, error) {
 // releaseStock puts frozen units back on sale. Only one designated region may do so; for a pinned key, that is the
 // key's home.
 func (c *call) releaseStock() error {
-	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.Keep(region.Stock, c.key) {
+	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
 		p := problemNotReleaser.withDetail("Send the request to %s, or use pangea stock release.", by)
 		p.owner = by
 		return p
@@ -134,7 +134,7 @@ func (c *call) transferStock() error {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
-		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
+		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
 			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Escrow.GrantTransfer(c.ctx, q, c.api.Writer.Do)

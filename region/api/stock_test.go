@@ -149,7 +149,7 @@ func TestStock_IsFrozenAndReleased(t *testing.T) {
 	)
 }
 
-func TestStock_PinnedStaysAtItsHome(t *testing.T) {
+func TestStock_PinnedIsNotTransferred(t *testing.T) {
 	pinned := world()
 	pinned.Pins = region.Pins{"lamp": "eu", "own:": "us"}
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{Topology: func() *topology.Topology { return pinned }}, func(*api.Backends) {}))

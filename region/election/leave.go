@@ -60,7 +60,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 // it.
 func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 	gone := func(name string) bool {
-		return name != v.self && !staysIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
+		return name != v.self && !isVoterIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
 	}
 	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !voting {
 		return someGone
@@ -70,7 +70,7 @@ func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !lostVote(name) })
 }
 
-func staysIn(world region.World, name string) bool {
+func isVoterIn(world region.World, name string) bool {
 	return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
 }
 
@@ -91,8 +91,8 @@ func (v *view) lacksMajority() bool {
 // canLeaveQuorum reports whether assignment a can spare this region: either the members that remain in world include a reachable
 // majority, or they are too few to ever form one.
 func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
-	stays := func(name string) bool { return staysIn(world, name) }
-	return !a.HasQuorum(stays) || a.HasQuorum(func(name string) bool { return stays(name) && v.reachable(name) })
+	remains := func(name string) bool { return isVoterIn(world, name) }
+	return !a.HasQuorum(remains) || a.HasQuorum(func(name string) bool { return remains(name) && v.reachable(name) })
 }
 
 func (c *Election) resignUntil(ctx context.Context, done func() bool) {

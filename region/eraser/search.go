@@ -161,7 +161,7 @@ func (s *search) releaseHandles(ctx context.Context, writes []region.Write) erro
 			switch {
 			case s.Handles.Owns(w.Key):
 				_, _ = s.Handles.ClaimOrRelease(ctx, w, peers)
-			case w.Value != "" && (pins.Keep(region.Profile, w.Key) || pins.Keep(region.Profile, w.Value+"/")):
+			case w.Value != "" && (pins.IsPinned(region.Profile, w.Key) || pins.IsPinned(region.Profile, w.Value+"/")):
 				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.Atomic, Lines: []region.Write{w}}, peers)
 			}
 			return nil

@@ -42,7 +42,7 @@ func (c *Cycle) ApplyEntry(e *region.Entry) {
 // received from a peer, because a database that was restored from before the event lacks its ledger counts too (I9).
 func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	class, own := ev.Class(), at.Origin.Region == c.localRegion
-	if !own && c.Pins.Keep(class, ev.Key) {
+	if !own && c.Pins.IsPinned(class, ev.Key) {
 		return // the key is pinned here, but a region with a different topology.yaml wrote it
 	}
 	at.Stamp = ev.Stamp
@@ -108,7 +108,7 @@ func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 		loss = stripReservations(loss)
 	}
 	c.Ledger.tally(loss.Loser.Origin, class).Add(loss.Verdict, 1)
-	if loss.Verdict != crdt.Superseded && !c.Pins.Keep(class, m.Key) {
+	if loss.Verdict != crdt.Superseded && !c.Pins.IsPinned(class, m.Key) {
 		c.Ledger.Conflicts = append(c.Ledger.Conflicts, Conflict{Class: class, Member: m, Loss: loss})
 	}
 }

@@ -136,7 +136,7 @@ const maxConflictBytes = 64 << 10
 // addDeletionConflict lists a write of this region that lost to the deletion by. All fields that one entry wrote to a
 // prefs record are combined into one conflict.
 func (c *Cycle) addDeletionConflict(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
-	if c.Pins.Keep(class, m.Key) {
+	if c.Pins.IsPinned(class, m.Key) {
 		return
 	}
 	if class == region.Prefs {

@@ -168,7 +168,7 @@ func patch(fields ...region.Field) region.Write {
 
 // eu removes a field of an object, and then us the other. Each has collected the tombstone that
 // the other keeps, and shows {}, whichever joins the other (decision 004).
-func TestJoin_AnEmptiedObjectStays(t *testing.T) {
+func TestJoin_KeepsAnEmptiedObject(t *testing.T) {
 	h := newHistory(state.HLC)
 	us, eu := h.replicas[0], h.replicas[1]
 	us.write(h.now, patch(region.Field{Name: "a", Value: "1"}, region.Field{Name: "b", Value: "1"}))

@@ -157,7 +157,7 @@ func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
 		before, after := was.Parts(), now.Parts()
 		for part := range before {
-			if _, stays := after[part]; !stays && !yield(part, crdt.Register{}) {
+			if _, remains := after[part]; !remains && !yield(part, crdt.Register{}) {
 				return
 			}
 		}

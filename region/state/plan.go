@@ -112,11 +112,11 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	e.Events = append(e.Events, ev)
 	last := &e.Events[len(e.Events)-1]
 	p.apply(last, at, e.Deps)
-	if p.Pins.Keep(ev.Class(), ev.Key) {
+	if p.Pins.IsPinned(ev.Class(), ev.Key) {
 		*last = region.Event{Kind: region.Withheld, RecordClass: ev.Class()}
 		e.Pinned = append(e.Pinned, region.Ref{Class: ev.Class(), Key: ev.Key})
 	} else if ev.Erasure != nil {
-		last.Erasure = ev.Erasure.Shared(p.Pins)
+		last.Erasure = ev.Erasure.WithoutPinned(p.Pins)
 	}
 	return region.Result{Outcome: region.Done, Position: region.Position{Origin: e.Origin, Seq: e.Seq}}
 }

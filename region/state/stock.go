@@ -79,7 +79,7 @@ func transferAmount(w *region.Write, balance int64) int64 {
 func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.By}
 	for _, peer := range p.Tills.Peers {
-		if peer.Available && peer.LogVerified && !p.inBatch && !p.Pins.Keep(region.Stock, w.Key) {
+		if peer.Available && peer.LogVerified && !p.inBatch && !p.Pins.IsPinned(region.Stock, w.Key) {
 			moves[crdt.Line{Move: crdt.Given, Other: peer.Name}] = w.By / int64(1+len(p.Tills.Peers))
 		}
 	}

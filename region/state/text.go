@@ -161,7 +161,7 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 // other elements imply (position.View.Shorten). For a pinned text, seen must mention the current log, even if at 0: a
 // version from an earlier epoch may include edits that were lost with the database, since no other region stores them.
 func (p *Plan) isExactVersion(seen crdt.Vector, key string) bool {
-	if _, present := seen[p.Entry.Origin]; !present && p.Pins.Keep(region.Text, key) {
+	if _, present := seen[p.Entry.Origin]; !present && p.Pins.IsPinned(region.Text, key) {
 		return false
 	}
 	last := map[string]uint32{}

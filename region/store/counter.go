@@ -70,7 +70,7 @@ func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
 	var put, gone shareRows
 	for key, cell := range cells {
 		for origin, share := range cell.Old {
-			if _, stays := cell.New[origin]; !stays {
+			if _, remains := cell.New[origin]; !remains {
 				gone.add(key, origin, share)
 			}
 		}

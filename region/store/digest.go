@@ -75,7 +75,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins r
 		keys    = map[string]hashSum{}
 	)
 	visit := func(key, row string) {
-		if pins.Keep(c.describe().class, key) {
+		if pins.IsPinned(c.describe().class, key) {
 			return
 		}
 		h := hashRow(key, row)

@@ -107,7 +107,7 @@ func (s *Snapshot) erasureRows() iter.Seq2[state.Row, error] {
 		for rows.Next() {
 			e, err := scanErasure(rows)
 			if err == nil {
-				err = each(e.ID, "", e.Shared(s.pins))
+				err = each(e.ID, "", e.WithoutPinned(s.pins))
 			}
 			if err != nil {
 				return err

@@ -105,7 +105,7 @@ func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql str
 		err := scan(rows, func(key, name string, value R) error {
 			row := toRow(value)
 			row.Class, row.Key, row.Name = class, key, name
-			if s.pins.Keep(class, key) {
+			if s.pins.IsPinned(class, key) {
 				return nil
 			}
 			return s.stopUnless(yield(row, nil))

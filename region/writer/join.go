@@ -77,7 +77,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	}()
 	err = state.Join(w.cfg.Region,
 		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
-		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
+		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinned(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		joinRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.erasing)
 			w.noteLostTills(rows)

@@ -22,7 +22,7 @@ func (w *Writer) checkPermitted(view position.View, write *region.Write) error {
 	if why := w.whyUnavailable(view, write); why != "" {
 		return fmt.Errorf("%w: %s", region.ErrUnavailable, why)
 	}
-	if err := w.stays(view.Pins(), write); err != nil {
+	if err := w.checkPin(view.Pins(), write); err != nil {
 		return err
 	}
 	if why := w.whyPremature(view, write); why != "" {
@@ -37,7 +37,7 @@ func (w *Writer) whyPremature(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
-	case write.Op == region.ReleaseStock && !w.session.Pins().Keep(region.Stock, write.Key):
+	case write.Op == region.ReleaseStock && !w.session.Pins().IsPinned(region.Stock, write.Key):
 		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyNotReleasing())
 	case write.Class() == region.Stock:
 		return view.WhyFormatUnavailable(format.Stock, "writes to stock")

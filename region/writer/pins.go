@@ -16,18 +16,18 @@ import (
 
 // checkPin returns an error if the key of write is pinned to another region, if its pin is not in effect yet, or if the
 // write asks a peer to acknowledge a pinned key (I11).
-func (w *Writer) stays(pins region.Pins, write *region.Write) error {
+func (w *Writer) checkPin(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
-	kept := w.session.Pins().Keep(write.Class(), write.Key)
+	pinned := w.session.Pins().IsPinned(write.Class(), write.Key)
 	switch {
 	case !write.Class().Pinnable() || write.ErasureID != "": // An erasure deletes the region's records regardless of pins.
 		return nil
 	case home != "" && home != w.cfg.Region:
-		return &region.Pinned{Prefix: prefix, Home: home}
-	case home != "" && !kept:
+		return &region.PinnedError{Prefix: prefix, Home: home}
+	case home != "" && !pinned:
 		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.pinDelayReason, w.pinFailures[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
-	case kept && write.Awaited:
-		return region.ErrKept
+	case pinned && write.Awaited:
+		return region.ErrPinnedPeerAck
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func (w *Writer) assignedHere(view position.View, prefix string) bool {
 func (w *Writer) prefixesToPin() (wanted []string) {
 	view := w.tracker.View()
 	for prefix := range view.World().Pins {
-		if _, kept := w.session.Pins().Find(prefix); kept == "" && w.assignedHere(view, prefix) {
+		if _, pinned := w.session.Pins().Find(prefix); pinned == "" && w.assignedHere(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
@@ -146,11 +146,11 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 
 // withoutPinned filters out the donor's rows whose keys are pinned to this region. Those are separate records, which
 // must not be merged with the pinned ones.
-func (w *Writer) shared(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
+func (w *Writer) withoutPinned(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	pins := w.session.Pins()
 	return func(yield func(state.Row, error) bool) {
 		for row, err := range rows {
-			if !pins.Keep(row.Class, row.Key) && !yield(row, err) {
+			if !pins.IsPinned(row.Class, row.Key) && !yield(row, err) {
 				return
 			}
 		}

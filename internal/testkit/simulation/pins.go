@@ -61,7 +61,7 @@ func (t *tables) replicatedRows() memrows.Rows {
 		return t.rows
 	}
 	rows := maps.Clone(t.rows)
-	maps.DeleteFunc(rows, func(id memrows.ID, _ state.Row) bool { return t.pins.Keep(id.Class, id.Key) })
+	maps.DeleteFunc(rows, func(id memrows.ID, _ state.Row) bool { return t.pins.IsPinned(id.Class, id.Key) })
 	return rows
 }
 

@@ -43,7 +43,7 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 	for _, row := range t.rows {
 		expiry := region.Expiry(row.Register.Value)
 		switch {
-		case memrows.IsExpiry(row) && t.pins.Keep(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
+		case memrows.IsExpiry(row) && t.pins.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
 			memrows.IsExpiry(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.Part != "" || !row.Class.Deletable():
