@@ -16,8 +16,8 @@ import (
 
 // Store persists the region's vote. The revision counts the saves, and is 0 if no vote is stored. See package store.
 type Store interface {
-	Vote(ctx context.Context) (v region.Vote, cycle int64, err error)
-	SaveVote(ctx context.Context, v region.Vote, cycle int64) error
+	Vote(ctx context.Context) (v region.Vote, revision int64, err error)
+	SaveVote(ctx context.Context, v region.Vote, revision int64) error
 }
 
 // Config identifies the voter.
@@ -36,7 +36,7 @@ type Election struct {
 	started time.Time
 
 	// The fields from here to ineligible are accessed only by Run's goroutine.
-	cycle             int64                // revision of the stored vote; 0 if the vote must be read from the store again
+	voteRevision      int64                // revision of the stored vote; 0 if the vote must be read from the store again
 	nextSaveAt        time.Time            // earliest time for another attempt after a failed save
 	voteLost          bool                 // the database has no vote, or an outdated one
 	dbReplacements    uint64               // number of database replacements that loadVote has handled
@@ -166,7 +166,7 @@ func (c *Election) step(ctx context.Context, v *view) {
 	if why != c.unavailableReason || canElect != c.canElect || hasSuccessor != c.hasSuccessor {
 		c.update(func() { c.unavailableReason, c.canElect, c.hasSuccessor = why, canElect, hasSuccessor })
 	}
-	c.publishState(v, c.voting && c.cycle > 0)
+	c.publishState(v, c.voting && c.voteRevision > 0)
 }
 
 // saveVote stores next and, on success, makes it the current vote. A vote must be durable before it is reported, or an
@@ -174,12 +174,12 @@ func (c *Election) step(ctx context.Context, v *view) {
 func (c *Election) saveVote(ctx context.Context, next region.Vote) {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
-	if err := c.store.SaveVote(ctx, next, c.cycle); err != nil {
+	if err := c.store.SaveVote(ctx, next, c.voteRevision); err != nil {
 		c.cfg.Logger.Debug("the vote cannot be saved", "err", err)
-		c.cycle, c.nextSaveAt = 0, time.Now().Add(saveRetryDelay) // the outcome is unknown, so read the vote again
+		c.voteRevision, c.nextSaveAt = 0, time.Now().Add(saveRetryDelay) // the outcome is unknown, so read the vote again
 		return
 	}
-	c.cycle++
+	c.voteRevision++
 	if a := next.Assignment; a != c.vote.Assignment && a != nil {
 		c.ballotNeededSince = time.Time{}
 		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", a.Version, "leaders", a.String())

@@ -65,32 +65,32 @@ type member struct {
 
 // disk has a vote, and logs.
 type disk struct {
-	own    crdt.Origin
-	stored crdt.Vector
-	takes  func() time.Duration // to save it
-	full   atomic.Bool
-	mu     sync.Mutex
-	vote   region.Vote
-	cycle  int64
+	own      crdt.Origin
+	stored   crdt.Vector
+	takes    func() time.Duration // to save it
+	full     atomic.Bool
+	mu       sync.Mutex
+	vote     region.Vote
+	revision int64
 }
 
 func (d *disk) Vote(context.Context) (region.Vote, int64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.vote, d.cycle, nil
+	return d.vote, d.revision, nil
 }
 
-func (d *disk) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
+func (d *disk) SaveVote(_ context.Context, v region.Vote, revision int64) error {
 	time.Sleep(d.takes())
 	if d.full.Load() {
 		return region.ErrUnavailable
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.cycle != cycle {
+	if d.revision != revision {
 		return region.ErrFenced
 	}
-	d.vote, d.cycle = v, cycle+1
+	d.vote, d.revision = v, revision+1
 	return nil
 }
 

@@ -41,8 +41,8 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 			return true
 		}
 		if !voting { // without a loaded vote, leaving is safe only if the store has none
-			_, cycle, err := c.store.Vote(ctx)
-			return err == nil && cycle == 0
+			_, revision, err := c.store.Vote(ctx)
+			return err == nil && revision == 0
 		}
 		a := vote.Assignment
 		if !a.HasLeaders() || world.Generation > a.Generation || v.lacksMajority() {

@@ -27,7 +27,7 @@ func (w *world) vote(name string) region.Vote {
 func (w *world) replace(name string, v region.Vote) {
 	w.members[name].kill()
 	d := w.disk(name)
-	d.vote, d.cycle = v, 1
+	d.vote, d.revision = v, 1
 	w.start(name, d)
 }
 

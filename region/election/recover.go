@@ -16,35 +16,35 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 		c.dbReplacements = v.DBReplacements
 		c.discardVote()
 	}
-	if c.voting && c.cycle > 0 {
+	if c.voting && c.voteRevision > 0 {
 		return true
 	}
 	if !v.HasOwnDecisions || !v.acknowledgedByPeer() || time.Now().Before(c.nextSaveAt) {
 		return false
 	}
-	vote, cycle, err := c.store.Vote(ctx)
+	vote, revision, err := c.store.Vote(ctx)
 	if err != nil {
 		return false
 	}
-	if c.voteLost = cycle == 0 || v.peerSawLaterPromise(vote); c.voteLost {
+	if c.voteLost = revision == 0 || v.peerSawLaterPromise(vote); c.voteLost {
 		c.discardVote()
 		if !c.recoverVote(v, &vote) {
 			return false
 		}
 	}
-	c.cycle = cycle
+	c.voteRevision = revision
 	c.saveVote(ctx, vote) // makes the vote durable, and fences off any other process that has read this revision
-	if c.cycle > 0 {
+	if c.voteRevision > 0 {
 		c.voteLost = false
 		c.update(func() { c.voting = true })
 	}
-	return c.cycle > 0
+	return c.voteRevision > 0
 }
 
 // discardVote stops this region from voting until loadVote succeeds. It also ends all terms of this process, because
 // the database may have lost decisions that were made in them.
 func (c *Election) discardVote() {
-	c.cycle, c.ballot, c.proposal = 0, region.Ballot{}, nil
+	c.voteRevision, c.ballot, c.proposal = 0, region.Ballot{}, nil
 	if !c.voting {
 		return
 	}

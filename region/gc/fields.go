@@ -64,9 +64,9 @@ func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
 	for _, t := range due {
 		rows.WantMember(region.Prefs, t.Field)
 	}
-	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, t := range due {
-			if cycle.CollectFieldTombstone(t.Field, t.Meta) {
+			if tx.CollectFieldTombstone(t.Field, t.Meta) {
 				floor = max(floor, t.Stamp)
 			}
 		}

@@ -36,7 +36,7 @@ type Store interface {
 // Writer is the region's writer. Its methods are documented in package writer.
 type Writer interface {
 	DoAll(ctx context.Context, writes []region.Write) ([]region.Result, []error)
-	Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error)
+	Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error)
 }
 
 // Config holds the dependencies and settings of a Collector. It must not change after New.

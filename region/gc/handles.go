@@ -49,9 +49,9 @@ func (j *handleJob) drop(ctx context.Context, due []store.LifecyclePart) error {
 	for _, p := range due {
 		rows.Want(&region.Write{Op: region.ReleaseHandle, Key: p.Key})
 	}
-	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, p := range due {
-			cycle.CollectReleasedHandle(p.Key, p.Meta)
+			tx.CollectReleasedHandle(p.Key, p.Meta)
 		}
 		return 0, len(due)
 	})

@@ -95,10 +95,10 @@ func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []sta
 	for ref := range finished {
 		rows.WantLife(ref)
 	}
-	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
-		cycle.Sweep()
+	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
+		tx.Sweep()
 		for ref, cleared := range finished {
-			cycle.FinishSweep(ref, cleared)
+			tx.FinishSweep(ref, cleared)
 		}
 		return 0, len(members) + len(finished)
 	})

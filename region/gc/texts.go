@@ -93,7 +93,7 @@ func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...strin
 		rows.WantText(keys[n])
 		size += more
 	}
-	err = j.transact(ctx, rows, func(*state.Cycle) (floor crdt.Stamp, changes int) {
+	err = j.transact(ctx, rows, func(*state.Tx) (floor crdt.Stamp, changes int) {
 		for more := false; !more && finished < n && changes < j.rowLimit; {
 			doc := rows.Text[keys[finished]]
 			before := doc.Edits()

@@ -95,9 +95,9 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	for _, ref := range refs {
 		rows.AddCollectionReads(ref)
 	}
-	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
-			floor = max(floor, cycle.CollectTombstones(ref, horizon))
+			floor = max(floor, tx.CollectTombstones(ref, horizon))
 			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
 				if ref.Class == region.Prefs && len(lifecycle.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {

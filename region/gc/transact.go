@@ -35,7 +35,7 @@ func (c *Collector) newWorker() worker { return worker{Collector: c, rowLimit: m
 // transact makes the writer load rows, call change, and commit. change returns the highest stamp among the tombstones
 // that it dropped, and the approximate number of rows that it changed.
 // If rows is empty, transact does nothing.
-func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, changes int)) error {
+func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
 	if rows.Len() == 0 {
 		return nil
 	}
@@ -48,8 +48,8 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 	}
 	sleep(ctx, time.Until(w.budget.freeAt))
 	changes := 0
-	took, err := w.Writer.Transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, commit bool) {
-		floor, changes = change(cycle)
+	took, err := w.Writer.Transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, commit bool) {
+		floor, changes = change(tx)
 		return floor, changes > 0
 	})
 	w.budget.freeAt = time.Now().Add(min(3*took, maxPause))

@@ -69,7 +69,7 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	p.wantListed(rows)
 	rows.copyFrom(p.Rows)
 	trial := *p
-	trial.Cycle, trial.Entry.Events = NewCycle(p.localRegion, rows), nil
+	trial.Tx, trial.Entry.Events = NewTx(p.localRegion, rows), nil
 	trial.Pins, trial.Entry.FirstOrdinal = p.Pins, p.Entry.FirstOrdinal+uint64(len(p.Entry.Events))
 	trial.borrowTexts(p.Rows, w.ReeditedTexts())
 	return &trial
@@ -77,7 +77,7 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 
 // borrowTexts gives a dry run access to the texts in from. Copying a long text is slow, so only the texts in changed
 // are copied. The others are shared, and must not be modified.
-func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
+func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
 	c.borrowedTexts = map[string]bool{}
 	for key := range c.Rows.Text {
 		if c.Rows.Text[key], c.borrowedTexts[key] = from.Text[key], !changed[key]; changed[key] {
@@ -88,7 +88,7 @@ func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 
 // addLoadedMembers adds to rows the tags and fields that this transaction has loaded for the records whose members rows
 // needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
-func (c *Cycle) wantListed(rows *Rows) {
+func (c *Tx) wantListed(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.membersToList)), maps.Keys(rows.pendingDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
 	for _, ref := range refs {

@@ -20,7 +20,7 @@ func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 	rows.Want(&batch)
 	rows.Text["t"], rows.Text["u"] = text.New(nil), text.New(nil)
 	log := crdt.Origin{Region: "us", Epoch: 1}
-	plan := state.NewPlan(state.NewCycle("us", rows), region.Entry{Origin: log, Seq: 1, Deps: crdt.Vector{log: 0}, FirstOrdinal: 1, CommittedAt: time.Now()}, 0, state.HLC)
+	plan := state.NewPlan(state.NewTx("us", rows), region.Entry{Origin: log, Seq: 1, Deps: crdt.Vector{log: 0}, FirstOrdinal: 1, CommittedAt: time.Now()}, 0, state.HLC)
 	for i := range runs + 1 {
 		if i == runs {
 			edit.Key = "u"

@@ -43,7 +43,7 @@ func BenchmarkPlan_Do(b *testing.B) {
 		deps := crdt.Vector{origin: 0, {Region: "eu", Epoch: 1}: 2_345_678, {Region: "ap", Epoch: 1}: 1_234_567}
 		for seq := uint64(1); b.Loop(); seq++ {
 			deps[origin] = seq - 1
-			p := state.NewPlan(state.NewCycle("us", rows), region.Entry{
+			p := state.NewPlan(state.NewTx("us", rows), region.Entry{
 				Origin: origin, Seq: seq, Deps: deps, FirstOrdinal: (seq-1)*uint64(n) + 1, CommittedAt: now,
 			}, 1, state.HLC)
 			for i := range group {
@@ -56,10 +56,10 @@ func BenchmarkPlan_Do(b *testing.B) {
 	})
 }
 
-// BenchmarkCycle_ApplyEntry is the merge of one remote entry into rows that have been
+// BenchmarkTx_ApplyEntry is the merge of one remote entry into rows that have been
 // read. Two regions write the same keys by turns, and have seen nothing of each other:
 // of their register writes half win and half lose.
-func BenchmarkCycle_ApplyEntry(b *testing.B) {
+func BenchmarkTx_ApplyEntry(b *testing.B) {
 	writes := bench.NewWrites(1)
 	eachSize(b, "event", func(b *testing.B, n int) {
 		group, rows := writes.Group(n), state.NewRows()
@@ -68,12 +68,12 @@ func BenchmarkCycle_ApplyEntry(b *testing.B) {
 			log := bench.NewLog(crdt.Origin{Region: name, Epoch: 1}, group)
 			turns[i] = log.Next(b, n)
 			rows.WantEntry(turns[i])
-			state.NewCycle("us", rows).ApplyEntry(turns[i])
+			state.NewTx("us", rows).ApplyEntry(turns[i])
 			turns[i] = log.Next(b, n)
 		}
 		for i := 0; b.Loop(); i++ {
 			e := turns[i%2]
-			state.NewCycle("us", rows).ApplyEntry(e)
+			state.NewTx("us", rows).ApplyEntry(e)
 			again(e)
 		}
 	})

@@ -50,7 +50,7 @@ func (r *Rows) AddCollectionReads(ref region.Ref) {
 // CollectTombstones drops the tombstones of a record that h covers: its deletion, fully deleted counter shares,
 // shadows, and a removed expiry. It returns their highest stamp. Peers may keep these tombstones for longer, so the
 // caller must raise the region's stamp floor to that value, or a new local write could lose to a tombstone at a peer.
-func (c *Cycle) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
+func (c *Tx) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	lifecycle := c.Rows.lifecycle(ref)
 	gone := func(m crdt.Meta) bool {
 		if h.Covers(m) {
@@ -87,7 +87,7 @@ func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle
 
 // CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field
 // has been rewritten or has a shadow.
-func (c *Cycle) CollectFieldTombstone(field Member, tombstone crdt.Meta) bool {
+func (c *Tx) CollectFieldTombstone(field Member, tombstone crdt.Meta) bool {
 	c.purgeHidden(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
 	if _, shaded := c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.New.Meta != tombstone {

@@ -24,7 +24,7 @@ func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-func (counterRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Counter[ev.Key]
 	if !c.admitsAdd(ev, at, deps) {
 		return false
@@ -59,7 +59,7 @@ func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
 
 func (counterRules) wantDeletion(r *Rows, key string, _ bool) { want(r.Counter, key) }
 func (counterRules) wantExistence(r *Rows, key string)        { want(r.Counter, key) }
-func (counterRules) checkExists(c *Cycle, key string) error {
+func (counterRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(c.Rows.Counter[key].New.Exists())
 }
 
@@ -67,7 +67,7 @@ func (counterRules) prepareDeletion(p *Plan, ev *region.Event, _ func(crdt.Regis
 	ev.DeletedShares = survivingShares(p.Rows.Counter[ev.Key].New, ev.Expired && ev.Generational).Live()
 }
 
-func (counterRules) applyDeletion(c *Cycle, d *deletion) {
+func (counterRules) applyDeletion(c *Tx, d *deletion) {
 	cell := c.Rows.Counter[d.Key]
 	cell.New = survivingShares(cell.New, d.endsGeneration() && d.beginGeneration())
 	cell.New.Take(d.Meta, d.deletedShares, d.Deps)

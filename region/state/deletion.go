@@ -18,12 +18,12 @@ type deletionRules interface {
 	wantExistence(r *Rows, key string)
 	// checkMustExist returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
 	// returns a region.RetryLaterError if the loaded rows are inconclusive.
-	checkExists(c *Cycle, key string) error
+	checkExists(c *Tx, key string) error
 	// prepareDeletion completes the deletion event ev with the counter shares that it removes, and calls spare for each
 	// stored write that might survive the deletion.
 	prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register))
 	// applyDeletion applies d to the record's rows and lifecycle.
-	applyDeletion(c *Cycle, d *deletion)
+	applyDeletion(c *Tx, d *deletion)
 }
 
 func notFoundUnless(exists bool) error {
@@ -43,7 +43,7 @@ type deletion struct {
 	previous      Lifecycle  // the lifecycle before the deletion; set by beginGeneration
 }
 
-func (c *Cycle) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
 	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
 	if ev.ExpiryRank != nil {
@@ -92,7 +92,7 @@ func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
 
 // clearRegister applies the deletion d, which has begun a new generation, to the register of one field, and updates the
 // ledger.
-func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Register]) {
+func (c *Tx) clearRegister(d *deletion, field string, cell *Cell[crdt.Register]) {
 	was := cell.New
 	if cell.New = d.survivor(field, was); cell.New == was {
 		return
@@ -107,7 +107,7 @@ func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Registe
 
 // recordDeleted adds a write that the deletion by has removed to the ledger. The write is a conflict if the deletion
 // had not observed it, or if late is set and the write's stamp is above it.
-func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
+func (c *Tx) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.RecordRemoval(class, write)
 	} else {
@@ -116,7 +116,7 @@ func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register,
 }
 
 // loseToDeletion counts and lists a write of this region that lost to the concurrent deletion by.
-func (c *Cycle) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
+func (c *Tx) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if write.Origin.Region == c.localRegion {
 		c.Ledger.tally(write.Origin, class).Add(crdt.Concurrent, 1)
 		c.addDeletionConflict(class, m, write, by)
@@ -135,7 +135,7 @@ const maxConflictBytes = 64 << 10
 
 // addDeletionConflict lists a write of this region that lost to the deletion by. All fields that one entry wrote to a
 // prefs record are combined into one conflict.
-func (c *Cycle) addDeletionConflict(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
+func (c *Tx) addDeletionConflict(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if c.Pins.IsPinned(class, m.Key) {
 		return
 	}

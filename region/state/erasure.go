@@ -43,7 +43,7 @@ func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-func (erasureRules) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
+func (erasureRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
 	c.joinErasureStep(c.Rows.Erasures[ev.Key], ev.Erasure)
 	return false
 }
@@ -64,7 +64,7 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 //
 // The subject is discarded when the stage Deleting ends. If this database has not finished that stage by then, it
 // cannot determine which conflicts contain erased data, so it drops all of them (I17).
-func (c *Cycle) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
+func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
 	received, was := *step, cell.New
 	received.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
 	cell.New = was.Join(&received)

@@ -25,7 +25,7 @@ const delayedWriteWindow = 2 * time.Second
 
 // applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
 // record, so that the expiry cannot delete the current generation (expiry property 1).
-func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
 	if !lifecycle.generation(ev.RecordClass).Admits(at, deps) {
 		return
@@ -40,7 +40,7 @@ func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 // admitsAdd reports whether a write to a counter or a set belongs to the record's current generation (expiry property
 // 2). A write from an unsynced epoch always does, because regions that have collected the tombstone could not reject
 // it, and all regions must agree.
-func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (c *Tx) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
 
@@ -150,7 +150,7 @@ func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
 		return ensuresExistence(last)
 	}
-	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Cycle, ref.Key), p.Rows.lifecycle(ref)
+	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Tx, ref.Key), p.Rows.lifecycle(ref)
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.HidesField(lifecycle.Expiry)
 }
 
@@ -161,7 +161,7 @@ func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 	case expired:
 		return region.ErrNotFound
 	}
-	return deletionRulesOf(w.Class()).checkExists(p.Cycle, w.Key)
+	return deletionRulesOf(w.Class()).checkExists(p.Tx, w.Key)
 }
 
 // recreateExpired deletes an expired record, and then plans w unless w expires at once. A rejected write must not
@@ -189,7 +189,7 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	empty := NewRows()
 	empty.Want(&anew)
 	empty.Text[w.Key] = text.New(nil)
-	trial := NewPlan(NewCycle(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
+	trial := NewPlan(NewTx(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
 	result, err := rulesOf(w.Class()).plan(trial, &anew)
 	if errors.Is(err, text.ErrPlace) && w.Seen != nil {
 		err = text.ErrSeen

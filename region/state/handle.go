@@ -28,7 +28,7 @@ func (handleRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return region.Result{}, fmt.Errorf("unknown op %d", w.Op)
 }
 
-func (handleRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (handleRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Handle[ev.Key]
 	// An event that causally follows a release but has a lower stamp shows that the owner has collected the release's
 	// tombstone. Collect it here too, or it would win against the newer event.
@@ -40,7 +40,7 @@ func (handleRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vec
 }
 
 // CollectReleasedHandle drops the tombstone of a released handle, unless the handle was written after release.
-func (c *Cycle) CollectReleasedHandle(name string, release crdt.Meta) {
+func (c *Tx) CollectReleasedHandle(name string, release crdt.Meta) {
 	if cell := c.Rows.Handle[name]; cell.New.Meta == release {
 		c.RecordRemoval(region.Handle, cell.New)
 		cell.New = crdt.Register{}

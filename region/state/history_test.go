@@ -93,7 +93,7 @@ func (h *history) emptyObject(t *rapid.T) {
 // the clocks. The last row of an object is kept.
 func (h *history) collect(r *replica) {
 	stable, rows := h.stable(r), state.NewRows()
-	cycle := state.NewCycle(r.origin.Region, rows)
+	tx := state.NewTx(r.origin.Region, rows)
 	prefs := slices.DeleteFunc(r.snapshot(), func(row state.Row) bool { return row.Class != region.Prefs })
 	left := map[string]int{}
 	for _, row := range prefs {
@@ -102,12 +102,12 @@ func (h *history) collect(r *replica) {
 	for _, row := range prefs {
 		if dead := row.Register; dead.Null && stable[dead.Origin] >= dead.Seq && left[row.Key] > 1 {
 			rows.Prefs[state.Member{Key: row.Key, Name: row.Name}] = &state.Cell[crdt.Register]{Old: dead}
-			cycle.RecordRemoval(region.Prefs, dead)
+			tx.RecordRemoval(region.Prefs, dead)
 			r.floor = max(r.floor, dead.Stamp)
 			left[row.Key]--
 		}
 	}
-	r.keep(rows, &cycle.Ledger)
+	r.keep(rows, &tx.Ledger)
 }
 
 // stable is what every replica had applied before it wrote anything that r has not

@@ -32,7 +32,7 @@ type JoinInput struct {
 // omit this region's events that one side had applied and the join drops, and events of its previous logs that only
 // the other side has. The caller must reconcile the ledger with the rows afterwards.
 func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
-	j := &joiner{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
+	j := &joiner{Tx: NewTx(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.Format, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
 		if err != nil {
@@ -47,7 +47,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 		if err := write(j.Rows, &j.Ledger); err != nil {
 			return err
 		}
-		j.Cycle, j.letters = NewCycle(self, NewRows()), 0
+		j.Tx, j.letters = NewTx(self, NewRows()), 0
 	}
 	if j.finishRecord(); j.pendingSize() == 0 && j.Rows.Format == 0 {
 		return nil
@@ -57,7 +57,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 
 // joiner is a transaction that merges two states instead of applying events.
 type joiner struct {
-	*Cycle
+	*Tx
 	ours, theirs crdt.Vector
 	hasDeletions bool // true if either side may have applied a deletion
 	hasErasures  bool // true if either side may have applied an erasure

@@ -175,7 +175,7 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	k.rows.Fill(rows)
 	log, deps := w.logs[k.origin], k.applied.Clone()
 	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
-	p := state.NewPlan(state.NewCycle(k.origin.Region, rows), entry, k.floor, state.HLC)
+	p := state.NewPlan(state.NewTx(k.origin.Region, rows), entry, k.floor, state.HLC)
 	p.Now = w.now
 	for i := range writes {
 		before := len(p.Entry.Events)
@@ -212,7 +212,7 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 			e, rows := next[0], k.newRows()
 			rows.WantEntry(e)
 			k.rows.Fill(rows)
-			c := state.NewCycle(k.origin.Region, rows)
+			c := state.NewTx(k.origin.Region, rows)
 			c.ApplyEntry(e)
 			k.commit(rows, &c.Ledger)
 			k.applied[e.Origin] = e.Seq
@@ -261,7 +261,7 @@ func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
 		}
 	}
 	k.rows.Fill(rows)
-	c := state.NewCycle(k.origin.Region, rows)
+	c := state.NewTx(k.origin.Region, rows)
 	k.floor = max(k.floor, c.CollectTombstones(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
 	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.CollectFieldTombstone(x, cell.New.Meta) {
@@ -283,7 +283,7 @@ func (w *lifecycleWorld) sweep(k *memRegion) {
 	rows := state.NewRows()
 	rows.WantSweep(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
 	k.rows.Fill(rows)
-	c := state.NewCycle(k.origin.Region, rows)
+	c := state.NewTx(k.origin.Region, rows)
 	c.Sweep()
 	c.FinishSweep(ref, k.applied)
 	k.commit(rows, &c.Ledger)

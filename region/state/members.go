@@ -127,7 +127,7 @@ func (r *Rows) memberNames() map[region.Ref][]string {
 }
 
 // membersOf returns the names of the record's tags or fields that the transaction has loaded.
-func (c *Cycle) membersOf(class region.Class, key string) []string {
+func (c *Tx) membersOf(class region.Class, key string) []string {
 	if c.members == nil {
 		c.members = c.Rows.memberNames()
 	}
@@ -136,7 +136,7 @@ func (c *Cycle) membersOf(class region.Class, key string) []string {
 
 // checkAnyMember implements deletionRules.checkMustExist for sets and prefs. The callback row reports whether a member was
 // stored when the transaction began, and whether it is still live.
-func (c *Cycle) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)) error {
+func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.membersOf(ref.Class, ref.Key) {
 		c.purgeHidden(ref.Class, Member{ref.Key, name})
@@ -156,7 +156,7 @@ func (c *Cycle) checkAnyMember(ref region.Ref, row func(Member) (stored, left bo
 
 // purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the
 // ledger. It must run before m is used, so that a deleted write never takes part in a merge.
-func (c *Cycle) purgeHidden(class region.Class, m Member) {
+func (c *Tx) purgeHidden(class region.Class, m Member) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: class, Key: m.Key})
 	switch {
 	case len(lifecycle.HiddenUpTo) == 0:

@@ -23,7 +23,7 @@ const (
 // Plan turns a group of local writes into the events of one log entry. It applies each event immediately, so that later
 // writes in the group see its effect.
 type Plan struct {
-	*Cycle
+	*Tx
 	Entry          region.Entry        // the entry under construction
 	Now            time.Time           // the time against which expiries are evaluated
 	ActiveErasures region.ErasureIndex // the active erasures; writes to their keys are rejected
@@ -37,9 +37,9 @@ type Plan struct {
 
 // NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
 // physical time. floor is an upper bound on the stamps of all tombstones that this region has collected.
-func NewPlan(c *Cycle, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
+func NewPlan(c *Tx, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
 	c.log = entry.Origin
-	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}
+	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}
 }
 
 // Vector returns the version vector that the region will have applied once the entry is committed.

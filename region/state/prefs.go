@@ -39,7 +39,7 @@ func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-func (prefsRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	c.purgeHidden(region.Prefs, Member{ev.Key, ev.Member})
 	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
@@ -84,7 +84,7 @@ func (prefsRules) wantExistence(r *Rows, key string) {
 	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
 }
 
-func (prefsRules) checkExists(c *Cycle, key string) error {
+func (prefsRules) checkExists(c *Tx, key string) error {
 	return c.checkAnyMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
 		return !c.Rows.Prefs[m].Old.Empty(), !c.Rows.Prefs[m].New.Empty()
 	})
@@ -96,7 +96,7 @@ func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Reg
 	}
 }
 
-func (prefsRules) applyDeletion(c *Cycle, d *deletion) {
+func (prefsRules) applyDeletion(c *Tx, d *deletion) {
 	fields := c.membersOf(region.Prefs, d.Key)
 	for _, field := range fields { // fields that are already hidden are attributed to the earlier deletion
 		c.purgeHidden(region.Prefs, Member{d.Key, field})

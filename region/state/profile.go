@@ -15,7 +15,7 @@ func (profileRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(region.Event{Kind: region.ProfilePut, Key: w.Key, Value: w.Value, Stamp: stamp}), nil
 }
 
-func (profileRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (profileRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
 	return true
 }
@@ -26,7 +26,7 @@ func (profileRules) join(j *joiner, ours, theirs *Row) {
 
 func (profileRules) wantDeletion(r *Rows, key string, _ bool) { want(r.Profile, key) }
 func (profileRules) wantExistence(r *Rows, key string)        { want(r.Profile, key) }
-func (profileRules) checkExists(c *Cycle, key string) error {
+func (profileRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(!c.Rows.Profile[key].New.Empty())
 }
 
@@ -34,7 +34,7 @@ func (profileRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.R
 	spare(p.Rows.Profile[ev.Key].New)
 }
 
-func (profileRules) applyDeletion(c *Cycle, d *deletion) {
+func (profileRules) applyDeletion(c *Tx, d *deletion) {
 	if d.beginGeneration() {
 		c.clearRegister(d, "", c.Rows.Profile[d.Key])
 	}

@@ -94,7 +94,7 @@ func (r *replica) write(now time.Time, writes ...region.Write) ([]region.Result,
 		rows.Want(&writes[i])
 	}
 	r.fill(rows)
-	p := state.NewPlan(state.NewCycle(r.origin.Region, rows), region.Entry{
+	p := state.NewPlan(state.NewTx(r.origin.Region, rows), region.Entry{
 		Origin: r.origin, Seq: uint64(len(r.log)) + 1, Deps: r.applied.Clone(), FirstOrdinal: r.ordinal + 1, CommittedAt: now,
 	}, r.floor, r.mode)
 	results, errs := make([]region.Result, len(writes)), make([]error, len(writes))
@@ -129,7 +129,7 @@ func (r *replica) receive(e *region.Entry) bool {
 	rows := state.NewRows()
 	rows.WantEntry(e)
 	r.fill(rows)
-	c := state.NewCycle(r.origin.Region, rows)
+	c := state.NewTx(r.origin.Region, rows)
 	c.ApplyEntry(e)
 	r.keep(c.Rows, &c.Ledger)
 	r.applied[e.Origin] = e.Seq

@@ -21,7 +21,7 @@ type classRules interface {
 	plan(p *Plan, w *region.Write) (region.Result, error)
 	// apply merges an event into its row. It reports whether the ledger tracks the event individually, as live or with
 	// a verdict. Otherwise the event counts as merged.
-	apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
+	apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
 	// join merges two rows of one key, either of which may be empty.
 	join(j *joiner, ours, theirs *Row)
 }

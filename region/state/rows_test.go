@@ -46,7 +46,7 @@ func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, e
 }
 
 // Conditional writes to many deleted records share the hidden rows that a transaction reads.
-func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
+func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 	for records, want := range map[int]int{1: maxScanPerRecord, 250: maxScanPerTx} {
 		rows := NewRows()
 		for i := range records {
@@ -65,5 +65,5 @@ func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 }
 
 func hiddenOnly(rows *Rows) error {
-	return NewCycle("eu", rows).checkAnyMember(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
+	return NewTx("eu", rows).checkAnyMember(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
 }

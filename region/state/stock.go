@@ -100,7 +100,7 @@ func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt
 	return moves, nil
 }
 
-func (stockRules) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
+func (stockRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
 	cell := c.Rows.Stock[ev.Key]
 	cell.New = cell.New.Join(ev.Stock)
 	return false

@@ -38,7 +38,7 @@ func (r *Rows) HiddenUpTo(of MemberRange) crdt.Vector {
 
 // Sweep records in the ledger the hidden tags and fields that the store is about to drop. The ledger does not track
 // text runs.
-func (c *Cycle) Sweep() {
+func (c *Tx) Sweep() {
 	for _, r := range c.Rows.Sweep.Ranges {
 		for _, name := range c.membersOf(c.Rows.Sweep.Class, r.Key) {
 			c.purgeHidden(c.Rows.Sweep.Class, Member{r.Key, name})
@@ -48,7 +48,7 @@ func (c *Cycle) Sweep() {
 
 // FinishSweep records that all hidden rows of the record that cleared covers have been dropped. Rows that a later
 // deletion hid remain hidden.
-func (c *Cycle) FinishSweep(ref region.Ref, cleared crdt.Vector) {
+func (c *Tx) FinishSweep(ref region.Ref, cleared crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(ref)
 	maps.DeleteFunc(lifecycle.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
 	if len(lifecycle.HiddenUpTo) == 0 {

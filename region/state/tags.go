@@ -23,7 +23,7 @@ func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(ev), nil
 }
 
-func (tagRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
+func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
 	c.purgeHidden(region.Tags, Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
@@ -41,7 +41,7 @@ func (tagRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector
 }
 
 // recordDroppedAdds counts this region's adds among gone in the ledger, with the given verdict.
-func (c *Cycle) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
+func (c *Tx) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.localRegion {
 			c.Ledger.tally(d.Origin, region.Tags).Add(verdict, 1)
@@ -50,7 +50,7 @@ func (c *Cycle) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
 }
 
 // dropAdds removes the adds from cell for which deleted returns true, and records them in the ledger.
-func (c *Cycle) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
+func (c *Tx) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
 	gone := slices.DeleteFunc(slices.Clone(cell.New), func(d crdt.Dot) bool { return !deleted(d) })
 	cell.New, gone = cell.New.Remove(gone)
 	c.recordDroppedAdds(gone, crdt.Removed)
@@ -80,7 +80,7 @@ func (tagRules) wantExistence(r *Rows, key string) {
 	r.wantMembers(region.Ref{Class: region.Tags, Key: key}, 1)
 }
 
-func (tagRules) checkExists(c *Cycle, key string) error {
+func (tagRules) checkExists(c *Tx, key string) error {
 	return c.checkAnyMember(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, left bool) {
 		return len(c.Rows.Tags[m].Old) > 0, len(c.Rows.Tags[m].New) > 0
 	})
@@ -89,7 +89,7 @@ func (tagRules) checkExists(c *Cycle, key string) error {
 func (tagRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
 // applyDeletion drops the deleted adds that the transaction has loaded, and hides the rest for the garbage collector.
-func (tagRules) applyDeletion(c *Cycle, d *deletion) {
+func (tagRules) applyDeletion(c *Tx, d *deletion) {
 	begins, taken := d.endsGeneration() && d.beginGeneration(), d.Deps.Clone()
 	for log, seq := range c.Rows.Context.Applied {
 		if begins && !log.Unsynced() {

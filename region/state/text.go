@@ -29,7 +29,7 @@ func (r *Rows) WantText(key string) {
 	}
 }
 
-func (textRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (textRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	if lifecycle := c.Rows.lifecycle(region.Ref{Class: region.Text, Key: ev.Key}); !lifecycle.LastDeletion.Admits(at, deps) {
 		if at.Origin.Region == c.localRegion && ev.Splice.Insert != "" {
 			c.addDeletionConflict(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, lifecycle.LastDeletion[0].Meta)
@@ -49,13 +49,13 @@ func (textRules) wantDeletion(r *Rows, key string, mayHide bool) {
 }
 
 func (textRules) wantExistence(r *Rows, key string) { r.WantText(key) }
-func (textRules) checkExists(c *Cycle, key string) error {
+func (textRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(c.Rows.Text[key].Len() > 0)
 }
 
 func (textRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
-func (textRules) applyDeletion(c *Cycle, d *deletion) {
+func (textRules) applyDeletion(c *Tx, d *deletion) {
 	if c.borrowedTexts[d.Key] {
 		c.Rows.Text[d.Key] = text.New(nil)
 	}
@@ -74,7 +74,7 @@ func (textRules) applyDeletion(c *Cycle, d *deletion) {
 
 // exceedsDropBudget reports whether doc has more rows than the transaction may still drop. If not, it charges the rows
 // to that budget.
-func (c *Cycle) exceedsDropBudget(doc *text.Document) bool {
+func (c *Tx) exceedsDropBudget(doc *text.Document) bool {
 	rows, limit := 0, max(c.Rows.maxDropped()-c.droppedTextRows, min(minDroppedPerRecord, c.Rows.maxDropped()))
 	for range doc.Runs() {
 		if rows++; rows > limit {
@@ -87,7 +87,7 @@ func (c *Cycle) exceedsDropBudget(doc *text.Document) bool {
 
 // addTextConflict lists the whole text as a conflict if it contains characters from this region that the deletion by
 // had not observed.
-func (c *Cycle) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
+func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
 		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !saw(at) {
 			c.addDeletionConflict(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)

@@ -100,14 +100,14 @@ func (r *readBatcher[K, R]) takePending() *readBatch[R] {
 }
 
 func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found rowcache.Rows[R], err error) {
-	err = r.store.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
+	err = r.store.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		batch := &pgx.Batch{}
 		batch.Queue(r.selectByKeys, keys).Query(func(rows pgx.Rows) (err error) {
 			found, err = collectByKey(rows, r.scan)
 			return err
 		})
-		batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
-		return session, cycle, r.store.pool.SendBatch(ctx, batch).Close()
+		batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &commits) })
+		return session, commits, r.store.pool.SendBatch(ctx, batch).Close()
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read rows: %w", MarkNoEffect(err))

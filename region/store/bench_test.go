@@ -87,7 +87,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 
 	head := r.Head()
 	r.applied[head.Origin] = head.Seq
-	p := state.NewPlan(state.NewCycle("us", rows), region.Entry{
+	p := state.NewPlan(state.NewTx("us", rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: r.applied, FirstOrdinal: head.Ordinal + 1, CommittedAt: begin,
 	}, head.Floor, state.HLC)
 	for i := range group {
@@ -112,16 +112,16 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 	read := r.fill(b, rows)
 	took.read += read.Sub(begin)
 
-	cycle := state.NewCycle("us", rows)
+	commits := state.NewTx("us", rows)
 	for _, e := range run {
-		cycle.ApplyEntry(e)
+		commits.ApplyEntry(e)
 	}
 	merged := time.Now()
 	took.merge += merged.Sub(read)
 
 	last := run[len(run)-1]
 	r.commit(b, &store.Commit{
-		Inbox: run, Rows: rows, Account: &cycle.Ledger,
+		Inbox: run, Rows: rows, Account: &commits.Ledger,
 		Positions: map[crdt.Origin]region.Progress{last.Origin: {
 			Stored: last.Seq, Checksum: last.Checksum, Applied: last.Seq, Ordinal: last.LastOrdinal(),
 		}},

@@ -46,7 +46,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	}
 	next := w.head
 	next.Floor = max(next.Floor, c.Floor)
-	next.Cycle, next.Format = next.Cycle+1, max(next.Format, c.Rows.Format)
+	next.Commits, next.Format = next.Commits+1, max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
@@ -96,7 +96,7 @@ const advanceHead = `update log_head set
 	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`
 
 func (w *Session) queueHead(b *pgx.Batch, next Head) {
-	b.Queue(advanceHead, w.head.Origin.Epoch, w.head.Cycle, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.Floor)
+	b.Queue(advanceHead, w.head.Origin.Epoch, w.head.Commits, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.Floor)
 }
 
 var (

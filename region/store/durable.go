@@ -20,7 +20,7 @@ type durablePoint struct {
 	session       uuid.UUID     // ID of the writer session, as stored in log_head.writer
 	sessionNumber int64         // counts the sessions that have called EnableReads
 	startCommits  int64         // commit count when the session opened
-	cycle         int64         // commit count of the last durable commit
+	commits       int64         // commit count of the last durable commit
 	closed        bool          // whether the session has closed
 	superseded    chan struct{} // closed when a newer durablePoint replaces this one
 }
@@ -51,13 +51,13 @@ func (d *durablePoint) wait(ctx context.Context) error {
 // readDurable calls read, and waits until the data that it saw is durable. read must return the session ID and commit
 // count that log_head had in its view of the database. If the writer's session has ended, readDurable waits for the
 // next session and calls read again.
-func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, cycle int64, err error)) error {
+func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
 	for start := s.durable.Load(); ; {
-		session, cycle, err := read()
+		session, commits, err := read()
 		if err != nil {
 			return err
 		}
-		if ok, err := s.waitDurable(ctx, start, session, cycle); ok || err != nil {
+		if ok, err := s.waitDurable(ctx, start, session, commits); ok || err != nil {
 			return err
 		}
 		if start, err = s.nextSession(ctx, start); err != nil {
@@ -68,10 +68,10 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 
 // waitDurable waits until the given commit of session is durable. start is the durable point at which the read began.
 // It returns false if the read saw another session or a state older than start, or if the session closes first.
-func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uuid.UUID, cycle int64) (bool, error) {
-	for now := start; session == now.session && cycle >= start.cycle; now = s.durable.Load() {
-		if cycle <= now.cycle || now.closed {
-			return cycle <= now.cycle, nil
+func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uuid.UUID, commits int64) (bool, error) {
+	for now := start; session == now.session && commits >= start.commits; now = s.durable.Load() {
+		if commits <= now.commits || now.closed {
+			return commits <= now.commits, nil
 		}
 		if err := now.wait(ctx); err != nil {
 			return false, err
@@ -92,7 +92,7 @@ func (s *Store) nextSession(ctx context.Context, start *durablePoint) (*durableP
 			return nil, cmp.Or(ctx.Err(), errSessionLost)
 		}
 	}
-	if now.sessionNumber > start.sessionNumber+1 || now.startCommits < start.cycle {
+	if now.sessionNumber > start.sessionNumber+1 || now.startCommits < start.commits {
 		return nil, errSessionLost
 	}
 	return now, nil
@@ -107,12 +107,12 @@ func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 		}
 	}
 	defer end()
-	err := s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
+	err := s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		end()
 		if tx, err = s.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}); err == nil {
-			err = tx.QueryRow(ctx, selectLastCommit).Scan(&session, &cycle)
+			err = tx.QueryRow(ctx, selectLastCommit).Scan(&session, &commits)
 		}
-		return session, cycle, err
+		return session, commits, err
 	})
 	if err != nil {
 		return wrapUnavailable("begin a snapshot", err)

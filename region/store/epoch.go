@@ -74,7 +74,7 @@ func (w *Session) Suspicion() region.Suspicion { return w.suspicion }
 func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
-		d, w.head.Origin.Epoch, w.head.Cycle, d == region.SuspectRollback, rolledBackIdentity)
+		d, w.head.Origin.Epoch, w.head.Commits, d == region.SuspectRollback, rolledBackIdentity)
 	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
 		return err
 	}
@@ -94,15 +94,15 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
-	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Format: old.Format}
+	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
 	batch := &pgx.Batch{}
 	w.queueHead(batch, old)
 	queuePositions(batch, ended)
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
 		epoch, next.Checksum[:], suspicion)
 	till := w.till.After(next.Origin)
-	batch.Queue(putTill, till.Name.Epoch, till.Verified, next.Cycle)
-	batch.Queue(upsertSynced, w.synced, next.Cycle)
+	batch.Queue(putTill, till.Name.Epoch, till.Verified, next.Commits)
+	batch.Queue(upsertSynced, w.synced, next.Commits)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	f()
 	w.store.cache.Update(rows, nil)
 	next := w.head
-	next.Cycle++
+	next.Commits++
 	w.setDurableHead(next)
 }
 

@@ -51,11 +51,11 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 		keys = append(keys, fmt.Sprint("k", 10000+i))
 	}
 	r := rand.New(rand.NewPCG(1, 1))
-	for cycle := 0; !session.KnowsAllKeys(); cycle++ {
-		if cycle == 100 {
+	for commits := 0; !session.KnowsAllKeys(); commits++ {
+		if commits == 100 {
 			t.Fatal("after 100 transactions it does not know them yet")
 		}
-		rows, key := state.NewRows(), fmt.Sprintf("k%dx%d", 10000+r.IntN(5000), cycle)
+		rows, key := state.NewRows(), fmt.Sprintf("k%dx%d", 10000+r.IntN(5000), commits)
 		keys = append(keys, key)
 		group := []region.Write{{Op: region.PutProfile, Key: key, Value: "1"}, {Op: region.AddTag, Key: key, Member: "b"}}
 		for i := range group {
@@ -105,7 +105,7 @@ func TestSession_FindsATagOfALargeSet(t *testing.T) {
 func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region.Write) *store.Commit {
 	t.Helper()
 	head := session.Head()
-	p := state.NewPlan(state.NewCycle("us", rows), region.Entry{
+	p := state.NewPlan(state.NewTx("us", rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: crdt.Vector{head.Origin: head.Seq}, FirstOrdinal: head.Ordinal + 1, CommittedAt: time.Now(),
 	}, head.Floor, state.HLC)
 	for i := range group {

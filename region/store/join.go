@@ -96,7 +96,7 @@ func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 		}
 		return err
 	}
-	w.head.Cycle++
+	w.head.Commits++
 	w.head.Floor, w.head.Format = floor, max(w.head.Format, j.format)
 	for log, p := range logs {
 		w.positions[log] = p

@@ -104,7 +104,7 @@ func save(t *testing.T, s *store.Session, log []*region.Entry) {
 // commitOf stores entries of another log.
 func commitOf(log []*region.Entry) *store.Commit {
 	rows := state.NewRows()
-	c := &store.Commit{Inbox: log, Rows: rows, Account: &state.NewCycle("us", rows).Ledger}
+	c := &store.Commit{Inbox: log, Rows: rows, Account: &state.NewTx("us", rows).Ledger}
 	if len(log) > 0 {
 		last := log[len(log)-1]
 		c.Positions = map[crdt.Origin]region.Progress{last.Origin: {Stored: last.Seq, Checksum: last.Checksum}}

@@ -25,8 +25,8 @@ const lockTimeout = "2s"
 type Head struct {
 	Origin crdt.Origin
 	region.Head
-	Floor crdt.Stamp // upper bound of the stamps of all garbage-collected tombstones
-	Cycle int64      // number of writer transactions so far; serves as the fencing token
+	Floor   crdt.Stamp // upper bound of the stamps of all garbage-collected tombstones
+	Commits int64      // number of writer transactions so far; serves as the fencing token
 
 	Format format.Version // newest log format that any transaction has applied; 0 before format.Deletion
 }
@@ -178,7 +178,7 @@ func (w *Session) EnableReads() {
 func (w *Session) setDurableHead(to Head) {
 	w.head = to
 	if w.number > 0 {
-		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, cycle: to.Cycle})
+		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, commits: to.Commits})
 	}
 }
 
@@ -186,7 +186,7 @@ func (w *Session) setDurableHead(to Head) {
 func (w *Session) Close() {
 	if w.number > 0 {
 		w.store.cache.Clear() // another process may write from now on
-		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, cycle: w.head.Cycle, closed: true})
+		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, commits: w.head.Commits, closed: true})
 		w.number = 0
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -213,7 +213,7 @@ func (w *Session) WasCommitted(e *region.Entry, head Head) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
 		return true, nil
-	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.Head == head.Head && w.head.Cycle > head.Cycle:
+	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.Head == head.Head && w.head.Commits > head.Commits:
 		return false, nil
 	}
 	return false, ErrUnknownOutcome
@@ -232,12 +232,12 @@ func (w *Session) loadHead(ctx context.Context) error {
 		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmpty)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
-			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Cycle, &w.lastWriter, &w.suspicion)
+			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Commits, &w.lastWriter, &w.suspicion)
 	}
 	if err != nil {
 		return wrapUnavailable("read the log's head", err)
 	}
-	h.Checksum, w.startCommits = region.Checksum(sum), h.Cycle
+	h.Checksum, w.startCommits = region.Checksum(sum), h.Commits
 	return w.store.checkOwner(h.Origin.Region) // two regions may have found the database empty
 }
 

@@ -38,7 +38,7 @@ func (w *Session) Synced() bool { return w.synced }
 
 // SetSynced stores what Synced reports. It returns region.ErrFenced if another process has written.
 func (w *Session) SetSynced(ctx context.Context, synced bool) error {
-	tag, err := w.conn.Exec(ctx, upsertSynced, synced, w.head.Cycle)
+	tag, err := w.conn.Exec(ctx, upsertSynced, synced, w.head.Commits)
 	if err := checkFencedUpdate("save whether the database is synced", tag, err); err != nil {
 		return err
 	}

@@ -127,10 +127,10 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	if value, at, ok := s.classes.text.cache.Read(key); ok {
 		return value, at, nil
 	}
-	err = s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
+	err = s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		var applied map[string]int64
 		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValuesSQL()+`) text where key = $1), ''),
-			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &cycle)
+			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &commits)
 		at = crdt.Vector{}
 		for name, seq := range applied {
 			log, bad := crdt.ParseOrigin(name)
@@ -138,7 +138,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 				err = bad
 			}
 		}
-		return session, cycle, err
+		return session, commits, err
 	})
 	return value, at, wrapUnavailable("read a text", err)
 }
@@ -156,15 +156,15 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 		return 0, ctx.Err()
 	}
 	return s.classes.text.cache.Load(keys, func(missing []string) (docs map[string]*text.Document, at crdt.Vector, err error) {
-		err = s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
+		err = s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 			docs, at = map[string]*text.Document{}, crdt.Vector{}
 			batch := &pgx.Batch{}
 			batch.Queue("begin isolation level repeatable read, read only")
-			batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &cycle) })
+			batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &commits) })
 			batch.Queue("select origin, applied from vector").Query(func(rows pgx.Rows) error { return scanVector(rows, at) })
 			queueReadTexts(batch, missing, docs)
 			batch.Queue("commit")
-			return session, cycle, s.pool.SendBatch(ctx, batch).Close()
+			return session, commits, s.pool.SendBatch(ctx, batch).Close()
 		})
 		return docs, at, wrapUnavailable("load texts", err)
 	})

@@ -30,7 +30,7 @@ func (w *Session) Till() region.Till { return w.till }
 // SetEscrowVerified stores whether the database is known to hold every sale from its escrow account. It returns
 // region.ErrFenced if another process has written.
 func (w *Session) SetEscrowVerified(ctx context.Context, verified bool) error {
-	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, verified, w.head.Cycle)
+	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, verified, w.head.Commits)
 	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
 		return err
 	}

@@ -25,12 +25,12 @@ const createVoteTable = `do $$ begin
 end $$`
 
 // Vote returns the region's stored vote and its revision. The revision is 0 if no vote is stored.
-func (s *Store) Vote(ctx context.Context) (v region.Vote, cycle int64, err error) {
-	err = s.pool.QueryRow(ctx, "select cycle, vote from vote").Scan(&cycle, &v)
+func (s *Store) Vote(ctx context.Context) (v region.Vote, revision int64, err error) {
+	err = s.pool.QueryRow(ctx, "select cycle, vote from vote").Scan(&revision, &v)
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = nil
 	}
-	return v, cycle, wrapUnavailable("read the vote", err)
+	return v, revision, wrapUnavailable("read the vote", err)
 }
 
 // electionSchema is the schema version from which the owners of handles are elected. Builds that take the owners from
@@ -39,18 +39,18 @@ const electionSchema = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.
-func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
+func (s *Store) SaveVote(ctx context.Context, v region.Vote, revision int64) error {
 	return wrapUnavailable("save the vote", pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		sql := "update vote set cycle = cycle + 1, vote = $2 where cycle = $1"
-		if cycle == 0 {
+		if revision == 0 {
 			sql = "insert into vote (cycle, vote) values ($1::bigint + 1, $2) on conflict do nothing"
 		}
-		saved, err := tx.Exec(ctx, sql, cycle, v)
+		saved, err := tx.Exec(ctx, sql, revision, v)
 		switch {
 		case err != nil:
 			return err
 		case saved.RowsAffected() == 0:
-			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, cycle)
+			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, revision)
 		case v.Assignment.HasLeaders():
 			_, err = tx.Exec(ctx, raiseSchemaVersion, electionSchema)
 		}

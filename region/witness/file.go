@@ -15,8 +15,8 @@ import (
 type voteFile string
 
 type savedVote struct {
-	Cycle int64       `json:"cycle"`
-	Vote  region.Vote `json:"vote"`
+	Revision int64       `json:"cycle"`
+	Vote     region.Vote `json:"vote"`
 }
 
 // Vote returns the stored vote and its revision. The revision is 0 if the file does not exist.
@@ -29,18 +29,18 @@ func (f voteFile) Vote(context.Context) (region.Vote, int64, error) {
 	if err == nil {
 		err = json.Unmarshal(text, &s)
 	}
-	if err == nil && s.Cycle < 1 {
+	if err == nil && s.Revision < 1 {
 		err = errors.New("the file was not written by a witness")
 	}
 	if err != nil {
 		return s.Vote, 0, fmt.Errorf("read the vote in %s: %w", string(f), err)
 	}
-	return s.Vote, s.Cycle, nil
+	return s.Vote, s.Revision, nil
 }
 
 // SaveVote atomically replaces the stored vote, and returns once the new vote is durable.
-func (f voteFile) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
-	text, err := json.Marshal(savedVote{cycle + 1, v})
+func (f voteFile) SaveVote(_ context.Context, v region.Vote, revision int64) error {
+	text, err := json.Marshal(savedVote{revision + 1, v})
 	if err != nil {
 		return err
 	}

@@ -12,20 +12,20 @@ import (
 // A vote is there after a restart, and one that cannot be read is no vote that was never given.
 func TestFile(t *testing.T) {
 	f := voteFile(filepath.Join(t.TempDir(), "vote.json"))
-	if v, cycle, err := f.Vote(t.Context()); err != nil || cycle != 0 || v.Assignment != nil {
-		t.Fatalf("a new file has %+v, revision %d, %v", v, cycle, err)
+	if v, revision, err := f.Vote(t.Context()); err != nil || revision != 0 || v.Assignment != nil {
+		t.Fatalf("a new file has %+v, revision %d, %v", v, revision, err)
 	}
 	want := region.Vote{
 		Promised: region.Ballot{N: 7, Proposer: "us-1"}, Accepted: region.Ballot{N: 6, Proposer: "eu-1"},
 		Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us", region.Witness}, Holders: []string{"us"}},
 	}
-	for cycle := range int64(2) {
-		if err := f.SaveVote(t.Context(), want, cycle); err != nil {
+	for revision := range int64(2) {
+		if err := f.SaveVote(t.Context(), want, revision); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got, cycle, err := f.Vote(t.Context()); err != nil || cycle != 2 || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, revision %d, %v", got, cycle, err)
+	if got, revision, err := f.Vote(t.Context()); err != nil || revision != 2 || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, revision %d, %v", got, revision, err)
 	}
 	if err := os.WriteFile(string(f), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)

@@ -20,14 +20,14 @@ func FuzzFile(f *testing.F) {
 			if err := os.WriteFile(name, text, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			vote, cycle, err := voteFile(name).Vote(t.Context())
+			vote, revision, err := voteFile(name).Vote(t.Context())
 			if err != nil && i == 0 {
 				return
 			}
-			if err != nil || cycle < 1 {
-				t.Fatalf("%s has the revision %d: %v", text, cycle, err)
+			if err != nil || revision < 1 {
+				t.Fatalf("%s has the revision %d: %v", text, revision, err)
 			}
-			text, _ = json.Marshal(savedVote{cycle, vote})
+			text, _ = json.Marshal(savedVote{revision, vote})
 			passed[i] = text
 		}
 		if !bytes.Equal(passed[0], passed[1]) {

@@ -138,9 +138,9 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 	if err != nil {
 		return nil, err
 	}
-	cycle, c := w.apply(rows, g.merged)
+	tx, c := w.apply(rows, g.merged)
 	head := w.session.Head()
-	p := state.NewPlan(cycle, region.Entry{
+	p := state.NewPlan(tx, region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)

@@ -125,7 +125,7 @@ func TestAcquire_RefusesAnotherRegionsDatabase(t *testing.T) {
 
 func emptyCommit() *store.Commit {
 	rows := state.NewRows()
-	return &store.Commit{Rows: rows, Account: &state.NewCycle("us", rows).Ledger}
+	return &store.Commit{Rows: rows, Account: &state.NewTx("us", rows).Ledger}
 }
 
 func acquire(t *testing.T, dsn string) *store.Session {

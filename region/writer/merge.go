@@ -51,8 +51,8 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	if a.empty() {
 		return nil
 	}
-	cycle, c, err := w.readAndApply(ctx, a)
-	if err == nil && len(cycle.Ledger.Conflicts) > 0 && !w.mayAppend() {
+	tx, c, err := w.readAndApply(ctx, a)
+	if err == nil && len(tx.Ledger.Conflicts) > 0 && !w.mayAppend() {
 		// Conflict IDs belong to the current epoch, so they need a verified log too: another copy of this region may
 		// have used them.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
@@ -105,27 +105,27 @@ func (w *Writer) readSet(a mergeBatch) *state.Rows {
 	return rows
 }
 
-func (w *Writer) readAndApply(ctx context.Context, a mergeBatch) (*state.Cycle, *store.Commit, error) {
+func (w *Writer) readAndApply(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {
 	rows := w.readSet(a)
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, nil, err
 	}
-	cycle, c := w.apply(rows, a)
-	return cycle, c, nil
+	tx, c := w.apply(rows, a)
+	return tx, c, nil
 }
 
 // apply applies the entries of a to rows, which must have been read, and returns the transaction and its commit.
-func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Cycle, *store.Commit) {
+func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
 	moved := maps.Clone(a.progress)
-	cycle := state.NewCycle(w.cfg.Region, rows)
-	cycle.Pins = w.session.Pins()
+	tx := state.NewTx(w.cfg.Region, rows)
+	tx.Pins = w.session.Pins()
 	for _, e := range a.toApply {
-		cycle.ApplyEntry(e)
+		tx.ApplyEntry(e)
 		p := w.progress(e.Origin, moved)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
-	return cycle, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &cycle.Ledger}
+	return tx, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &tx.Ledger}
 }
 
 // noteMerged logs and measures the committed merge a, and schedules the next one.

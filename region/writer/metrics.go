@@ -12,7 +12,7 @@ import (
 )
 
 type metrics struct {
-	local, merge cycleMetrics
+	local, merge txMetrics
 	duplicates   prometheus.Counter
 	stampsAhead  prometheus.Counter
 	stopped      *prometheus.GaugeVec
@@ -24,7 +24,7 @@ type metrics struct {
 	committed    *prometheus.CounterVec
 }
 
-type cycleMetrics struct{ seconds, size prometheus.Observer }
+type txMetrics struct{ seconds, size prometheus.Observer }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
 	f := promauto.With(reg)
@@ -37,8 +37,8 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		Buckets: prometheus.ExponentialBuckets(1, 2, 12),
 	}, []string{"kind"})
 	m := &metrics{
-		local: cycleMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
-		merge: cycleMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
+		local: txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
+		merge: txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
 		duplicates: f.NewCounter(prometheus.CounterOpts{
 			Name: "pangea_writer_duplicates_total", Help: "Entries delivered again and dropped.",
 		}),
@@ -77,7 +77,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-func (m *metrics) observe(c cycleMetrics, size int, took time.Duration) {
+func (m *metrics) observe(c txMetrics, size int, took time.Duration) {
 	c.seconds.Observe(took.Seconds())
 	c.size.Observe(float64(size))
 }

@@ -18,7 +18,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 	head, members := s.Head(), s.World().Regions
 	return recovery.LogInput{
 		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
-		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Cycle}, UnsyncedEpoch: head.Origin.Unsynced(),
+		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
 		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
 		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // txTimeout bounds one transaction. A commit takes that long only if the database or its standby does not respond.
-const cycleTimeout = 30 * time.Second
+const txTimeout = 30 * time.Second
 
 // step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
@@ -28,24 +28,24 @@ func (w *Writer) step(ctx context.Context) error {
 	case !now.Before(w.pinAt):
 		return w.pinNextPrefixes(ctx)
 	case w.currentRequest != nil && !now.Before(w.localAt) && !(w.mergeable() && w.mergeAt.Before(w.localAt)):
-		return cycle(ctx, func(ctx context.Context) error {
+		return withTxTimeout(ctx, func(ctx context.Context) error {
 			writes, err := w.appendWrites(ctx, w.canPiggyback())
 			w.localAt = nextGroupAt(now, time.Now(), w.cfg.LocalPace, writes)
 			return err
 		})
 	case w.mergeable() && !now.Before(w.mergeAt):
-		return cycle(ctx, w.merge)
+		return withTxTimeout(ctx, w.merge)
 	case !now.Before(w.tickAt):
 		w.tickAt = now.Add(w.tickInterval())
-		return cycle(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
+		return withTxTimeout(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
 	default:
 		return w.waitForWork(ctx, now)
 	}
 }
 
 // withTxTimeout calls do with a context that ignores the cancellation of ctx, and expires after txTimeout.
-func cycle(ctx context.Context, do func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cycleTimeout)
+func withTxTimeout(ctx context.Context, do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), txTimeout)
 	defer cancel()
 	return do(ctx)
 }

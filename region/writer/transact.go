@@ -19,14 +19,14 @@ type task struct {
 // change, and commits if change returns true. floor is the highest stamp of a tombstone that change has dropped.
 // Clients wait meanwhile, so the caller must bound the rows and pause between calls. Only Config.Background may call
 // Transact.
-func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
+func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
 	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
 		if err := w.session.Fill(ctx, rows); err != nil {
 			return err
 		}
-		cycle := state.NewCycle(w.cfg.Region, rows)
-		if floor, commit := change(cycle); commit {
-			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Ledger, Floor: floor, NoWait: true})
+		tx := state.NewTx(w.cfg.Region, rows)
+		if floor, commit := change(tx); commit {
+			return w.commit(ctx, &store.Commit{Rows: rows, Account: &tx.Ledger, Floor: floor, NoWait: true})
 		}
 		return nil
 	}}
@@ -47,7 +47,7 @@ func (w *Writer) runTask(ctx context.Context, t *task) error {
 		t.done <- errDiskFull
 		return nil
 	}
-	err := cycle(ctx, t.do)
+	err := withTxTimeout(ctx, t.do)
 	t.done <- err
 	switch {
 	case store.IsDiskFull(err):

@@ -134,7 +134,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	}
 	defer session.Close()
 	actions := w.noteEvent(recovery.SessionOpened, session)
-	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
+	confirming, cancel := context.WithTimeout(ctx, txTimeout)
 	defer cancel()
 	if err := session.ConfirmDurable(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
 		return err

@@ -85,7 +85,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	if r.rows.Fill(rows); rows.WantEnded(&w, time.Now()) {
 		r.rows.Fill(rows)
 	}
-	plan := state.NewPlan(state.NewCycle(r.self.Region, rows), region.Entry{
+	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
 	plan.ActiveErasures, plan.Tills = r.erasing, r.tills()

@@ -48,7 +48,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 // checkFence returns region.ErrFenced if another session has committed since this one last read or wrote the log head
 // (I12).
 func (s *session) checkFence(t *tables) error {
-	if t.head.Origin != s.head.Origin || t.head.Cycle != s.head.Cycle {
+	if t.head.Origin != s.head.Origin || t.head.Commits != s.head.Commits {
 		return region.ErrFenced
 	}
 	return nil
@@ -57,7 +57,7 @@ func (s *session) checkFence(t *tables) error {
 // Commit implements writer.Session.
 func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.head
-	next.Floor, next.Cycle = max(next.Floor, c.Floor), next.Cycle+1
+	next.Floor, next.Commits = max(next.Floor, c.Floor), next.Commits+1
 	next.Format = max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
@@ -95,7 +95,7 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
-	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Format: old.Format}
+	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
 	ended := map[crdt.Origin]region.Progress{}
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}

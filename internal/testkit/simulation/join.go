@@ -45,7 +45,7 @@ func (j *join) StoreEntries(_ context.Context, entries []*region.Entry) error {
 func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head
-	next.Floor, next.Cycle = floor, next.Cycle+1
+	next.Floor, next.Commits = floor, next.Commits+1
 	err := s.write(ctx, &store.Commit{Positions: logs}, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err

@@ -51,11 +51,11 @@ func (w *pair) merge(p, other *party) {
 		c.Rows.WantEntry(e)
 	}
 	must(w.t, p.session.Fill(ctx, c.Rows))
-	cycle := state.NewCycle(p.name, c.Rows)
+	commitCount := state.NewTx(p.name, c.Rows)
 	for _, e := range run {
-		cycle.ApplyEntry(e)
+		commitCount.ApplyEntry(e)
 	}
-	c.Account = &cycle.Ledger
+	c.Account = &commitCount.Ledger
 	w.commit(p, c)
 }
 
@@ -131,15 +131,15 @@ func (w *pair) collectFields(p, other *party) {
 	page, err := p.store.FieldTombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
 	w.logf("%+v, %v", page, failure(err))
 	rows, c := state.NewRows(), &store.Commit{}
-	cycle := state.NewCycle(p.name, rows)
+	commitCount := state.NewTx(p.name, rows)
 	for _, dead := range page {
 		if !dead.MayBeLast && other.applied()[dead.Origin] >= dead.Seq {
 			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Old: dead.Register}
-			cycle.RecordRemoval(region.Prefs, dead.Register)
+			commitCount.RecordRemoval(region.Prefs, dead.Register)
 			c.Floor = max(c.Floor, dead.Stamp)
 		}
 	}
-	c.Rows, c.Account = rows, &cycle.Ledger
+	c.Rows, c.Account = rows, &commitCount.Ledger
 	w.commit(p, c)
 }
 
@@ -165,14 +165,14 @@ func (w *pair) purgeTombstones(p, other *party) {
 	}
 	rows.WantSweep(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
-	cycle := state.NewCycle(p.name, rows)
-	c := &store.Commit{Rows: rows, Account: &cycle.Ledger}
+	commitCount := state.NewTx(p.name, rows)
+	c := &store.Commit{Rows: rows, Account: &commitCount.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, cycle.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
+			c.Floor = max(c.Floor, commitCount.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
-	cycle.Sweep()
+	commitCount.Sweep()
 	w.commit(p, c)
 }
 
@@ -249,10 +249,10 @@ func (w *pair) keep(p, other *party) {
 		peers[0].Head = region.Position{Origin: other.session.Head().Origin, Seq: 1}
 	}
 	w.logf("peers: %v", failure(p.store.SavePeers(ctx, peers)))
-	_, cycle, err := p.store.Vote(ctx)
-	w.logf("vote: %d, %v", cycle, failure(err))
+	_, commitCount, err := p.store.Vote(ctx)
+	w.logf("vote: %d, %v", commitCount, failure(err))
 	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), Proposer: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
-	for _, at := range []int64{cycle + 1, cycle} {
+	for _, at := range []int64{commitCount + 1, commitCount} {
 		w.logf("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
 	}
 }

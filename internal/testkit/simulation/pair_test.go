@@ -182,7 +182,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	}
 	must(w.t, p.session.Fill(context.Background(), rows))
 	head := p.session.Head()
-	plan := state.NewPlan(state.NewCycle(p.name, rows), region.Entry{
+	plan := state.NewPlan(state.NewTx(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
 	}, head.Floor, state.HLC)
 	plan.Tills = region.Tills{Own: p.session.Till().Name, Peers: []region.PeerTill{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Available: true, LogVerified: true}}}

@@ -57,7 +57,7 @@ func (s simulated) crash()         { s.restart(false, nil) }
 func (s simulated) overtake() {
 	s.change(func() {
 		s.tables = s.tables.clone()
-		s.tables.head.Cycle++
+		s.tables.head.Commits++
 		s.tables.writer = uuid.New()
 	})
 }

@@ -83,7 +83,7 @@ func (s *session) load() {
 	}
 	t := d.tables
 	s.latest, s.pins = t, t.pins
-	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.suspicion, t.world
+	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Commits, maps.Clone(t.positions), t.writer, t.suspicion, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
 	s.stableUnsynced = t.stableUnsynced
 	if t.identity != d.identity {
@@ -169,7 +169,7 @@ func (s *session) WasCommitted(e *region.Entry, head store.Head) (bool, error) {
 	switch {
 	case s.head.Origin == e.Origin && s.head.Seq == e.Seq && s.head.Checksum == e.Checksum:
 		return true, nil
-	case s.moved == "" && s.head.Origin == head.Origin && s.head.Head == head.Head && s.head.Cycle > head.Cycle:
+	case s.moved == "" && s.head.Origin == head.Origin && s.head.Head == head.Head && s.head.Commits > head.Commits:
 		return false, nil
 	}
 	return false, store.ErrUnknownOutcome
@@ -188,7 +188,7 @@ func (s *session) EnableReads() {
 func (s *session) advance(to store.Head) {
 	s.disk.change(func() {
 		if s.head = to; s.shareNumber > 0 {
-			s.disk.visible = visibleCommit{s, s.latest, to.Cycle}
+			s.disk.visible = visibleCommit{s, s.latest, to.Commits}
 		}
 	})
 }

@@ -29,9 +29,9 @@ type simStore struct {
 
 // visibleCommit is the last commit that the writer knows to be durable.
 type visibleCommit struct {
-	session *session
-	tables  *tables
-	cycle   int64
+	session     *session
+	tables      *tables
+	commitCount int64
 }
 
 // readDurable returns tables that the writer knows to be durable, and that include every commit known at the time of
@@ -46,11 +46,11 @@ func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
 	waited := d.wait(ctx, func() bool {
 		t = d.tables
 		switch now := d.visible; {
-		case d.down || d.dead || t == nil || now.session == nil, now.session != asked.session && now.session.initialCommitCount < asked.cycle:
+		case d.down || d.dead || t == nil || now.session == nil, now.session != asked.session && now.session.initialCommitCount < asked.commitCount:
 			err = errDown
 			return true
 		default:
-			return t.writer == now.session.id && asked.cycle <= t.head.Cycle && t.head.Cycle <= now.cycle
+			return t.writer == now.session.id && asked.commitCount <= t.head.Commits && t.head.Commits <= now.commitCount
 		}
 	})
 	if err == nil && waited != nil {
@@ -184,7 +184,7 @@ func (d *simStore) Vote(context.Context) (region.Vote, int64, error) {
 }
 
 // SaveVote implements election.Store.
-func (d *simStore) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
+func (d *simStore) SaveVote(ctx context.Context, v region.Vote, commitCount int64) error {
 	d.mu.Lock()
 	run := d.restarts
 	d.mu.Unlock()
@@ -195,10 +195,10 @@ func (d *simStore) SaveVote(ctx context.Context, v region.Vote, cycle int64) err
 	go func() {
 		time.Sleep(commitTime)
 		done <- d.transact(run, func(t *tables) error {
-			if t.voteVersion != cycle {
+			if t.voteVersion != commitCount {
 				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
 			}
-			t.vote, t.voteVersion = v, cycle+1
+			t.vote, t.voteVersion = v, commitCount+1
 			return nil
 		})
 	}()

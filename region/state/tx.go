@@ -8,7 +8,7 @@ import (
 
 // Tx applies events to the in-memory rows of one database transaction, and accumulates the matching ledger changes. The
 // store must commit Rows and Ledger together, so that the ledger always agrees with the rows (I9).
-type Cycle struct {
+type Tx struct {
 	Rows   *Rows
 	Ledger LedgerDelta
 
@@ -26,12 +26,12 @@ type Cycle struct {
 }
 
 // NewTx returns a transaction on rows for the region named self.
-func NewCycle(self string, rows *Rows) *Cycle {
-	return &Cycle{Rows: rows, Ledger: LedgerDelta{Tallies: map[LedgerKey]*Tally{}}, localRegion: self}
+func NewTx(self string, rows *Rows) *Tx {
+	return &Tx{Rows: rows, Ledger: LedgerDelta{Tallies: map[LedgerKey]*Tally{}}, localRegion: self}
 }
 
 // ApplyEntry applies the events of e, in order.
-func (c *Cycle) ApplyEntry(e *region.Entry) {
+func (c *Tx) ApplyEntry(e *region.Entry) {
 	for i := range e.Events {
 		c.apply(&e.Events[i], crdt.Meta{Origin: e.Origin, Seq: e.Seq, Ordinal: e.FirstOrdinal + uint64(i)}, e.Deps)
 	}
@@ -40,7 +40,7 @@ func (c *Cycle) ApplyEntry(e *region.Entry) {
 // apply merges one event into its row, and counts it in the ledger. at identifies the event, except for the stamp,
 // which is taken from ev. An event of this region counts as committed even if it belongs to a previous log and is
 // received from a peer, because a database that was restored from before the event lacks its ledger counts too (I9).
-func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	class, own := ev.Class(), at.Origin.Region == c.localRegion
 	if !own && c.Pins.IsPinned(class, ev.Key) {
 		return // the key is pinned here, but a region with a different topology.yaml wrote it
@@ -62,7 +62,7 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 
 // applyToRows dispatches ev by its kind. Like classRules.apply, it reports whether the ledger tracks the event
 // individually.
-func (c *Cycle) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
+func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
 	if version := ev.Format(); version >= format.Deletion {
 		c.Rows.Format = max(c.Rows.Format, version)
 	}
@@ -84,7 +84,7 @@ func (c *Cycle) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (t
 
 // putRegister merges a last-writer-wins event into cell, and records the losing write. An event that does not belong to
 // the record's current generation loses to the deletion that began that generation, whatever its stamp.
-func (c *Cycle) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Tx) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
 	if !lifecycle.LastDeletion.Admits(at, deps) {
 		c.loseToDeletion(ev.Class(), m, arriving, lifecycle.LastDeletion[0].Meta)
@@ -100,7 +100,7 @@ func (c *Cycle) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev 
 
 // recordLoss adds a lost write to the ledger if this region wrote it. A loss on a pinned key is counted but not listed
 // as a conflict, because consoles in other regions display conflicts with their values (I11).
-func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
+func (c *Tx) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.localRegion {
 		return
 	}
@@ -115,7 +115,7 @@ func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 
 // RecordRemoval counts a write of this region as removed in the ledger. The write was either deleted, or is a tombstone
 // that is being garbage-collected.
-func (c *Cycle) RecordRemoval(class region.Class, tombstone crdt.Register) {
+func (c *Tx) RecordRemoval(class region.Class, tombstone crdt.Register) {
 	if tombstone.Origin.Region == c.localRegion {
 		c.Ledger.tally(tombstone.Origin, class).Add(crdt.Removed, 1)
 	}
