@@ -81,9 +81,9 @@ func (s Stock) Transferred(from, to Origin) (n int64) {
 }
 
 // Sales returns the total number of units sold from an escrow account.
-func (s Stock) Sales(till Origin) (n int64) {
+func (s Stock) Sales(account Origin) (n int64) {
 	for line, total := range s {
-		if line.Move == Taken && line.Till == till {
+		if line.Move == Taken && line.Till == account {
 			n += total
 		}
 	}

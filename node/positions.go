@@ -26,4 +26,4 @@ func (p positions) TopologyMismatch() string               { return p.View().Top
 func (p positions) PeerHead(name string) region.Position   { return p.View().PeerHead(name) }
 func (p positions) Departed(name string) bool              { return p.View().Departed(name) }
 func (p positions) CanSettle() bool                        { return p.View().CanSettle() }
-func (p positions) Tills() region.Tills                    { return p.View().Tills() }
+func (p positions) EscrowAccounts() region.EscrowAccounts  { return p.View().EscrowAccounts() }

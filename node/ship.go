@@ -117,14 +117,14 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 // freezeStock makes the region treat its database as rolled back, so that it opens a new escrow account. It returns the
 // previous account, whose units are now frozen.
 func (n *Node) freezeStock(ctx context.Context) (crdt.Origin, error) {
-	for till := n.tracker.Local().Till; ; {
+	for account := n.tracker.Local().EscrowAccount; ; {
 		local := n.tracker.Local()
-		if local.Till != till {
-			return till, nil
+		if local.EscrowAccount != account {
+			return account, nil
 		}
 		n.writer.ReportRollback(local.Origin, 0, "an operator has frozen its stock")
 		if err := n.tracker.WaitLogEnded(ctx, local.Origin); err != nil {
-			return till, err
+			return account, err
 		}
 	}
 }

@@ -27,7 +27,7 @@ type Report struct {
 	MayLackDecisions bool           // the sender's database may lack handle claims or releases that a peer stores
 	Unsynced         bool           // the sender may lack deletions whose tombstones other regions have collected
 	Stalled          bool           // the sender's latest attempt to merge remote entries failed
-	Till             uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
+	EscrowEpoch      uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
 	Round            uint64         // how many times the sender has started a freshness check with its peers (I13)
 	Format           format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
 	SentAt           time.Time      // the send time, by the sender's physical clock

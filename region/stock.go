@@ -15,7 +15,7 @@ import (
 const MaxUnits = 1_000_000_000_000
 
 // EscrowAccount is the account from which a region's database sells stock without coordination (I18).
-type Till struct {
+type EscrowAccount struct {
 	Name crdt.Origin
 	// Verified is true if the database is known to contain all sales and transfers of the account. Only a verified
 	// account carries over into the next epoch.
@@ -24,22 +24,22 @@ type Till struct {
 
 // ForNewLog returns the account to use when the database begins log: t if it is verified, and otherwise a new account
 // named after log.
-func (t Till) After(log crdt.Origin) Till {
+func (t EscrowAccount) ForNewLog(log crdt.Origin) EscrowAccount {
 	if t.Verified {
 		return t
 	}
-	return Till{Name: log, Verified: true}
+	return EscrowAccount{Name: log, Verified: true}
 }
 
 // EscrowAccounts is a region's knowledge of the current escrow account of every region.
-type Tills struct {
+type EscrowAccounts struct {
 	Own         crdt.Origin
 	LogVerified bool // this region's log is verified, so its next write will not open a new account
-	Peers       []PeerTill
+	Peers       []PeerAccount
 }
 
 // PeerAccount is the current escrow account of another region.
-type PeerTill struct {
+type PeerAccount struct {
 	Name        crdt.Origin
 	Epoch       uint32 // the peer's current epoch; 0 if the peer has not reported
 	LogVerified bool   // the peer's log is verified, so its next write will not open a new account
@@ -48,22 +48,24 @@ type PeerTill struct {
 
 // Frozen reports whether no region sells from account, because its region has opened another account or has left
 // topology.yaml. An account from a later epoch than its region has reported was just opened, and is not frozen.
-func (t Tills) Frozen(till crdt.Origin) bool {
-	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Epoch < till.Epoch })
+func (t EscrowAccounts) Frozen(account crdt.Origin) bool {
+	return account != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool {
+		return p.Name == account || p.Name.Region == account.Region && p.Epoch < account.Epoch
+	})
 }
 
 // Reported reports whether account is a peer's current account according to that peer's latest report. Only such an
 // account may receive transfers (I18): after losing its database, a region could reuse the name of an unreported
 // account and sell its units twice.
-func (t Tills) Reported(till crdt.Origin) bool {
-	return slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till })
+func (t EscrowAccounts) Reported(account crdt.Origin) bool {
+	return slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Name == account })
 }
 
 // Level computes the stock level from the balance of each escrow account.
-func (t Tills) Level(units map[crdt.Origin]int64) StockLevel {
+func (t EscrowAccounts) Level(units map[crdt.Origin]int64) StockLevel {
 	l := StockLevel{Here: units[t.Own]}
-	for till, n := range units {
-		if l.Left += n; t.Frozen(till) {
+	for account, n := range units {
+		if l.Left += n; t.Frozen(account) {
 			l.Frozen += n
 		}
 	}
@@ -71,19 +73,19 @@ func (t Tills) Level(units map[crdt.Origin]int64) StockLevel {
 }
 
 // Shortage returns the error for a take of more units than this region's account holds.
-func (t Tills) Shortage(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
+func (t EscrowAccounts) Shortage(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
 	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(units)}
 	for _, blames := range []func(crdt.Origin) bool{
-		func(till crdt.Origin) bool { return !t.Frozen(till) },
-		func(till crdt.Origin) bool {
-			return !t.Frozen(till) && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Available && p.Name == till })
+		func(account crdt.Origin) bool { return !t.Frozen(account) },
+		func(account crdt.Origin) bool {
+			return !t.Frozen(account) && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Available && p.Name == account })
 		},
-		func(till crdt.Origin) bool { return t.Frozen(till) && s.NeedsFrozen() },
+		func(account crdt.Origin) bool { return t.Frozen(account) && s.NeedsFrozen() },
 	} {
 		var largest int64
-		for _, till := range slices.SortedFunc(maps.Keys(units), crdt.Origin.Compare) {
-			if till != t.Own && blames(till) && units[till] > largest {
-				s.Region, largest = till.Region, units[till]
+		for _, account := range slices.SortedFunc(maps.Keys(units), crdt.Origin.Compare) {
+			if account != t.Own && blames(account) && units[account] > largest {
+				s.Region, largest = account.Region, units[account]
 			}
 		}
 	}

@@ -23,16 +23,16 @@ func (c *call) getStock() error {
 
 // appendStock appends the JSON members of a stock: its totals, and the sellable and frozen units of each region.
 func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
-	tills, units := c.api.Escrow.Positions.Tills(), stock.Units()
+	accounts, units := c.api.Escrow.Positions.EscrowAccounts(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
-	for till, n := range units {
-		if tills.Frozen(till) {
-			frozen[till.Region] += n
+	for account, n := range units {
+		if accounts.Frozen(account) {
+			frozen[account.Region] += n
 		} else {
-			shares[till.Region] += n
+			shares[account.Region] += n
 		}
 	}
-	b = appendSums(append(appendLevel(b, tills.Level(units)), `,"shares":`...), shares)
+	b = appendSums(append(appendLevel(b, accounts.Level(units)), `,"shares":`...), shares)
 	return appendSums(append(b, `,"frozen_in":`...), frozen)
 }
 
@@ -121,11 +121,11 @@ func (c *call) freeze() error {
 	if c.options.expires != "" || c.options.mustExist || c.hasBody() {
 		return problemMalformed.withDetail("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
 	}
-	till, err := c.api.Freeze(c.ctx)
+	account, err := c.api.Freeze(c.ctx)
 	if err != nil {
 		return err
 	}
-	return c.respondJSON(map[string]string{"region": c.api.cfg.Region, "frozen_till": till.String()})
+	return c.respondJSON(map[string]string{"region": c.api.cfg.Region, "frozen_till": account.String()})
 }
 
 // transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
@@ -134,7 +134,7 @@ func (c *call) transferStock() error {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
-		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
+		if q.Account.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Account.Region {
 			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Escrow.GrantTransfer(c.ctx, q, c.api.Writer.Do)

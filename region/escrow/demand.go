@@ -31,9 +31,9 @@ type salesSamples struct {
 // fillRecentSales sets recentSales in every share of s. The values are 0 if the stock was not in the cache.
 func (d *salesHistory) fillRecentSales(key string, s *shares, now time.Time) {
 	then := d.baseline(key, s.stock, now)
-	s.own.recentSales = max(0, s.stock.Sales(s.own.till)-then.Sales(s.own.till))
+	s.own.recentSales = max(0, s.stock.Sales(s.own.account)-then.Sales(s.own.account))
 	for i, peer := range s.peers {
-		s.peers[i].recentSales = max(0, s.stock.Sales(peer.till)-then.Sales(peer.till))
+		s.peers[i].recentSales = max(0, s.stock.Sales(peer.account)-then.Sales(peer.account))
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // MinUnits if it has that many. Older builds that do not know these two fields ignore them.
 type TransferRequest struct {
 	Key             string      `json:"key"`
-	Till            crdt.Origin `json:"till"`
+	Account         crdt.Origin `json:"till"`
 	AlreadyReceived int64       `json:"had"`            // total units received from the donor so far; if the donor has sent more, it makes no new transfer
 	MaxUnits        int64       `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
 	Urgent          bool        `json:"urgent"`         // a take is waiting, so the donor may transfer even its last unit
@@ -33,12 +33,12 @@ type TransferResponse struct {
 // out. To prevent that livelock, a region with waiting takes grants only urgent requests from regions whose names sort
 // before its own, and only the minimum amount.
 func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (TransferResponse, error) {
-	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
+	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Account, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
 	if q.Urgent {
 		w.By = max(1, q.MinUnits)
 	}
 	if r.hasTakes(q.Key) {
-		if !q.Urgent || q.Till.Region > r.Positions.Tills().Own.Region {
+		if !q.Urgent || q.Account.Region > r.Positions.EscrowAccounts().Own.Region {
 			return r.buildResponse(ctx, q, region.Result{}), nil
 		}
 		w.Stock.Limit = w.By
@@ -52,7 +52,7 @@ func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit f
 
 // buildResponse returns the response to q, given the result of committing the transfer.
 func (r *Manager) buildResponse(ctx context.Context, q TransferRequest, result region.Result) TransferResponse {
-	own := r.Positions.Tills().Own
+	own := r.Positions.EscrowAccounts().Own
 	response := TransferResponse{Transferred: result.Position.Seq > 0, At: result.Position}
 	for log, seq := range result.Vector {
 		if !response.Transferred && log.Region == own.Region && log.Epoch > response.At.Origin.Epoch {
@@ -60,7 +60,7 @@ func (r *Manager) buildResponse(ctx context.Context, q TransferRequest, result r
 		}
 	}
 	if stock, err := r.Reader.Stock(ctx, q.Key); err == nil {
-		response.Limit = new(stock.Transferred(own, q.Till) + stock.Units()[own])
+		response.Limit = new(stock.Transferred(own, q.Account) + stock.Units()[own])
 	}
 	return response
 }

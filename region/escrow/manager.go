@@ -21,7 +21,7 @@ type Reader interface {
 
 // Positions provides the regions' escrow accounts, and waits for log entries to be applied. See package position.
 type Positions interface {
-	Tills() region.Tills
+	EscrowAccounts() region.EscrowAccounts
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 }
 
@@ -145,7 +145,7 @@ func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) m
 func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
-			*short = *r.Positions.Tills().Shortage(short.Key, needed[short.Key], stock.Units())
+			*short = *r.Positions.EscrowAccounts().Shortage(short.Key, needed[short.Key], stock.Units())
 		}
 	}
 }

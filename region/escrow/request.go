@@ -77,8 +77,8 @@ func (r *Manager) enqueue(key string, want int64, s shares) bool {
 func (q *takeQueue) reachableUnits(s shares) int64 {
 	n := s.own.units
 	for _, d := range s.peers {
-		if p := q.pending[d.till]; p != nil && p.limit != nil {
-			d.units = max(0, *p.limit-s.stock.Transferred(d.till, s.own.till))
+		if p := q.pending[d.account]; p != nil && p.limit != nil {
+			d.units = max(0, *p.limit-s.stock.Transferred(d.account, s.own.account))
 		}
 		n += d.units
 	}
@@ -106,8 +106,8 @@ func (r *Manager) hasTakes(key string) bool {
 func (q *takeQueue) shortfall(s shares) (units int64, unasked []share) {
 	units = q.units - s.own.units
 	for _, d := range s.peers {
-		if p := q.pending[d.till]; p != nil {
-			units -= max(0, p.expected-s.stock.Transferred(d.till, s.own.till))
+		if p := q.pending[d.account]; p != nil {
+			units -= max(0, p.expected-s.stock.Transferred(d.account, s.own.account))
 		} else {
 			unasked = append(unasked, d)
 		}
@@ -156,16 +156,16 @@ func (r *Manager) refill(key string, want int64, s shares) {
 // startTransfer sends request to donor in the background, unless a request for this stock is already pending there or
 // maxPendingRequests is reached. The caller must hold mu.
 func (r *Manager) startTransfer(q *takeQueue, s shares, donor share, request TransferRequest) {
-	if _, asked := q.pending[donor.till]; asked || r.numPending == maxPendingRequests {
+	if _, asked := q.pending[donor.account]; asked || r.numPending == maxPendingRequests {
 		return
 	}
-	request.Key, request.Till, request.AlreadyReceived = q.key, s.own.till, s.stock.Transferred(donor.till, s.own.till)
+	request.Key, request.Account, request.AlreadyReceived = q.key, s.own.account, s.stock.Transferred(donor.account, s.own.account)
 	p := &pendingTransfer{expected: request.AlreadyReceived + min(donor.units, max(request.MinUnits, min(request.MaxUnits, donor.units/2)))}
-	q.pending[donor.till] = p
+	q.pending[donor.account] = p
 	r.numPending++
 	go func() {
-		outcome := r.requestTransfer(p, donor.till, request)
-		if r.requestsTotal.WithLabelValues(donor.till.Region, outcome).Inc(); outcome != "given" {
+		outcome := r.requestTransfer(p, donor.account, request)
+		if r.requestsTotal.WithLabelValues(donor.account.Region, outcome).Inc(); outcome != "given" {
 			r.mu.Lock()
 			p.expected = 0
 			q.notify() // lets the waiting takes try other donors during the delay
@@ -175,7 +175,7 @@ func (r *Manager) startTransfer(q *takeQueue, s shares, donor share, request Tra
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.numPending--
-		delete(q.pending, donor.till)
+		delete(q.pending, donor.account)
 		q.notify()
 		r.dropIfIdle(q)
 	}()

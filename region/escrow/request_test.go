@@ -20,8 +20,8 @@ func (healed) Stock(context.Context, string) (crdt.Stock, error) {
 	return crdt.Stock{{Till: eu, Move: crdt.Added, Log: eu}: 1005, {Till: eu, Move: crdt.Given, Other: us, Log: eu}: 5, {Till: us, Move: crdt.Taken, Log: us}: 5}, nil
 }
 
-func (healed) Tills() region.Tills {
-	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Epoch: 1, LogVerified: true, Available: true}}}
+func (healed) EscrowAccounts() region.EscrowAccounts {
+	return region.EscrowAccounts{Own: us, LogVerified: true, Peers: []region.PeerAccount{{Name: eu, Epoch: 1, LogVerified: true, Available: true}}}
 }
 
 func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
@@ -72,8 +72,8 @@ func (threeRegions) Stock(context.Context, string) (crdt.Stock, error) {
 	return crdt.Stock{{Till: eu, Move: crdt.Added, Log: eu}: 100, {Till: ap, Move: crdt.Added, Log: ap}: 900}, nil
 }
 
-func (threeRegions) Tills() region.Tills {
-	return region.Tills{Own: us, LogVerified: true, Peers: []region.PeerTill{{Name: eu, Available: true}, {Name: ap, Available: true}}}
+func (threeRegions) EscrowAccounts() region.EscrowAccounts {
+	return region.EscrowAccounts{Own: us, LogVerified: true, Peers: []region.PeerAccount{{Name: eu, Available: true}, {Name: ap, Available: true}}}
 }
 
 func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {

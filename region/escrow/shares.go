@@ -19,7 +19,7 @@ type shares struct {
 }
 
 type share struct {
-	till        crdt.Origin
+	account     crdt.Origin
 	units       int64
 	recentSales int64 // units sold recently; set by salesHistory.fillRecentSales
 }
@@ -29,11 +29,11 @@ type share struct {
 // new escrow account, which would freeze any units transferred to the current one.
 func (r *Manager) readShares(ctx context.Context, key string) shares {
 	stock, _ := r.Reader.Stock(ctx, key)
-	tills, units := r.Positions.Tills(), stock.Units()
-	s := shares{stock: stock, own: share{till: tills.Own, units: units[tills.Own]}, totalUnits: units[tills.Own]}
-	for _, peer := range tills.Peers {
-		if n := units[peer.Name]; peer.Available && tills.LogVerified && n > 0 {
-			s.peers, s.totalUnits = append(s.peers, share{till: peer.Name, units: n}), s.totalUnits+n
+	accounts, units := r.Positions.EscrowAccounts(), stock.Units()
+	s := shares{stock: stock, own: share{account: accounts.Own, units: units[accounts.Own]}, totalUnits: units[accounts.Own]}
+	for _, peer := range accounts.Peers {
+		if n := units[peer.Name]; peer.Available && accounts.LogVerified && n > 0 {
+			s.peers, s.totalUnits = append(s.peers, share{account: peer.Name, units: n}), s.totalUnits+n
 		}
 	}
 	slices.SortStableFunc(s.peers, func(a, b share) int { return cmp.Compare(b.units, a.units) })

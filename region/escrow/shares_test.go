@@ -42,7 +42,7 @@ func TestShares_FollowTheSales(t *testing.T) {
 
 func soldSoFar(n int64) *shares {
 	stock := crdt.Stock{{Till: us, Move: crdt.Taken, Log: us}: n, {Till: eu, Move: crdt.Taken, Log: eu}: 2 * n, {Till: eu, Move: crdt.Added, Log: eu}: 9 * n}
-	return &shares{stock: stock, own: share{till: us}, peers: []share{{till: eu}}}
+	return &shares{stock: stock, own: share{account: us}, peers: []share{{account: eu}}}
 }
 
 func TestDemand_IsThatOfTheLastSeconds(t *testing.T) {

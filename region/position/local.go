@@ -13,16 +13,16 @@ import (
 //
 // Invariant: Stored covers Applied, and both have Head.Seq for Origin.
 type Local struct {
-	Origin      crdt.Origin // the log to which the region appends
-	Till        crdt.Origin // the escrow account from which the region sells stock (I18)
-	Head        region.Head
-	Stored      crdt.Vector // the last entry of each log that is in the database
-	Applied     crdt.Vector
-	Ordinals    crdt.Vector                     // the same positions as Applied, counted in events
-	Checksums   map[crdt.Origin]region.Checksum // the checksum of each other log up to Stored
-	Waiting     map[crdt.Origin]Waiting
-	MissingDeps crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
-	Causes      map[string]Cause // by region, an applied entry of its latest log, for View.Shorten
+	Origin        crdt.Origin // the log to which the region appends
+	EscrowAccount crdt.Origin // the escrow account from which the region sells stock (I18)
+	Head          region.Head
+	Stored        crdt.Vector // the last entry of each log that is in the database
+	Applied       crdt.Vector
+	Ordinals      crdt.Vector                     // the same positions as Applied, counted in events
+	Checksums     map[crdt.Origin]region.Checksum // the checksum of each other log up to Stored
+	Waiting       map[crdt.Origin]Waiting
+	MissingDeps   crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
+	Causes        map[string]Cause // by region, an applied entry of its latest log, for View.Shorten
 
 	Quiet     bool             // whether the report of this commit may be delayed, because no peer waits for it
 	Awaited   region.Position  // the last entry of the own log that peers must acknowledge without delay

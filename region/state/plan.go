@@ -27,7 +27,7 @@ type Plan struct {
 	Entry          region.Entry        // the entry under construction
 	Now            time.Time           // the time against which expiries are evaluated
 	ActiveErasures region.ErasureIndex // the active erasures; writes to their keys are rejected
-	Tills          region.Tills
+	EscrowAccounts region.EscrowAccounts
 	Collected      *CollectedTexts // the text deletions whose tombstones were collected; may be nil
 
 	stampFloor crdt.Stamp

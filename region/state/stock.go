@@ -30,7 +30,7 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	}
 	totals := crdt.Stock{}
 	for line, n := range moves {
-		if line.Till, line.Log = p.Tills.Own, p.Entry.Origin; n > 0 {
+		if line.Till, line.Log = p.EscrowAccounts.Own, p.Entry.Origin; n > 0 {
 			totals[line] = cell.New[line] + n
 		}
 		if totals[line] > crdt.MaxTotal {
@@ -40,22 +40,22 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	if result.Outcome = region.Done; len(totals) > 0 {
 		result = p.emit(region.Event{Kind: region.StockSet, Key: w.Key, Stock: totals})
 	}
-	result.Value = p.Tills.Level(cell.New.Units()).String()
+	result.Value = p.EscrowAccounts.Level(cell.New.Units()).String()
 	return result, nil
 }
 
 // stockDeltas returns the amount by which w raises each total of the stock. It never lets the local escrow account
 // spend more than its balance (I18). The caller fills in the account and the log of each crdt.Line.
 func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
-	own, units := p.Tills.Own, stock.Units()
+	own, units := p.EscrowAccounts.Own, stock.Units()
 	switch w.Op {
 	case region.TakeStock:
 		if units[own] < w.By {
-			return nil, p.Tills.Shortage(w.Key, w.By, units)
+			return nil, p.EscrowAccounts.Shortage(w.Key, w.By, units)
 		}
 		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
 	case region.TransferStock:
-		if !p.Tills.Reported(w.Stock.Recipient) || stock.Transferred(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
+		if !p.EscrowAccounts.Reported(w.Stock.Recipient) || stock.Transferred(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
 			return crdt.Stock{}, nil
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: transferAmount(w, units[own])}, nil
@@ -78,9 +78,9 @@ func transferAmount(w *region.Write, balance int64) int64 {
 // remain in the local account, because a later write of the batch may take them.
 func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.By}
-	for _, peer := range p.Tills.Peers {
+	for _, peer := range p.EscrowAccounts.Peers {
 		if peer.Available && peer.LogVerified && !p.inBatch && !p.Pins.IsPinned(region.Stock, w.Key) {
-			moves[crdt.Line{Move: crdt.Given, Other: peer.Name}] = w.By / int64(1+len(p.Tills.Peers))
+			moves[crdt.Line{Move: crdt.Given, Other: peer.Name}] = w.By / int64(1+len(p.EscrowAccounts.Peers))
 		}
 	}
 	return moves
@@ -88,13 +88,13 @@ func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 
 // releaseFrozen writes off all frozen units, and adds the w.By units that an operator has confirmed to be unsold.
 func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
-	if frozen := p.Tills.Level(units).Frozen; frozen < w.By {
+	if frozen := p.EscrowAccounts.Level(units).Frozen; frozen < w.By {
 		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)
 	}
 	moves := p.distributeUnits(w)
-	for till, n := range units {
-		if p.Tills.Frozen(till) {
-			moves[crdt.Line{Move: crdt.Counted, Other: till}] = n
+	for account, n := range units {
+		if p.EscrowAccounts.Frozen(account) {
+			moves[crdt.Line{Move: crdt.Counted, Other: account}] = n
 		}
 	}
 	return moves, nil

@@ -100,15 +100,15 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	queuePositions(batch, ended)
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
 		epoch, next.Checksum[:], suspicion)
-	till := w.till.After(next.Origin)
-	batch.Queue(putTill, till.Name.Epoch, till.Verified, next.Commits)
+	account := w.escrowAccount.ForNewLog(next.Origin)
+	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.Verified, next.Commits)
 	batch.Queue(upsertSynced, w.synced, next.Commits)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}
 	maps.Copy(w.positions, ended)
 	w.setDurableHead(next)
-	w.identityMismatch, w.suspicion, w.till = "", suspicion, till
+	w.identityMismatch, w.suspicion, w.escrowAccount = "", suspicion, account
 	return w.advanceConflictIDs(ctx)
 }
 

@@ -48,7 +48,7 @@ type Session struct {
 	identityExpr     string    // the element of identityExprs that the server permits
 	identityMismatch string    // why this is not the database in which the epoch began, or ""
 	suspicion        region.Suspicion
-	till             region.Till
+	escrowAccount    region.EscrowAccount
 	synced           bool
 	stableUnsynced   crdt.Vector
 	world            region.World
@@ -118,7 +118,7 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.createReportViews, w.loadTill, w.loadSynced, w.loadSpellings, w.advanceConflictIDs, w.checkIdentity, w.loadPositions, w.loadPins, w.loadFormat,
+		w.loadWorld, w.loadHead, w.createReportViews, w.loadEscrowAccount, w.loadSynced, w.loadSpellings, w.advanceConflictIDs, w.checkIdentity, w.loadPositions, w.loadPins, w.loadFormat,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -68,8 +68,8 @@ func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err er
 
 func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
 	var (
-		keys, tills, moves, others, logs []string
-		totals                           []int64
+		keys, accounts, moves, others, logs []string
+		totals                              []int64
 	)
 	for key, cell := range cells {
 		for line, total := range cell.New {
@@ -80,13 +80,13 @@ func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
 			if line.Other != (crdt.Origin{}) {
 				other = line.Other.String()
 			}
-			keys, tills, moves = append(keys, key), append(tills, line.Till.String()), append(moves, string(line.Move))
+			keys, accounts, moves = append(keys, key), append(accounts, line.Till.String()), append(moves, string(line.Move))
 			others, logs, totals = append(others, other), append(logs, line.Log.String()), append(totals, total)
 		}
 	}
 	if len(keys) > 0 {
 		newInsert("stock", "key text, till text, move text, other text, log text, total bigint",
-			"on conflict (key, till, move, other, log) do update set total = excluded.total").queue(b, keys, tills, moves, others, logs, totals)
+			"on conflict (key, till, move, other, log) do update set total = excluded.total").queue(b, keys, accounts, moves, others, logs, totals)
 	}
 }
 

@@ -23,7 +23,7 @@ type wireReport struct {
 	Ready            bool                `json:"ready"`
 	NeedsSnapshot    bool                `json:"needs,omitempty"`
 	Unverified       bool                `json:"unproven,omitempty"`
-	Till             uint32              `json:"till,omitempty"`
+	EscrowEpoch      uint32              `json:"till,omitempty"`
 	Leaving          bool                `json:"leaving,omitempty"`
 	Salvaging        bool                `json:"salvaging,omitempty"`
 	MayLackDecisions bool                `json:"doubtful,omitempty"`
@@ -83,7 +83,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Origin: r.Origin, Instance: r.Instance, Head: wireHead(r.Head),
 		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.Ordinals),
 		MissingDeps: wireVector(r.MissingDeps), Floors: wireVector(r.FirstRetained),
-		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, Till: r.Till,
+		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, EscrowEpoch: r.EscrowEpoch,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Heartbeat, ClaimedAt: since,
 		Echoes: make(map[string]wireEcho, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
 		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Able: r.Able, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
@@ -106,7 +106,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		MissingDeps: crdt.Vector(w.MissingDeps), FirstRetained: crdt.Vector(w.Floors),
-		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, Till: w.Till,
+		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, EscrowEpoch: w.EscrowEpoch,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Heartbeat: w.Heartbeat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
 		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Able: w.Able, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,

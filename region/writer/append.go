@@ -145,8 +145,8 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
 	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.View()
-	p.Tills, p.Collected = view.Tills(), &w.collectedTexts
-	p.Tills.Own = w.session.Till().Name
+	p.EscrowAccounts, p.Collected = view.EscrowAccounts(), &w.collectedTexts
+	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
 	for i := range g.members {
 		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrPartialBatch) {
 			return nil, g.members[i].err

@@ -31,8 +31,8 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.metrics.countLedger(c.Account)
 	w.cfg.OnCommit(c.Rows)
 	w.collectedTexts.Add(c.Rows)
-	w.noteOffer(c.Entry)
-	w.noteLostTills(c.Rows)
+	w.noteAccountInUse(c.Entry)
+	w.detectLostAccounts(c.Rows)
 	w.readApplied()
 	if c.Entry != nil {
 		merged = append(merged, c.Entry)
@@ -83,7 +83,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	}
 	state := w.ownLog.State
 	w.tracker.Advance(&position.Local{
-		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
+		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
 		Waiting: waiting, MissingDeps: missingDeps, Causes: w.causes, World: w.session.World(),
 		Log: state, Suspicion: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,

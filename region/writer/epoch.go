@@ -69,7 +69,7 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	if err := w.ownLog.CheckNewEpoch(storedFlags(w.session)); err != nil {
 		return err
 	}
-	from, account := w.session.Head(), w.session.Till().Name
+	from, account := w.session.Head(), w.session.EscrowAccount().Name
 	epoch := max(from.Origin.Epoch, w.ownLog.Rollback.Epoch)
 	for origin := range w.session.Positions() {
 		if origin.Region == w.cfg.Region {
@@ -86,7 +86,7 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	w.noteEvent(recovery.EpochBegun, w.session)
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
 		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", a.NewEpoch)
-	if w.session.Till().Name != account && from.Format >= format.Stock {
+	if w.session.EscrowAccount().Name != account && from.Format >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", account)
 	}
 	return w.reload(ctx)

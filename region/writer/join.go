@@ -80,7 +80,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinned(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		joinRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.erasing)
-			w.noteLostTills(rows)
+			w.detectLostAccounts(rows)
 			return tx.WriteRows(ctx, rows, account)
 		})
 	if err != nil {

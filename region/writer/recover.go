@@ -25,7 +25,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 }
 
 func storedFlags(s Session) recovery.Flags {
-	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.Till().Verified, Synced: s.Synced()}
+	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().Verified, Synced: s.Synced()}
 }
 
 // noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has

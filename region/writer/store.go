@@ -56,7 +56,7 @@ type Session interface {
 	BeginJoin(ctx context.Context) (Join, error)
 	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error
 	SetSuspicion(ctx context.Context, d region.Suspicion) error
-	Till() region.Till
+	EscrowAccount() region.EscrowAccount
 	SetEscrowVerified(ctx context.Context, verified bool) error
 	Synced() bool
 	SetSynced(ctx context.Context, synced bool) error

@@ -30,7 +30,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
 		return err
 	}
-	w.noteOffer(nil)
+	w.noteAccountInUse(nil)
 	if w.ownLog.Suspicion != region.NoSuspicion && w.tracker.View().HasOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err

@@ -42,7 +42,7 @@ type Writer struct {
 	// Only the goroutine of Run uses the remaining fields.
 	session           Session
 	ownLog            recovery.Log
-	offered           crdt.Origin               // the last escrow account with which the region has served
+	accountInUse      crdt.Origin               // the last escrow account with which the region has served
 	hadSession        bool                      // whether this process has opened a session before
 	applied           crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
 	causes            map[string]position.Cause // published as position.Local.Causes
@@ -140,8 +140,8 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if till := session.Till(); till.Verified && !w.hadSession { // An earlier process may have served with this account.
-		w.offered = till.Name
+	if account := session.EscrowAccount(); account.Verified && !w.hadSession { // An earlier process may have served with this account.
+		w.accountInUse = account.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {
 		return err

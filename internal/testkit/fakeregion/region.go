@@ -88,7 +88,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
-	plan.ActiveErasures, plan.Tills = r.erasing, r.tills()
+	plan.ActiveErasures, plan.EscrowAccounts = r.erasing, r.escrowAccounts()
 	result, err := plan.Do(&w)
 	if err != nil || result.Replayed {
 		return result, err

@@ -19,18 +19,18 @@ func (r *Region) Rights() *escrow.Manager {
 	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unreachable}, nil)
 }
 
-// Tills returns the escrow accounts of r and of Faults.StockPeers.
-func (r *Region) Tills() region.Tills {
+// EscrowAccounts returns the escrow accounts of r and of Faults.StockPeers.
+func (r *Region) EscrowAccounts() region.EscrowAccounts {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.tills()
+	return r.escrowAccounts()
 }
 
-func (r *Region) tills() region.Tills {
-	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, LogVerified: true}
+func (r *Region) escrowAccounts() region.EscrowAccounts {
+	t := region.EscrowAccounts{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, LogVerified: true}
 	for _, name := range r.faults.StockPeers {
 		near := !slices.Contains(r.faults.Unreachable, name)
-		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Available: near, LogVerified: true})
+		t.Peers = append(t.Peers, region.PeerAccount{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Available: near, LogVerified: true})
 	}
 	return t
 }
@@ -46,7 +46,7 @@ func (r *Region) Releaser() string {
 func (r *Region) Freeze(context.Context) (crdt.Origin, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	former := r.tills().Own
+	former := r.escrowAccounts().Own
 	r.freezes++
 	return former, nil
 }

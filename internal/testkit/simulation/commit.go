@@ -100,18 +100,18 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
-	till := s.till.After(next.Origin)
+	escrowAccount := s.escrowAccount.ForNewLog(next.Origin)
 	err := s.write(ctx, nil, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
-		t.head, t.writer, t.suspicion, t.identity, t.till = next, s.id, suspicion, s.disk.identity, till
+		t.head, t.writer, t.suspicion, t.identity, t.escrowAccount = next, s.id, suspicion, s.disk.identity, escrowAccount
 		maps.Copy(t.positions, ended)
 		return nil
 	})
 	if err == nil {
 		maps.Copy(s.positions, ended)
-		s.moved, s.suspicion, s.till = "", suspicion, till
+		s.moved, s.suspicion, s.escrowAccount = "", suspicion, escrowAccount
 		s.advance(next)
 	}
 	return err
@@ -138,10 +138,10 @@ func (s *session) SetSuspicion(ctx context.Context, suspicion region.Suspicion) 
 
 // SetEscrowVerified implements writer.Session.
 func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
-	till := region.Till{Name: s.till.Name, Verified: verified}
-	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.checkFence(t) })
+	escrowAccount := region.EscrowAccount{Name: s.escrowAccount.Name, Verified: verified}
+	err := s.write(ctx, nil, func(t *tables) error { t.escrowAccount = escrowAccount; return s.checkFence(t) })
 	if err == nil {
-		s.till = till
+		s.escrowAccount = escrowAccount
 	}
 	return err
 }

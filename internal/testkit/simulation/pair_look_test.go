@@ -14,7 +14,7 @@ import (
 // look reads all that a region has.
 func (w *pair) look(p *party) {
 	ctx, s := context.Background(), p.session
-	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.Till(), s.Synced(), s.StableUnsynced())
+	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.EscrowAccount(), s.Synced(), s.StableUnsynced())
 	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
 		all.Header.Rows = 0
 		w.logf("snapshot %+v", all.Header)

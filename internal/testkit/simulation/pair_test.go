@@ -185,7 +185,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	plan := state.NewPlan(state.NewTx(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
 	}, head.Floor, state.HLC)
-	plan.Tills = region.Tills{Own: p.session.Till().Name, Peers: []region.PeerTill{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Available: true, LogVerified: true}}}
+	plan.EscrowAccounts = region.EscrowAccounts{Own: p.session.EscrowAccount().Name, Peers: []region.PeerAccount{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Available: true, LogVerified: true}}}
 	for i := range group {
 		for line := range group[i].Each() {
 			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {

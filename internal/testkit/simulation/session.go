@@ -29,7 +29,7 @@ type session struct {
 	lastWriter         uuid.UUID
 	moved              string
 	suspicion          region.Suspicion
-	till               region.Till
+	escrowAccount      region.EscrowAccount
 	synced             bool
 	stableUnsynced     crdt.Vector
 	world              region.World
@@ -84,7 +84,7 @@ func (s *session) load() {
 	t := d.tables
 	s.latest, s.pins = t, t.pins
 	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Commits, maps.Clone(t.positions), t.writer, t.suspicion, t.world
-	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
+	s.escrowAccount, s.synced = cmp.Or(t.escrowAccount, region.EscrowAccount{Name: t.head.Origin}), t.synced
 	s.stableUnsynced = t.stableUnsynced
 	if t.identity != d.identity {
 		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
@@ -98,8 +98,8 @@ func (s *session) broken() bool {
 
 var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUnknownOutcome)
 
-// Till implements writer.Session.
-func (s *session) Till() region.Till { return s.till }
+// EscrowAccount implements writer.Session.
+func (s *session) EscrowAccount() region.EscrowAccount { return s.escrowAccount }
 
 // StableUnsynced implements writer.Session.
 func (s *session) StableUnsynced() crdt.Vector { return s.stableUnsynced }

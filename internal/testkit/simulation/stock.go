@@ -84,7 +84,7 @@ func (w *World) permitOversales(m *machine, how string) {
 	}
 	was, is := m.backup.tables, m.database.current()
 	for key, s := range w.stocks {
-		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.till != was.till || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key)))
+		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.escrowAccount != was.escrowAccount || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key)))
 	}
 }
 

@@ -24,7 +24,7 @@ type tables struct {
 	writer          uuid.UUID // the session that committed last
 	identity        int       // the identity of the database in which the log was begun
 	suspicion       region.Suspicion
-	till            region.Till // the escrow account; zero until it is first stored
+	escrowAccount   region.EscrowAccount // the escrow account; zero until it is first stored
 	synced          bool
 	stableUnsynced  crdt.Vector
 	rolledBack      crdt.Vector // what the database had applied before restores that the region has not detected

@@ -10,15 +10,15 @@ import (
 )
 
 // EscrowAccounts returns the current escrow account of every region (I18).
-func (v View) Tills() region.Tills {
-	t := region.Tills{Peers: make([]region.PeerTill, len(v.peers))}
+func (v View) EscrowAccounts() region.EscrowAccounts {
+	t := region.EscrowAccounts{Peers: make([]region.PeerAccount, len(v.peers))}
 	if v.local != nil {
-		t.Own, t.LogVerified = v.local.Till, v.local.Log.Permits(recovery.Sell)
+		t.Own, t.LogVerified = v.local.EscrowAccount, v.local.Log.Permits(recovery.Sell)
 	}
 	for i, p := range v.peers {
-		t.Peers[i] = region.PeerTill{
-			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.Unverified,
-			Available: v.reachable(p) && p.report.Ready && p.report.Till > 0,
+		t.Peers[i] = region.PeerAccount{
+			Name: crdt.Origin{Region: p.name, Epoch: p.report.EscrowEpoch}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.Unverified,
+			Available: v.reachable(p) && p.report.Ready && p.report.EscrowEpoch > 0,
 		}
 	}
 	return t

@@ -10,14 +10,14 @@ import (
 )
 
 // upsertEscrowAccount stores the escrow account of the current epoch, provided that the commit count is still $3.
-const putTill = `insert into till (epoch, opened, sure) select epoch, $1, $2 from log_head where cycle = $3
+const upsertEscrowAccount = `insert into till (epoch, opened, sure) select epoch, $1, $2 from log_head where cycle = $3
 	on conflict (only_row) do update set epoch = excluded.epoch, opened = excluded.opened, sure = excluded.sure`
 
 // loadEscrowAccount reads the region's escrow account. If the current epoch has no row, the account is unverified and
 // named after the current log.
-func (w *Session) loadTill(ctx context.Context) error {
-	w.till = region.Till{Name: w.head.Origin}
-	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.till.Name.Epoch, &w.till.Verified)
+func (w *Session) loadEscrowAccount(ctx context.Context) error {
+	w.escrowAccount = region.EscrowAccount{Name: w.head.Origin}
+	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.Verified)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
@@ -25,15 +25,15 @@ func (w *Session) loadTill(ctx context.Context) error {
 }
 
 // EscrowAccount returns the account from which this region sells stock.
-func (w *Session) Till() region.Till { return w.till }
+func (w *Session) EscrowAccount() region.EscrowAccount { return w.escrowAccount }
 
 // SetEscrowVerified stores whether the database is known to hold every sale from its escrow account. It returns
 // region.ErrFenced if another process has written.
 func (w *Session) SetEscrowVerified(ctx context.Context, verified bool) error {
-	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, verified, w.head.Commits)
+	tag, err := w.conn.Exec(ctx, upsertEscrowAccount, w.escrowAccount.Name.Epoch, verified, w.head.Commits)
 	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
 		return err
 	}
-	w.till.Verified = verified
+	w.escrowAccount.Verified = verified
 	return nil
 }

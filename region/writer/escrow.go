@@ -11,26 +11,26 @@ import (
 
 // noteAccountInUse records the current escrow account as in use once the region is ready or has written to a stock.
 // Before that, the account cannot have received units. written is the entry that was just committed, or nil.
-func (w *Writer) noteOffer(written *region.Entry) {
-	till := w.session.Till().Name
-	if till == w.offered {
+func (w *Writer) noteAccountInUse(written *region.Entry) {
+	account := w.session.EscrowAccount().Name
+	if account == w.accountInUse {
 		return
 	}
 	ready, _ := w.tracker.Ready()
 	if ready || written != nil && slices.ContainsFunc(written.Events, func(ev region.Event) bool { return ev.Class() == region.Stock }) {
-		w.offered = till
+		w.accountInUse = account
 	}
 }
 
 // detectLostAccounts reports a rollback if rows have units in an escrow account that a lost database of this region
 // opened (I18). If that account has the name of the current one, the region would sell its units again. If it has a
 // later epoch, peers would never treat its units as frozen.
-func (w *Writer) noteLostTills(rows *state.Rows) {
-	own, present := w.session.Head().Origin, w.session.Till().Name
+func (w *Writer) detectLostAccounts(rows *state.Rows) {
+	own, present := w.session.Head().Origin, w.session.EscrowAccount().Name
 	for _, cell := range rows.Stock {
-		for till := range cell.New.Units() {
-			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
-				w.ReportRollback(own, till.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", till))
+		for account := range cell.New.Units() {
+			if account.Region == own.Region && account.Epoch > own.Epoch || account == present && account != w.accountInUse {
+				w.ReportRollback(own, account.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", account))
 				w.noteEvent(recovery.RollbackHinted, w.session)
 			}
 		}
