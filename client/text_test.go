@@ -80,7 +80,7 @@ func TestSession_SpliceLongTexts(t *testing.T) {
 		proxy.ServeHTTP(rw, r)
 	}))
 	defer older.Close()
-	for address, letters := range map[string]int{w.URL("us", ""): 300_000, older.URL: 70_000} {
+	for address, chars := range map[string]int{w.URL("us", ""): 300_000, older.URL: 70_000} {
 		s, ctx := session(t, address), t.Context()
 		read, err := s.Splice(ctx, address, client.Edit{Insert: "<old>"})
 		if err != nil {
@@ -90,12 +90,12 @@ func TestSession_SpliceLongTexts(t *testing.T) {
 			t.Fatal(err)
 		}
 		var long strings.Builder
-		for i := 0; long.Len() < letters; i++ {
+		for i := 0; long.Len() < chars; i++ {
 			fmt.Fprintf(&long, "%d é\n", i)
 		}
 		now, err := s.Splice(ctx, address, client.Edit{At: 1, Delete: 3, Insert: long.String(), Seen: read.Version})
 		if err != nil || now.Text != "before <"+long.String()+">" {
-			t.Errorf("%d characters: %v, %d characters, %.100q", letters, err, len(now.Text), now.Text)
+			t.Errorf("%d characters: %v, %d characters, %.100q", chars, err, len(now.Text), now.Text)
 		}
 		_, err = s.Splice(ctx, address, client.Edit{Insert: strings.Repeat("x", 1_000_000)})
 		if err == nil || !strings.Contains(err.Error(), "at most 1000000 ") {

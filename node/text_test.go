@@ -25,8 +25,8 @@ func TestText_TwoRegionsEditAtOnce(t *testing.T) {
 	})
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	at := fmt.Sprintf(`{"at":10,"seen":%q,"insert":`, read.Field("version_vector"))
-	for _, letter := range "tahw" { // each before the last one
-		w.OK(t, "us", "POST", "/text/note/splice", at+`"`+string(letter)+`"}`)
+	for _, char := range "tahw" { // each before the last one
+		w.OK(t, "us", "POST", "/text/note/splice", at+`"`+string(char)+`"}`)
 	}
 	w.OK(t, "eu", "POST", "/text/note/splice", `{"at":0,"delete":10}`)
 	w.OK(t, "eu", "POST", "/text/note/splice", splice(" for now"))

@@ -100,7 +100,7 @@ func TestEntry_WireFormat2(t *testing.T) {
 	e := &region.Entry{
 		Origin: us, Seq: 3, Deps: crdt.Vector{us: 2, eu: 300}, FirstOrdinal: 5, CommittedAt: time.UnixMicro(1),
 		Events: []region.Event{
-			{Kind: region.TextSplice, Key: "n", Splice: &text.Op{Remove: []text.Letters{{ID: text.ID{Origin: eu, N: 4}, Count: 2}}}},
+			{Kind: region.TextSplice, Key: "n", Splice: &text.Op{Remove: []text.CharRange{{ID: text.ID{Origin: eu, N: 4}, Count: 2}}}},
 			{Kind: region.TextSplice, Key: "n", Splice: &text.Op{N: 7, Insert: "é"}},
 			{Kind: region.TextSplice, Key: "n", Splice: &text.Op{N: 8, Insert: "x", After: text.ID{Origin: us, N: 7}}},
 		},
@@ -117,8 +117,8 @@ func TestEntry_WireFormat2(t *testing.T) {
 	}
 }
 
-// TestEntry_RemovesFarLetters: regions can read an edit that removes characters between which a log has had billions.
-func TestEntry_RemovesFarLetters(t *testing.T) {
+// TestEntry_RemovesDistantChars: regions can read an edit that removes characters between which a log has had billions.
+func TestEntry_RemovesDistantChars(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	doc, applied := text.New(nil), crdt.Vector{}
 	for i, n := range []uint64{1, 1 << 31, 1 << 40} {

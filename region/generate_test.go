@@ -95,17 +95,17 @@ func aSplice() *rapid.Generator[*text.Op] {
 	return rapid.Custom(func(t *rapid.T) *text.Op {
 		op := &text.Op{Insert: rapid.String().Draw(t, "insert")}
 		for range rapid.IntRange(0, 3).Draw(t, "removals") {
-			op.Remove = append(op.Remove, text.Letters{ID: aLetter().Draw(t, "character"), Count: rapid.IntRange(1, 1<<31-1).Draw(t, "count")})
+			op.Remove = append(op.Remove, text.CharRange{ID: aCharID().Draw(t, "character"), Count: rapid.IntRange(1, 1<<31-1).Draw(t, "count")})
 		}
 		if op.Insert != "" {
 			op.N = rapid.Uint64Range(1, 1<<63-1).Draw(t, "number")
-			op.After = rapid.OneOf(rapid.Just(text.ID{}), aLetter()).Draw(t, "after")
+			op.After = rapid.OneOf(rapid.Just(text.ID{}), aCharID()).Draw(t, "after")
 		}
 		return op
 	})
 }
 
-func aLetter() *rapid.Generator[text.ID] {
+func aCharID() *rapid.Generator[text.ID] {
 	return rapid.Custom(func(t *rapid.T) text.ID {
 		return text.ID{Origin: rapid.SampledFrom(origins).Draw(t, "origin"), N: rapid.Uint64Range(1, 1<<63-1).Draw(t, "number")}
 	})
@@ -139,7 +139,7 @@ func sample(n int) *region.Entry {
 			Value:  `{"name":"Ada Lovelace","mail":"ada@example.org"}`,
 			PN:     crdt.PN{P: 1000, N: 3},
 			Dots:   []crdt.Dot{{Origin: eu, Ordinal: 1_234_567, Seq: 98_700}},
-			Splice: &text.Op{Remove: []text.Letters{{ID: text.ID{Origin: eu, N: 7}, Count: 3}}, After: text.ID{Origin: us, N: 12}, N: 13, Insert: "letters"},
+			Splice: &text.Op{Remove: []text.CharRange{{ID: text.ID{Origin: eu, N: 7}, Count: 3}}, After: text.ID{Origin: us, N: 12}, N: 13, Insert: "letters"},
 		}
 		e.Events = append(e.Events, ofKind(ev))
 	}

@@ -38,24 +38,24 @@ func appendSplice(b []byte, op *text.Op, table []crdt.Origin) []byte {
 func decodeSplice(r *wire.Reader, table []crdt.Origin) *text.Op {
 	op := &text.Op{}
 	if n := r.Count(3); n > 0 {
-		op.Remove = make([]text.Letters, n)
+		op.Remove = make([]text.CharRange, n)
 	}
 	for i := range op.Remove {
-		id, count := letter(r, table), r.Uint()
+		id, count := decodeCharID(r, table), r.Uint()
 		r.Expect(count > 0 && count <= math.MaxInt32)
-		op.Remove[i] = text.Letters{ID: id, Count: int(count)}
+		op.Remove[i] = text.CharRange{ID: id, Count: int(count)}
 	}
 	if op.Insert = r.Text(); op.Insert == "" {
 		return op
 	}
 	op.N = decodeCharNumber(r)
 	if r.Bool() {
-		op.After = letter(r, table)
+		op.After = decodeCharID(r, table)
 	}
 	return op
 }
 
-func letter(r *wire.Reader, table []crdt.Origin) text.ID {
+func decodeCharID(r *wire.Reader, table []crdt.Origin) text.ID {
 	return text.ID{Origin: r.OriginIn(table), N: decodeCharNumber(r)}
 }
 

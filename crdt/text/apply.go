@@ -18,7 +18,7 @@ func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 	}
 }
 
-func (d *Document) remove(l Letters, o crdt.Origin, seq uint64) {
+func (d *Document) remove(l CharRange, o crdt.Origin, seq uint64) {
 	end := l.N + uint64(l.Count)
 	d.split(l.ID)
 	d.split(ID{l.Origin, end})
@@ -43,7 +43,7 @@ func (d *Document) integrate(r Run) {
 		left, r.After = d.start, ID{}
 	}
 	n := d.insert(d.findPredecessor(left, &r), r)
-	for n.letters > maxRunChars {
+	for n.chars > maxRunChars {
 		d.split(ID{n.Origin, n.N + maxRunChars})
 		n = n.next
 	}

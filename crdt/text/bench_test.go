@@ -15,17 +15,17 @@ import (
 func BenchmarkDocument_Edit(b *testing.B) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	d, seen, chance := text.New(nil), crdt.Vector{us: 0}, rand.New(rand.NewPCG(1, 2))
-	letters, at := 0, 0
+	chars, at := 0, 0
 	edit := func() {
 		if chance.IntN(20) == 0 {
-			at = chance.IntN(letters + 1)
+			at = chance.IntN(chars + 1)
 		}
 		p := patch{at: at, insert: "x"}
-		if at > 0 && letters > chance.IntN(200_000) {
+		if at > 0 && chars > chance.IntN(200_000) {
 			p = patch{at: at - 1, remove: 1}
 		}
 		splice(b, d, p, seen, seen, us)
-		at, letters = p.at+len(p.insert), letters+len(p.insert)-p.remove
+		at, chars = p.at+len(p.insert), chars+len(p.insert)-p.remove
 		if seen[us]++; seen[us]%1000 == 0 {
 			d.Collect(seen, all)
 		}
@@ -40,7 +40,7 @@ func BenchmarkDocument_Edit(b *testing.B) {
 	b.StopTimer()
 	d.Collect(seen, all)
 	runs := slices.Collect(d.Runs())
-	b.ReportMetric(float64(letters), "letters")
+	b.ReportMetric(float64(chars), "letters")
 	b.ReportMetric(float64(len(runs)), "runs")
 	runs = nil
 	with := heap()

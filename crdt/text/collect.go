@@ -136,15 +136,15 @@ func (d *Document) unindexDropped() {
 
 // shrinkToPlaceholder reduces n to one blank character, which preserves only the number of its last character.
 func (d *Document) shrinkToPlaceholder(n *node) {
-	const letter = " "
-	if n.Text == letter && n.After == (ID{}) && n.Seen == nil {
+	const char = " "
+	if n.Text == char && n.After == (ID{}) && n.Seen == nil {
 		return
 	}
-	if n.letters > 1 {
+	if n.chars > 1 {
 		d.deletedRows = append(d.deletedRows, n.ID)
 	}
 	n.ID, n.After, n.Seen = n.lastID(), ID{}, nil
-	n.setText(letter, 1)
+	n.setText(char, 1)
 	d.markChanged(n)
 }
 
@@ -167,11 +167,11 @@ func (d *Document) isLastOfLog(n *node) bool {
 // it did.
 func (d *Document) mergeIntoPrev(n *node) bool {
 	p := n.prev
-	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.letters+n.letters > maxRunChars ||
+	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.chars+n.chars > maxRunChars ||
 		p.removed() || n.removed() || !d.isStable(p) || !d.isStable(n) {
 		return false
 	}
-	p.setText(p.Text+n.Text, p.letters+n.letters)
+	p.setText(p.Text+n.Text, p.chars+n.chars)
 	d.markChanged(p)
 	return true
 }

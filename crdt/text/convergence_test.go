@@ -59,9 +59,9 @@ func (w *world) edit(t *rapid.T) {
 			seen = version{seen: r.applied.Clone(), text: r.doc.String()}
 			seen.seen[r.origin] = e.seq // with what this entry has so far
 		}
-		letters := []rune(seen.text)
-		at := rapid.IntRange(0, len(letters)).Draw(t, "at")
-		remove := rapid.IntRange(0, min(4, len(letters)-at)).Draw(t, "remove")
+		chars := []rune(seen.text)
+		at := rapid.IntRange(0, len(chars)).Draw(t, "at")
+		remove := rapid.IntRange(0, min(4, len(chars)-at)).Draw(t, "remove")
 		insert := w.fresh(rapid.IntRange(0, 4).Draw(t, "insert"))
 		before := r.doc.String()
 		switch err := r.edit(e, at, remove, insert, seen.seen); {
@@ -70,7 +70,7 @@ func (w *world) edit(t *rapid.T) {
 		case err != nil:
 			t.Fatal(err)
 		}
-		checkSplice(t, before, r.doc.String(), letters[:at], letters[at:at+remove], letters[at+remove:], insert)
+		checkSplice(t, before, r.doc.String(), chars[:at], chars[at:at+remove], chars[at+remove:], insert)
 	}
 	w.commit(r, e)
 }

@@ -64,19 +64,19 @@ func (d *Document) String() string {
 }
 
 // Len returns the number of characters in the text.
-func (d *Document) Len() (letters int) {
+func (d *Document) Len() (chars int) {
 	for b := d.start.block; b != nil; b = b.next {
-		letters += b.letters
+		chars += b.chars
 	}
-	return letters
+	return chars
 }
 
 // LenAt returns the number of characters that the text had at the version seen.
-func (d *Document) LenAt(seen crdt.Vector) (letters int) {
+func (d *Document) LenAt(seen crdt.Vector) (chars int) {
 	for b := d.start.block; b != nil; b = b.next {
-		letters += b.lenAt(seen)
+		chars += b.lenAt(seen)
 	}
-	return letters
+	return chars
 }
 
 // Size returns the approximate memory use of the document in bytes, including the result of String.

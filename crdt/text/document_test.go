@@ -90,8 +90,8 @@ func TestDocument_EditsWriteFewRows(t *testing.T) {
 // TestCollect_JoinsRuns: characters that were typed one by one become one row, also after something between them was removed.
 func TestCollect_JoinsRuns(t *testing.T) {
 	r := newWorld("us").replicas[0]
-	for i, letter := range "héllo" {
-		r.splice(t, min(i, utf8.RuneCountInString(r.doc.String())), 0, string(letter))
+	for i, char := range "héllo" {
+		r.splice(t, min(i, utf8.RuneCountInString(r.doc.String())), 0, string(char))
 	}
 	r.doc.Collect(r.applied, all)
 	r.splice(t, 2, 0, "no")
@@ -261,8 +261,8 @@ func TestCollect_LongSelections(t *testing.T) {
 	}
 }
 
-// TestApply_WithoutALostLetter: what two people typed after a character that was lost for good is in the same order everywhere.
-func TestApply_WithoutALostLetter(t *testing.T) {
+// TestApply_WithoutALostChar: what two people typed after a character that was lost for good is in the same order everywhere.
+func TestApply_WithoutALostChar(t *testing.T) {
 	w := newWorld("eu", "ap", "us")
 	lost := w.change(t, w.replicas[0], 0, 0, "lost")
 	var typed []*entry

@@ -38,7 +38,7 @@ func TestDocument_KeepsWholeWhatOnePersonTyped(t *testing.T) {
 		w.settle()
 		cut, typed, seen := rapid.Bool().Draw(t, "cut"), map[*replica]string{}, map[*replica]crdt.Vector{}
 		for range rapid.IntRange(1, 20).Draw(t, "characters") {
-			r, letter := w.pick(t), w.fresh(1)
+			r, char := w.pick(t), w.fresh(1)
 			size, first := utf8.RuneCountInString(typed[r]), 0
 			if !cut {
 				w.deliver(t)
@@ -48,9 +48,9 @@ func TestDocument_KeepsWholeWhatOnePersonTyped(t *testing.T) {
 			if seen[r] == nil {
 				seen[r] = crdt.Vector{w.replicas[0].origin: 1}
 			}
-			e := w.changeOld(t, r, seen[r], 1+at, 0, letter)
+			e := w.changeOld(t, r, seen[r], 1+at, 0, char)
 			seen[r][e.origin] = e.seq
-			typed[r] = string(slices.Insert([]rune(typed[r]), at, []rune(letter)...))
+			typed[r] = string(slices.Insert([]rune(typed[r]), at, []rune(char)...))
 		}
 		w.settle()
 		for _, r := range w.replicas {

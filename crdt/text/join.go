@@ -33,7 +33,7 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	for r := range b.Runs() {
 		for o, seq := range r.Removed {
 			if av[o] < seq {
-				a.remove(Letters{r.ID, utf8.RuneCountInString(r.Text)}, o, seq)
+				a.remove(CharRange{r.ID, utf8.RuneCountInString(r.Text)}, o, seq)
 			}
 		}
 	}

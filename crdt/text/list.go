@@ -16,7 +16,7 @@ const maxBlockRuns = 256
 // node is a run in the list of all runs.
 type node struct {
 	Run
-	letters    int // the number of characters in Text
+	chars      int // the number of characters in Text
 	prev, next *node
 	block      *block // nil after the run was dropped from the list
 	changed    bool   // true if the run was modified since the last call of Document.Changes
@@ -26,7 +26,7 @@ type node struct {
 type block struct {
 	first      *node
 	runCount   int
-	letters    int         // the number of characters that are not removed
+	chars      int         // the number of characters that are not removed
 	bytes      int         // the size of all characters, including removed ones
 	newest     crdt.Vector // a vector that covers every insertion and removal in the block
 	oldest     []crdt.Dot  // for each log, a lower bound on the entries that inserted the block's runs
@@ -36,10 +36,10 @@ type block struct {
 	prev, next *block
 }
 
-func newNode(r Run) *node { return &node{Run: r, letters: utf8.RuneCountInString(r.Text)} }
+func newNode(r Run) *node { return &node{Run: r, chars: utf8.RuneCountInString(r.Text)} }
 
 // lastID returns the ID of the run's last character.
-func (n *node) lastID() ID { return ID{n.Origin, n.N + uint64(max(n.letters, 1)) - 1} }
+func (n *node) lastID() ID { return ID{n.Origin, n.N + uint64(max(n.chars, 1)) - 1} }
 
 // linkAfter inserts n into the list after prev.
 func (n *node) linkAfter(prev *node) {
@@ -63,7 +63,7 @@ func (n *node) unlink() {
 		n.next.prev = n.prev
 	}
 	if !n.removed() {
-		b.letters -= n.letters
+		b.chars -= n.chars
 	}
 	b.bytes -= len(n.Text)
 	n.block, b.changed = nil, true
@@ -80,7 +80,7 @@ func (n *node) remove(o crdt.Origin, seq uint64) {
 		return
 	}
 	if !n.removed() {
-		n.block.letters -= n.letters
+		n.block.chars -= n.chars
 	}
 	n.Removed = n.Removed.Clone()
 	n.Removed[o] = seq
@@ -91,18 +91,18 @@ func (n *node) remove(o crdt.Origin, seq uint64) {
 }
 
 // setText replaces the text of n, and updates the counts of its block.
-func (n *node) setText(text string, letters int) {
+func (n *node) setText(text string, chars int) {
 	if !n.removed() {
-		n.block.letters += letters - n.letters
+		n.block.chars += chars - n.chars
 	}
 	n.block.bytes += len(text) - len(n.Text)
-	n.Text, n.letters, n.block.changed = text, letters, true
+	n.Text, n.chars, n.block.changed = text, chars, true
 }
 
 // splitText splits n.Text after k characters. The parts are copies, so that they do not keep a long string alive.
 func (n *node) splitText(k int) (head, tail string) {
 	at := k
-	if len(n.Text) != n.letters { // the text contains multi-byte characters
+	if len(n.Text) != n.chars { // the text contains multi-byte characters
 		for at = 0; k > 0; k-- {
 			_, size := utf8.DecodeRuneInString(n.Text[at:])
 			at += size
@@ -122,7 +122,7 @@ func (b *block) add(n *node) {
 	b.runCount++
 	b.bytes += len(n.Text)
 	if !n.removed() {
-		b.letters += n.letters
+		b.chars += n.chars
 	}
 	if i := slices.IndexFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == n.Origin }); i < 0 {
 		b.oldest = append(b.oldest, crdt.Dot{Origin: n.Origin, Seq: n.Seq})
@@ -196,7 +196,7 @@ func (b *block) visibleText() string {
 		return b.text
 	}
 	var text strings.Builder
-	text.Grow(b.letters)
+	text.Grow(b.chars)
 	for n := range b.all() {
 		if !n.removed() {
 			text.WriteString(n.Text)
@@ -210,13 +210,13 @@ func (b *block) visibleText() string {
 // garbage-collected changes.
 func (b *block) lenAt(seen crdt.Vector) int {
 	if b.collected || seen.Covers(b.newest) {
-		return b.letters
+		return b.chars
 	}
-	letters := 0
+	chars := 0
 	for n := range b.all() {
 		if n.visible(seen) {
-			letters += n.letters
+			chars += n.chars
 		}
 	}
-	return letters
+	return chars
 }

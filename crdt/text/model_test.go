@@ -10,13 +10,13 @@ import (
 // model is FugueMax as its authors published it (Weidner and Kleppmann, "The Art of the Fugue", 2023):
 // a tree with one node for each character, which is never collected. The text is the tree from left to right.
 type model struct {
-	root  *letter
-	nodes map[text.ID]*letter
+	root  *modelChar
+	nodes map[text.ID]*modelChar
 }
 
-type letter struct {
+type modelChar struct {
 	insertion
-	lefts, rights []*letter // children
+	lefts, rights []*modelChar // children
 	removed       bool
 }
 
@@ -30,15 +30,15 @@ type insertion struct {
 }
 
 func newModel() *model {
-	root := &letter{removed: true}
-	return &model{root: root, nodes: map[text.ID]*letter{{}: root}}
+	root := &modelChar{removed: true}
+	return &model{root: root, nodes: map[text.ID]*modelChar{{}: root}}
 }
 
 // chars walks the tree, removed characters included.
-func (m *model) letters() []*letter {
-	var all []*letter
-	var walk func(*letter)
-	walk = func(l *letter) {
+func (m *model) chars() []*modelChar {
+	var all []*modelChar
+	var walk func(*modelChar)
+	walk = func(l *modelChar) {
 		for _, child := range l.lefts {
 			walk(child)
 		}
@@ -53,7 +53,7 @@ func (m *model) letters() []*letter {
 
 func (m *model) String() string {
 	var s []rune
-	for _, l := range m.letters() {
+	for _, l := range m.chars() {
 		if !l.removed {
 			s = append(s, l.value)
 		}
@@ -63,7 +63,7 @@ func (m *model) String() string {
 
 // insert makes the message for a character at place i of the text, and applies it.
 func (m *model) insert(i int, value rune, id text.ID) insertion {
-	all := m.letters()
+	all := m.chars()
 	left := slices.Index(all, m.root)
 	for at := 0; i > 0; at++ {
 		if !all[at].removed {
@@ -83,15 +83,15 @@ func (m *model) insert(i int, value rune, id text.ID) insertion {
 }
 
 func (m *model) apply(msg insertion) {
-	l := &letter{insertion: msg}
+	l := &modelChar{insertion: msg}
 	m.nodes[msg.id] = l
 	parent := m.nodes[msg.parent]
 	if !msg.right {
 		parent.lefts = append(parent.lefts, l)
-		slices.SortFunc(parent.lefts, func(a, b *letter) int { return a.id.Compare(b.id) })
+		slices.SortFunc(parent.lefts, func(a, b *modelChar) int { return a.id.Compare(b.id) })
 		return
 	}
-	all := m.letters()
+	all := m.chars()
 	place := func(id text.ID) int {
 		if id == m.root.id {
 			return len(all)
@@ -99,7 +99,7 @@ func (m *model) apply(msg insertion) {
 		return slices.Index(all, m.nodes[id])
 	}
 	parent.rights = append(parent.rights, l)
-	slices.SortFunc(parent.rights, func(a, b *letter) int {
+	slices.SortFunc(parent.rights, func(a, b *modelChar) int {
 		return cmp.Or(cmp.Compare(place(b.next), place(a.next)), a.id.Compare(b.id))
 	})
 }
@@ -108,7 +108,7 @@ func (m *model) apply(msg insertion) {
 func (m *model) remove(i, j int) []text.ID {
 	var ids []text.ID
 	at := 0
-	for _, l := range m.letters() {
+	for _, l := range m.chars() {
 		if l.removed {
 			continue
 		}

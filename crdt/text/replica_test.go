@@ -45,7 +45,7 @@ type event struct {
 type world struct {
 	replicas []*replica
 	entries  []*entry // each after those that it depends on
-	letters  int
+	chars    int
 }
 
 func newWorld(regions ...string) *world {
@@ -64,8 +64,8 @@ func (w *world) pick(t *rapid.T) *replica { return rapid.SampledFrom(w.replicas)
 func (w *world) fresh(n int) string {
 	var s strings.Builder
 	for range n {
-		s.WriteRune(rune('a' + w.letters))
-		w.letters++
+		s.WriteRune(rune('a' + w.chars))
+		w.chars++
 	}
 	return s.String()
 }

@@ -19,7 +19,7 @@ func (id ID) Compare(o ID) int {
 }
 
 // CharRange denotes Count consecutively numbered characters from one log, starting at ID.
-type Letters struct {
+type CharRange struct {
 	ID
 	Count int
 }

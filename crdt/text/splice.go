@@ -16,7 +16,7 @@ var (
 
 // Op is one edit in the form that the log replicates to every region.
 type Op struct {
-	Remove []Letters
+	Remove []CharRange
 	After  ID     // the character after which Insert is placed
 	N      uint64 // the number assigned to the first character of Insert
 	Insert string
@@ -32,11 +32,11 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 	if n == nil || remove < 0 {
 		return Op{}, ErrPlace
 	}
-	letters, ok := visibleRanges(n, k, remove, seen)
+	chars, ok := visibleRanges(n, k, remove, seen)
 	if !ok {
 		return Op{}, ErrPlace
 	}
-	op := Op{Remove: d.coalesceRanges(letters)}
+	op := Op{Remove: d.coalesceRanges(chars)}
 	if insert != "" {
 		op.After, op.N, op.Insert = insertionAnchor(n, k), d.nextCharNumber(origin), insert
 	}
@@ -51,20 +51,20 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	}
 	b := d.start.block
 	for b.next != nil {
-		letters := b.lenAt(seen)
-		if at <= letters {
+		chars := b.lenAt(seen)
+		if at <= chars {
 			break
 		}
-		at, b = at-letters, b.next
+		at, b = at-chars, b.next
 	}
 	for n = b.first; n != nil; n = n.next {
 		if !n.visible(seen) {
 			continue
 		}
-		if at <= n.letters {
+		if at <= n.chars {
 			return n, at
 		}
-		at -= n.letters
+		at -= n.chars
 	}
 	return nil, 0
 }
@@ -72,45 +72,45 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 // visibleRanges returns the count characters that follow the first k characters of n at the version seen, and reports
 // whether that many exist. The result includes characters that other authors have removed since, because the client's
 // next version may include this edit but not theirs.
-func visibleRanges(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok bool) {
+func visibleRanges(n *node, k, count int, seen crdt.Vector) (chars []CharRange, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
 		if !n.visible(seen) {
 			continue
 		}
-		some := min(count, n.letters-k)
+		some := min(count, n.chars-k)
 		count -= some
 		if some > 0 {
-			letters = appendRange(letters, Letters{ID{n.Origin, n.N + uint64(k)}, some})
+			chars = appendRange(chars, CharRange{ID{n.Origin, n.N + uint64(k)}, some})
 		}
 	}
-	return letters, count == 0
+	return chars, count == 0
 }
 
 // appendRange appends next to chars, extending the last range instead if their numbers are consecutive.
-func appendRange(letters []Letters, next Letters) []Letters {
-	if i := len(letters) - 1; i >= 0 {
-		if l := &letters[i]; l.Origin == next.Origin && l.N+uint64(l.Count) == next.N {
+func appendRange(chars []CharRange, next CharRange) []CharRange {
+	if i := len(chars) - 1; i >= 0 {
+		if l := &chars[i]; l.Origin == next.Origin && l.N+uint64(l.Count) == next.N {
 			l.Count += next.Count
-			return letters
+			return chars
 		}
 	}
-	return append(letters, next)
+	return append(chars, next)
 }
 
 // maxRangeChars is the maximum Count of a CharRange. The entry decoder in package region rejects larger counts.
-const maxLetters = math.MaxInt32
+const maxRangeChars = math.MaxInt32
 
 // coalesceRanges merges ranges from the same log if all characters numbered between them are already removed.
-func (d *Document) coalesceRanges(letters []Letters) []Letters {
-	if len(letters) < 2 {
-		return letters
+func (d *Document) coalesceRanges(chars []CharRange) []CharRange {
+	if len(chars) < 2 {
+		return chars
 	}
-	slices.SortFunc(letters, func(a, b Letters) int { return a.Compare(b.ID) })
-	few := letters[:1]
-	for _, l := range letters[1:] {
+	slices.SortFunc(chars, func(a, b CharRange) int { return a.Compare(b.ID) })
+	few := chars[:1]
+	for _, l := range chars[1:] {
 		last := &few[len(few)-1]
 		count := l.N - last.N + uint64(l.Count)
-		if last.Origin == l.Origin && count <= maxLetters && d.allRemoved(l.Origin, last.N+uint64(last.Count), l.N) {
+		if last.Origin == l.Origin && count <= maxRangeChars && d.allRemoved(l.Origin, last.N+uint64(last.Count), l.N) {
 			last.Count = int(count)
 		} else {
 			few = append(few, l)
@@ -135,7 +135,7 @@ func (d *Document) allRemoved(o crdt.Origin, from, to uint64) bool {
 
 // Removes returns the number of characters by which op would shorten the text. Characters that are already removed do
 // not count.
-func (d *Document) Removes(op Op) (letters int) {
+func (d *Document) Removes(op Op) (chars int) {
 	for _, l := range op.Remove {
 		end, runs := l.N+uint64(l.Count), d.runs[l.Origin]
 		for _, n := range runs[max(firstRunAbove(runs, l.N)-1, 0):] {
@@ -143,11 +143,11 @@ func (d *Document) Removes(op Op) (letters int) {
 				break
 			}
 			if !n.removed() && n.lastID().N >= l.N {
-				letters += int(min(end, n.lastID().N+1) - max(l.N, n.N))
+				chars += int(min(end, n.lastID().N+1) - max(l.N, n.N))
 			}
 		}
 	}
-	return letters
+	return chars
 }
 
 // insertionAnchor returns the last currently visible character at or before the k-th character of n. All other regions
@@ -155,7 +155,7 @@ func (d *Document) Removes(op Op) (letters int) {
 func insertionAnchor(n *node, k int) ID {
 	for n.removed() {
 		n = n.prev
-		k = n.letters
+		k = n.chars
 	}
 	return ID{n.Origin, n.N + uint64(max(k, 1)) - 1}
 }

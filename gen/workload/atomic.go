@@ -18,10 +18,10 @@ type BatchGroup string
 func Users() []string { return []string{"a", "ab", "ba", "cd", "dc", "dbc"} }
 
 // handleSuffixes has one character for each handle of a group.
-const letters = "abcd"
+const handleSuffixes = "abcd"
 
 // HandleKey returns the key of the group's handle with the given suffix.
-func (c BatchGroup) HandleKey(letter byte) string { return fmt.Sprintf("%s-%c", c, letter) }
+func (c BatchGroup) HandleKey(suffix byte) string { return fmt.Sprintf("%s-%c", c, suffix) }
 
 // accountKey returns the key of a user's profile, which is also the claimant of the user's handles.
 func (c BatchGroup) accountKey(user string) string { return string(c) + "-of-" + user }
@@ -35,8 +35,8 @@ func (c BatchGroup) ReadAll() Op {
 	for _, class := range Mergeable() {
 		lines = append(lines, Line{Class: class.String(), Key: string(c)})
 	}
-	for _, letter := range []byte(letters) {
-		lines = append(lines, Line{Class: Handle.String(), Key: c.HandleKey(letter)})
+	for _, suffix := range []byte(handleSuffixes) {
+		lines = append(lines, Line{Class: Handle.String(), Key: c.HandleKey(suffix)})
 	}
 	for _, user := range Users() {
 		lines = append(lines, Line{Class: Profile.String(), Key: c.accountKey(user)})
@@ -90,8 +90,8 @@ func (c BatchGroup) userLines(user, op string, account Line) (lines []Line) {
 		return nil
 	}
 	account.Key = c.accountKey(user)
-	for _, letter := range []byte(user) {
-		lines = append(lines, Line{Op: op, Key: c.HandleKey(letter), Claimant: account.Key})
+	for _, suffix := range []byte(user) {
+		lines = append(lines, Line{Op: op, Key: c.HandleKey(suffix), Claimant: account.Key})
 	}
 	return append(lines, account)
 }
@@ -117,7 +117,7 @@ func (op *Op) RetryBatch() (Op, bool) {
 // drawGroupOp returns a random operation on group c: a batch, a read of the whole group, or a single request for one of
 // its handles.
 func (w *Workload) drawGroupOp(c BatchGroup, read bool) Op {
-	name, plain := c.HandleKey(letters[w.rand.IntN(len(letters))]), w.rand.IntN(5) == 0
+	name, plain := c.HandleKey(handleSuffixes[w.rand.IntN(len(handleSuffixes))]), w.rand.IntN(5) == 0
 	claimant := "user:" + strconv.Itoa(w.rand.IntN(2))
 	switch {
 	case read && plain:

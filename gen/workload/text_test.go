@@ -18,12 +18,12 @@ func apply(t *testing.T, text string, op *Op) string {
 	if err := json.Unmarshal(op.Request.Body, &e); err != nil {
 		t.Fatal(err)
 	}
-	letters := []rune(text)
-	at := len(letters)
+	chars := []rune(text)
+	at := len(chars)
 	if e.At != nil {
 		at = *e.At
 	}
-	return string(slices.Concat(letters[:at], []rune(e.Insert), letters[at+e.Delete:]))
+	return string(slices.Concat(chars[:at], []rune(e.Insert), chars[at+e.Delete:]))
 }
 
 // Edits insert a word each and take whole ones away, and the text of a hot key stays short.

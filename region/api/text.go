@@ -64,11 +64,11 @@ func (c *call) spliceText() (err error) {
 }
 
 // appendText commits an edit that appends chars, a JSON string, to the text.
-func (c *call) appendText(letters []byte) error {
-	if len(letters) > region.MaxEditBytes {
+func (c *call) appendText(chars []byte) error {
+	if len(chars) > region.MaxEditBytes {
 		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
-	w, err := parseSplice(nil, nil, letters, nil)
+	w, err := parseSplice(nil, nil, chars, nil)
 	if err != nil {
 		return err
 	}
@@ -114,8 +114,8 @@ func parseSplice(at, remove, insert, seen []byte) (w region.Write, err error) {
 		return w, err
 	}
 	if insert != nil {
-		letters, err := jsontext.AppendUnquote(nil, insert)
-		if w.Value = string(letters); err != nil || strings.ContainsRune(w.Value, 0) {
+		chars, err := jsontext.AppendUnquote(nil, insert)
+		if w.Value = string(chars); err != nil || strings.ContainsRune(w.Value, 0) {
 			return w, problemInvalid.withDetail(`Send "insert" as a string without the character U+0000.`)
 		}
 	}

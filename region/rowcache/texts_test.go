@@ -13,9 +13,9 @@ import (
 var us = crdt.Origin{Region: "us", Epoch: 1}
 
 // insert edits a text as the writer does, at its start.
-func insert(d *text.Document, seq uint64, letters string) {
+func insert(d *text.Document, seq uint64, chars string) {
 	seen := crdt.Vector{us: seq - 1}
-	op, err := d.Splice(0, 0, letters, seen, us)
+	op, err := d.Splice(0, 0, chars, seen, us)
 	if err != nil {
 		panic(err)
 	}
@@ -31,9 +31,9 @@ func commit(c *classes, key string, d *text.Document, seq uint64) {
 // newText commits a text of so many times ten characters.
 func newText(c *classes, key string, tens uint64) *text.Document {
 	d := text.New(nil)
-	letters := strings.Repeat("x", 10*int(min(tens, 5000))) // an edit has no more
+	chars := strings.Repeat("x", 10*int(min(tens, 5000))) // an edit has no more
 	for seq := range max(1, tens/5000) {
-		insert(d, seq+1, letters)
+		insert(d, seq+1, chars)
 	}
 	commit(c, key, d, 1)
 	return d

@@ -79,18 +79,18 @@ func (e *encoder) runs(runs []text.Run) {
 	e.uint(uint64(len(runs)))
 	for i := range runs {
 		r := &runs[i]
-		e.letter(r.ID)
+		e.charID(r.ID)
 		e.body = binary.AppendVarint(e.body, r.Place)
 		e.string(r.Text)
 		e.uint(r.Seq)
 		e.vector(r.Removed)
-		e.letter(r.After)
+		e.charID(r.After)
 		e.vector(r.Seen)
 	}
 }
 
 // charID appends a character's number and log. The start of a text has the number 0 and no log.
-func (e *encoder) letter(id text.ID) {
+func (e *encoder) charID(id text.ID) {
 	e.uint(id.N)
 	if id.N > 0 {
 		e.origin(id.Origin)
@@ -117,14 +117,14 @@ func (d *decoder) runs() []text.Run {
 	runs := make([]text.Run, d.Count(7))
 	for i := range runs {
 		runs[i] = text.Run{
-			ID: d.letter(), Place: d.Int(), Text: d.Text(), Seq: d.Uint(), Removed: d.vector(), After: d.letter(), Seen: d.vector(),
+			ID: d.charID(), Place: d.Int(), Text: d.Text(), Seq: d.Uint(), Removed: d.vector(), After: d.charID(), Seen: d.vector(),
 		}
 	}
 	d.Expect(len(runs) > 0)
 	return runs
 }
 
-func (d *decoder) letter() (id text.ID) {
+func (d *decoder) charID() (id text.ID) {
 	if id.N = d.Uint(); id.N > 0 {
 		id.Origin = d.OriginIn(d.origins)
 	}

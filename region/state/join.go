@@ -47,7 +47,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 		if err := write(j.Rows, &j.Ledger); err != nil {
 			return err
 		}
-		j.Tx, j.letters = NewTx(self, NewRows()), 0
+		j.Tx, j.textChars = NewTx(self, NewRows()), 0
 	}
 	if j.finishRecord(); j.pendingSize() == 0 && j.Rows.Format == 0 {
 		return nil
@@ -61,13 +61,13 @@ type joiner struct {
 	ours, theirs crdt.Vector
 	hasDeletions bool // true if either side may have applied a deletion
 	hasErasures  bool // true if either side may have applied an erasure
-	letters      int  // the number of characters in the changed texts of this batch
+	textChars    int  // the number of characters in the changed texts of this batch
 	record       joinedRecord
 }
 
 // pendingSize estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
 // not always change a row.
-func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Ledger.Conflicts) + j.letters/10 }
+func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Ledger.Conflicts) + j.textChars/10 }
 
 func (j *joiner) join(p *rowPair) error {
 	rules := rulesOf(p.ours.Class)

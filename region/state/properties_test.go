@@ -103,9 +103,9 @@ func (h *modelRun) summary(k *memRegion, start time.Time) (shown string) {
 	if item.Expires.Passed(h.now) {
 		return ""
 	}
-	for _, letter := range "abcd" {
-		if strings.ContainsRune(strings.Join(item.Names(), "")+item.Value(), letter) {
-			shown += string(letter)
+	for _, char := range "abcd" {
+		if strings.ContainsRune(strings.Join(item.Names(), "")+item.Value(), char) {
+			shown += string(char)
 		}
 	}
 	if end, expires := item.Expires.Time(); expires {

@@ -20,16 +20,16 @@ func TestPlan_TextsHaveALimit(t *testing.T) {
 		_, errs := r.write(time.Now(), w)
 		return errs[0]
 	}
-	letters := strings.Repeat("x", size)
+	chars := strings.Repeat("x", size)
 	for range state.MaxTextChars / size {
-		if err := write(region.Write{Value: letters}); err != nil {
+		if err := write(region.Write{Value: chars}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := write(region.Write{Value: "x"}); !errors.Is(err, region.ErrEditTooLarge) {
 		t.Errorf("one more character: %v", err)
 	}
-	replace := region.Write{Text: region.TextArgs{Remove: size}, Value: letters, Seen: r.applied.Clone()}
+	replace := region.Write{Text: region.TextArgs{Remove: size}, Value: chars, Seen: r.applied.Clone()}
 	if err := write(replace); err != nil {
 		t.Errorf("as many characters in place of others: %v", err)
 	}

@@ -113,7 +113,7 @@ func (textRules) join(j *joiner, ours, theirs *Row) {
 	}
 	if now.Edits() > 0 {
 		j.Rows.Text[ours.Key] = now
-		j.letters += now.Len()
+		j.textChars += now.Len()
 	}
 }
 

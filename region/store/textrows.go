@@ -33,7 +33,7 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 			run.Seen, err = parsed.parse(seen)
 		}
 		if err == nil {
-			run.After, err = parseLetter(after.String)
+			run.After, err = parseCharID(after.String)
 		}
 		last, runs = key, append(runs, run)
 		return err
@@ -60,14 +60,14 @@ func (p vectorCache) parse(column pgtype.Text) (crdt.Vector, error) {
 	return v, err
 }
 
-func letterText(id text.ID) string {
+func formatCharID(id text.ID) string {
 	if id == (text.ID{}) {
 		return ""
 	}
 	return id.Origin.String() + " " + strconv.FormatUint(id.N, 10)
 }
 
-func parseLetter(s string) (id text.ID, err error) {
+func parseCharID(s string) (id text.ID, err error) {
 	if s == "" {
 		return id, nil
 	}
@@ -82,12 +82,12 @@ func parseLetter(s string) (id text.ID, err error) {
 type textRows struct {
 	keys, origins, values []string
 	places                []int64
-	letters, seqs         []uint64
+	charNumbers, seqs     []uint64
 	removed, after, seen  []*string
 }
 
 func (c *textRows) addID(key string, id text.ID) {
-	c.keys, c.origins, c.letters = append(c.keys, key), append(c.origins, logName(id.Origin)), append(c.letters, id.N)
+	c.keys, c.origins, c.charNumbers = append(c.keys, key), append(c.origins, logName(id.Origin)), append(c.charNumbers, id.N)
 }
 
 func (c *textRows) add(key string, r *text.Run) {
@@ -95,8 +95,8 @@ func (c *textRows) add(key string, r *text.Run) {
 	c.places, c.values, c.seqs = append(c.places, r.Place), append(c.values, r.Text), append(c.seqs, r.Seq)
 	c.removed, c.seen = append(c.removed, vectorColumn(r.Removed)), append(c.seen, vectorColumn(r.Seen))
 	var after *string
-	if letter := letterText(r.After); letter != "" {
-		after = &letter
+	if char := formatCharID(r.After); char != "" {
+		after = &char
 	}
 	c.after = append(c.after, after)
 }
@@ -137,9 +137,9 @@ func (t *textStore) write(b *pgx.Batch, rows *state.Rows) {
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(deleteTextRuns, gone.keys, gone.origins, gone.letters)
+		b.Queue(deleteTextRuns, gone.keys, gone.origins, gone.charNumbers)
 	}
 	if len(put.keys) > 0 {
-		upsertTextRuns.queue(b, put.keys, put.places, put.origins, put.letters, put.values, put.seqs, put.removed, put.after, put.seen)
+		upsertTextRuns.queue(b, put.keys, put.places, put.origins, put.charNumbers, put.values, put.seqs, put.removed, put.after, put.seen)
 	}
 }

@@ -95,7 +95,7 @@ func (t *textStore) digest(ctx context.Context, tx pgx.Tx, visit func(key, row s
 		next := text.ID{}
 		for _, r := range runs {
 			if r.ID != next {
-				fmt.Fprintf(&b, "|%s|", letterText(r.ID))
+				fmt.Fprintf(&b, "|%s|", formatCharID(r.ID))
 			}
 			b.WriteString(r.Text)
 			next = text.ID{Origin: r.Origin, N: r.N + uint64(utf8.RuneCountInString(r.Text))}

@@ -14,16 +14,16 @@ import (
 func BenchmarkWriter_EditALongText(b *testing.B) {
 	r := newTextRig(b, time.Second)
 	chance := rand.New(rand.NewPCG(1, 2))
-	at, letters := 0, 0
+	at, chars := 0, 0
 	next := func() region.Write {
 		if chance.IntN(20) == 0 { // somebody goes elsewhere after 20 letters or so
-			at = chance.IntN(letters + 1)
+			at = chance.IntN(chars + 1)
 		}
-		if at > 0 && letters > chance.IntN(200_000) {
-			at, letters = at-1, letters-1
+		if at > 0 && chars > chance.IntN(200_000) {
+			at, chars = at-1, chars-1
 			return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at, Remove: 1}}
 		}
-		at, letters = at+1, letters+1
+		at, chars = at+1, chars+1
 		return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at - 1}, Value: "x"}
 	}
 	for range 1000 {
@@ -42,7 +42,7 @@ func BenchmarkWriter_EditALongText(b *testing.B) {
 	}
 	slices.Sort(edits)
 	slices.Sort(counts)
-	b.ReportMetric(float64(letters), "letters")
+	b.ReportMetric(float64(chars), "letters")
 	b.ReportMetric(float64(number(b, r.sql(b), "select count(*) from text_run")), "rows")
 	b.ReportMetric(1000*(edits[len(edits)/2]-counts[len(counts)/2]).Seconds(), "ms-beside-the-commit")
 }

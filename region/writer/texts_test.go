@@ -25,8 +25,8 @@ func TestTexts_AreCollected(t *testing.T) {
 	for i := range 50 { // more than are collected at once
 		key := fmt.Sprint(i)
 		edit(key, 0, 0, "secret")
-		for _, letter := range "typed" {
-			edit(key, region.EndOfText, 0, string(letter))
+		for _, char := range "typed" {
+			edit(key, region.EndOfText, 0, string(char))
 		}
 		edit(key, 0, 6, "")
 	}

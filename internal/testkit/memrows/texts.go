@@ -13,7 +13,7 @@ import (
 
 type texts struct{}
 
-func (texts) comparablePart(row state.Row) any    { return letters(row.Runs) }
+func (texts) comparablePart(row state.Row) any    { return charsWithIDs(row.Runs) }
 func (texts) liveOrigins(state.Row) []crdt.Origin { return nil }
 
 func (texts) part(row state.Row) (region.Field, bool) {
@@ -62,11 +62,11 @@ func (r Rows) Text(key string) string {
 
 // charsWithIDs returns the visible characters of a text, each with its ID. Runs cannot be compared directly, because
 // their sort keys and boundaries differ between regions.
-func letters(runs []text.Run) (named []string) {
+func charsWithIDs(runs []text.Run) (named []string) {
 	for r := range text.New(runs).Runs() {
-		for i, letter := range []rune(r.Text) {
+		for i, char := range []rune(r.Text) {
 			if len(r.Removed) == 0 {
-				named = append(named, fmt.Sprintf("%c of %v %d", letter, r.Origin, int(r.N)+i))
+				named = append(named, fmt.Sprintf("%c of %v %d", char, r.Origin, int(r.N)+i))
 			}
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.BatchSpec.
 func parseBatch(words []string) workload.Op {
 	d := workload.BatchSpec{Group: workload.BatchGroup(words[0]), Receipt: words[1]}
-	for _, letter := range []byte(d.Receipt) {
-		d.Increment = 1 + (d.Increment*31+int64(letter))%1000
+	for _, char := range []byte(d.Receipt) {
+		d.Increment = 1 + (d.Increment*31+int64(char))%1000
 	}
 	for _, word := range words[2:] {
 		switch option, user, _ := strings.Cut(word, "="); option {

@@ -83,8 +83,8 @@ func (w *pair) read(p *party, key string) {
 	w.logf("handle %s: %+v, %v", key, held, failure(err))
 	reserved, err := p.store.Reservations(ctx, 2)
 	w.logf("reserved: %+v, %v", reserved, failure(err))
-	letters, vector, err := p.store.Text(ctx, key)
-	w.logf("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
+	chars, vector, err := p.store.Text(ctx, key)
+	w.logf("text %s: %s, known to the region %t, %v", key, chars, p.applied().Covers(vector), failure(err))
 }
 
 // readPages lists each class, and reads records of all together.
