@@ -47,7 +47,7 @@ type Report struct {
 	Vote         *Vote             // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
 	VoteWithheld bool              // the sender cannot confirm its vote now, so peers must not treat the vote as lost
 	Proposal     *Proposal         // the sender's current Paxos proposal, or nil
-	Able         bool              // the sender is eligible to be a leader for handles
+	Eligible     bool              // the sender is eligible to be a leader for handles
 	Resigned     map[string]uint64 // for each home region, the latest term from which the sender has resigned as leader
 	FoldsNames   bool              // the sender's build normalizes handle names with Fold
 	Probe        uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds

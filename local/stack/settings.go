@@ -91,8 +91,8 @@ func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	if err != nil || now == string(then) {
 		return c, err
 	}
-	fixed, follows, able := strings.Cut(string(then), settingsSeparator)
-	if same, _ := p.settings.staticText(); !able || fixed != same {
+	fixed, follows, canReload := strings.Cut(string(then), settingsSeparator)
+	if same, _ := p.settings.staticText(); !canReload || fixed != same {
 		var previous tlsSettings
 		_ = yaml.Unmarshal([]byte(fixed), &previous) // settings that are not a YAML mapping have no TLS keys
 		now := tlsSettingsOf(s.topo)

@@ -11,12 +11,12 @@ import (
 // reserve serves POST /reserve, by which a peer reserves handles that this region owns: the prepare phase of an atomic
 // batch.
 func (c *call) reserve() error {
-	return servePeer(c, func(wishes handles.Wishes) (any, error) {
-		unfit := func(w handles.Wish) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
-		if !isValidName(string(wishes.Batch)) || len(wishes.Intents) > region.MaxBatchLines || slices.ContainsFunc(wishes.Intents, unfit) {
+	return servePeer(c, func(request handles.ReserveRequest) (any, error) {
+		unfit := func(w handles.Intent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
+		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchLines || slices.ContainsFunc(request.Intents, unfit) {
 			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxNameBytes)
 		}
-		return c.api.Handles.Reserve(c.ctx, wishes, c.options.ackWait), nil
+		return c.api.Handles.Reserve(c.ctx, request, c.options.ackWait), nil
 	})
 }
 

@@ -160,13 +160,13 @@ func TestBootstrapper_ReportsProgress(t *testing.T) {
 // With no donor that can give a whole one, it asks again and again, less and less often, and
 // joins the first that comes.
 func TestSeeder_NeverGivesUp(t *testing.T) {
-	able := make(chan struct{})
+	eligible := make(chan struct{})
 	half := bytesOf(t, whole("eu"))
 	half = half[:len(half)/2]
 	donor := func(name string) give {
 		return func(ctx context.Context, w io.Writer) error {
 			select {
-			case <-able:
+			case <-eligible:
 				return whole(name)(ctx, w)
 			default:
 				if _, err := w.Write(half); err != nil {
@@ -213,7 +213,7 @@ func TestSeeder_NeverGivesUp(t *testing.T) {
 	if <-said {
 		t.Error("other regions are to wait for it")
 	}
-	close(able)
+	close(eligible)
 	w.waitJoined(t, "")
 }
 

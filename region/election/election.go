@@ -46,12 +46,12 @@ type Election struct {
 	recoveryTarget    crdt.Vector          // entries to store before voting again after a lost vote; nil until enough peers have reported
 	recoveryPeers     regionSet            // peers whose reports recoveryTarget was computed from
 	barrier           *changeBarrier       // entries that must be replicated before the current membership change is complete
-	able              map[string]time.Time // for each eligible region, the time at which it became eligible
+	eligibleSince     map[string]time.Time // for each eligible region, the time at which it became eligible
 	lastListed        map[string]time.Time // for each peer, an upper bound on the last time at which topology.yaml listed it
 	removedPeers      regionSet            // peers that topology.yaml no longer lists
 	ballotNeededSince time.Time            // when this region first saw the need for a new ballot; zero if it sees none
-	wasAble           time.Time            // last time at which this region satisfied the conditions for leading
-	unable            bool                 // those conditions have not held for eligibilityGrace
+	lastEligible      time.Time            // last time at which this region satisfied the conditions for leading
+	ineligible        bool                 // those conditions have not held for eligibilityGrace
 
 	durability atomic.Pointer[durabilityRule]
 
@@ -76,7 +76,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	c := &Election{
 		cfg: cfg, store: s, tracker: t, started: time.Now(),
-		able: map[string]time.Time{}, lastListed: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
+		eligibleSince: map[string]time.Time{}, lastListed: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
 		observedTerms: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElect: true,
 	}
 	c.durability.Store(&durabilityRule{})

@@ -226,11 +226,11 @@ func TestElection_WithoutAMajority(t *testing.T) {
 		us := w.members["us"].election
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if seat, err := us.Acquire(ctx, w.handle("us")); err == nil {
-			if seat.Confirm(ctx, region.Position{}) == nil {
+		if guard, err := us.Acquire(ctx, w.handle("us")); err == nil {
+			if guard.Confirm(ctx, region.Position{}) == nil {
 				t.Error("a region that is cut off responds")
 			}
-			seat.Release()
+			guard.Release()
 		}
 		if us.WhyUnavailable() == "" || us.CanElect() {
 			t.Errorf("it says %q, and that this will end by itself: %t", us.WhyUnavailable(), us.CanElect())
@@ -291,7 +291,7 @@ func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 		w.idle.Store(true)
 		time.Sleep(3 * time.Second)
 		ap := w.members["ap"]
-		seat, err := ap.election.Acquire(t.Context(), w.handle("ap"))
+		guard, err := ap.election.Acquire(t.Context(), w.handle("ap"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -301,10 +301,10 @@ func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 			ap.election.Resign(t.Context())
 		}()
 		time.Sleep(100 * time.Millisecond) // the others want another leader
-		if err := seat.Confirm(t.Context(), region.Position{}); err != nil {
+		if err := guard.Confirm(t.Context(), region.Position{}); err != nil {
 			t.Errorf("a read is not confirmed: %v", err)
 		}
-		seat.Release()
+		guard.Release()
 		<-resigned
 		if by := ap.election.Leader(w.handle("ap")); by == "ap" {
 			t.Error("it still leads")

@@ -33,7 +33,7 @@ func (c *Election) setDurability(a *region.Assignment, chosen bool) {
 // updateHolders removes ineligible regions from next.Holders, or else adds one eligible region as a joining holder. It
 // always keeps a holder that has all decisions.
 func (c *Election) updateHolders(v *view, next *region.Assignment) {
-	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isAble(name) })
+	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isEligible(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
 	case !slices.ContainsFunc(reached, next.CanLead): // no eligible holder has all decisions
@@ -44,7 +44,7 @@ func (c *Election) updateHolders(v *view, next *region.Assignment) {
 		}
 	case next.Joining == "":
 		for _, name := range v.World.Regions {
-			if slices.Contains(next.Members, name) && !slices.Contains(next.Holders, name) && c.isAble(name) {
+			if slices.Contains(next.Members, name) && !slices.Contains(next.Holders, name) && c.isEligible(name) {
 				next.Holders, next.Joining = slices.Sorted(slices.Values(append(reached, name))), name
 				return
 			}
@@ -62,7 +62,7 @@ func (v *view) allHaveDecisions(a *region.Assignment) bool {
 // durable. The leaders then resign, which lets one region be elected as the only holder.
 func (c *Election) holderUnavailable(v *view) bool {
 	a := v.vote.Assignment
-	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isAble(name) })
+	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isEligible(name) })
 }
 
 // WaitDurable waits until the entry at p is stored by a quorum or, in a world with a witness, by all holders. It

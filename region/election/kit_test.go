@@ -237,24 +237,24 @@ func (m *member) request(home string, leads bool) {
 	m.world.mu.Lock()
 	known, responded := m.world.terms[home], m.world.responded[home].Clone()
 	m.world.mu.Unlock()
-	seat, err := m.election.Acquire(ctx, m.world.handle(home))
+	guard, err := m.election.Acquire(ctx, m.world.handle(home))
 	if err != nil {
 		return
 	}
-	defer seat.Release()
+	defer guard.Release()
 	p, had := region.Position{}, m.stored()
 	if leads {
 		p = m.appendDecision()
 	}
-	if seat.Confirm(ctx, p) != nil {
+	if guard.Confirm(ctx, p) != nil {
 		return
 	}
 	m.world.mu.Lock()
 	defer m.world.mu.Unlock()
-	if seat.Term < known && m.world.stale == "" {
-		m.world.stale = fmt.Sprintf("%s reads a handle of %s in term %d, after somebody had in term %d", m.name, home, seat.Term, known)
+	if guard.Term < known && m.world.stale == "" {
+		m.world.stale = fmt.Sprintf("%s reads a handle of %s in term %d, after somebody had in term %d", m.name, home, guard.Term, known)
 	}
-	m.world.terms[home] = max(m.world.terms[home], seat.Term)
+	m.world.terms[home] = max(m.world.terms[home], guard.Term)
 	if !had.Covers(responded) && m.world.stale == "" {
 		m.world.stale = fmt.Sprintf("%s owns handles of %s by %v, and lacks some of %v", m.name, home, had, responded)
 	}

@@ -98,7 +98,7 @@ func (c *Election) stepLeader(v *view) {
 		if leader.Region != v.self || leader.Process != v.process {
 			continue
 		}
-		if (c.unable || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
+		if (c.ineligible || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
 			continue // only once the term has ended: draining requests still need the lease
 		}
 		followers := v.votersMatching(func(o *region.Vote) bool { return o.Assignment.Leader(home) == leader })
@@ -162,7 +162,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 func (c *Election) publishState(v *view, includeVote bool) {
 	c.mu.Lock()
 	vote := c.vote
-	s := position.ElectionState{NoStoredVote: c.voteLost, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.endedTerms)}
+	s := position.ElectionState{NoStoredVote: c.voteLost, Proposes: c.proposal, Eligible: c.isEligible(v.self), Resigned: maps.Clone(c.endedTerms)}
 	c.mu.Unlock()
 	if includeVote {
 		s.Vote = &vote

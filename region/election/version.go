@@ -5,7 +5,7 @@ import "github.com/pangea-db/pangea/region"
 // ReportLaterTerm records that a handle's last decision has a higher term than this leader's. Usually another leader
 // has taken over. But if all votes were lost while the data survived, term numbers have restarted below those in the
 // data, and the home needs a higher term before its handles can change again (I10).
-func (s *Seat) ReportLaterTerm(term uint64) {
+func (s *LeaseGuard) ReportLaterTerm(term uint64) {
 	c := s.election
 	c.update(func() { c.observedTerms[s.home] = max(c.observedTerms[s.home], term) })
 	c.triggerStep()

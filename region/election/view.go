@@ -12,7 +12,7 @@ import (
 // A view is the input of one election step: the state of this region, and the latest report of every other voter.
 type view struct {
 	Local           *position.Local // nil before the database is open
-	Able            bool            // the region is ready, can commit, and has all of its own decisions
+	Eligible        bool            // the region is ready, can commit, and has all of its own decisions
 	HasOwnDecisions bool            // the database has every decision that this region has written
 	DBReplacements  uint64          // number of times that the database was replaced while this process ran
 	World           region.World
@@ -29,7 +29,7 @@ func (c *Election) refreshView(v *view) position.View {
 	v.self, v.process = c.cfg.Region, c.cfg.Process
 	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.Voters()
 	v.HasOwnDecisions, v.DBReplacements = seen.HasOwnDecisions(), seen.Replacements()
-	v.Able = ready && v.HasOwnDecisions && seen.CanCommit()
+	v.Eligible = ready && v.HasOwnDecisions && seen.CanCommit()
 	return seen
 }
 

@@ -86,7 +86,7 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 		c.abandonBallot()
 		return next
 	case c.proposal != nil:
-		if c.wish(v, next) == nil { // no change is needed any more, for example because the leader is back
+		if c.desiredAssignment(v, next) == nil { // no change is needed any more, for example because the leader is back
 			c.abandonBallot()
 		}
 		return next
@@ -101,7 +101,7 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 	if !v.isQuorum(latest.Assignment, promised) {
 		return next
 	}
-	wanted := c.wish(v, latest)
+	wanted := c.desiredAssignment(v, latest)
 	if wanted == nil {
 		wanted = latest.Assignment // propose it again, because only some voters may have accepted it
 	}

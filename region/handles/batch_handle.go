@@ -10,7 +10,7 @@ import (
 
 // batchHandle is the coordinator's state for one handle in a batch.
 type batchHandle struct {
-	Wish
+	Intent
 	firstLine, lastLine int    // indexes of the first and the last line that name the handle
 	finalClaimant       string // the handle's claimant after the last line; "" if the batch releases it
 	owner               string // region that was last asked to reserve the handle
@@ -32,7 +32,7 @@ func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (nam
 		}
 		before, after := claimants(w)
 		if n := byRow[w.Key]; n == nil {
-			byRow[w.Key] = &batchHandle{Wish: Wish{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLine: i}
+			byRow[w.Key] = &batchHandle{Intent: Intent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLine: i}
 			names = append(names, byRow[w.Key])
 		} else if n.finalClaimant != before {
 			return nil, &region.BatchLineError{Line: i, Err: region.ErrInconsistentLines}

@@ -24,17 +24,17 @@ func (l electedOwners) whyOwnerUnknown() string {
 }
 
 func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
-	return l.withLease(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
-		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.MustRewrite
+	return l.withLease(ctx, w.Key, peers, func(guard *election.LeaseGuard) (region.Result, error) {
+		w.Handle.Term, w.Handle.Reconfirm = guard.Term, guard.MustRewrite
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
 
 func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
-	return l.withLease(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
+	return l.withLease(ctx, name, peers, func(guard *election.LeaseGuard) (region.Result, error) {
 		held, err := l.readAsOwner(ctx, name)
-		if err == nil && seat.MustRewrite && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
-			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
+		if err == nil && guard.MustRewrite && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
+			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.AlreadyHeld
 		}
 		return held, err
@@ -46,20 +46,20 @@ const acquireTimeout = time.Second
 
 // withLease runs op in this region's term for the named handle. It returns a result as successful only after
 // LeaseGuard.Confirm, because this region may have been deposed without knowing it.
-func (l electedOwners) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.Seat) (region.Result, error)) (region.Result, error) {
+func (l electedOwners) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.LeaseGuard) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
-	seat, err := l.parts.Election.Acquire(waiting, name)
+	guard, err := l.parts.Election.Acquire(waiting, name)
 	switch {
 	case errors.Is(err, election.ErrNotLeader):
 		return region.Result{}, ErrNotOwner
 	case err != nil:
 		return region.Result{}, &UnavailableError{cmp.Or(l.parts.Election.WhyUnavailable(), err.Error())}
 	}
-	defer seat.Release()
-	result, err := op(seat)
+	defer guard.Release()
+	result, err := op(guard)
 	if later, ok := errors.AsType[*region.StaleTermError](err); ok {
-		seat.ReportLaterTerm(later.Term)
+		guard.ReportLaterTerm(later.Term)
 		return region.Result{}, &UnavailableError{later.Error()}
 	}
 	if err != nil {
@@ -67,7 +67,7 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 	}
 	ctx, cancel = context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	if err = seat.Confirm(ctx, result.Position); err == nil {
+	if err = guard.Confirm(ctx, result.Position); err == nil {
 		err = l.waitAllPeers(ctx, result.Position, peers)
 	}
 	switch {

@@ -91,7 +91,7 @@ type Election interface {
 	CanElect() bool
 	Leader(name string) string
 	WaitLeaderChange(ctx context.Context, name, from string)
-	Acquire(ctx context.Context, name string) (*election.Seat, error)
+	Acquire(ctx context.Context, name string) (*election.LeaseGuard, error)
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 

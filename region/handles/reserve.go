@@ -13,13 +13,13 @@ import (
 )
 
 // ReserveRequest is the body of POST /reserve. It lists the handles that a batch needs from one owner.
-type Wishes struct {
+type ReserveRequest struct {
 	Batch   region.BatchID `json:"for"`
-	Intents []Wish         `json:"names"`
+	Intents []Intent       `json:"names"`
 }
 
 // An Intent is the first claim or release of one handle in a batch. The owner checks it before reserving the handle.
-type Wish struct {
+type Intent struct {
 	Name     string `json:"name"`
 	Claimant string `json:"claimant"`
 	Release  bool   `json:"release,omitempty"`
@@ -59,11 +59,11 @@ func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names 
 	var asking sync.WaitGroup
 	for owner, names := range owned {
 		asking.Go(func() {
-			wishes := Wishes{Batch: id}
+			request := ReserveRequest{Batch: id}
 			for _, n := range names {
-				wishes.Intents = append(wishes.Intents, n.Wish)
+				request.Intents = append(request.Intents, n.Intent)
 			}
-			response, err := h.reserveAtOwner(ctx, owner, wishes, wait)
+			response, err := h.reserveAtOwner(ctx, owner, request, wait)
 			for i, n := range names {
 				if n.err = err; err == nil {
 					n.setResult(response.Results[i])
@@ -88,16 +88,16 @@ func (n *batchHandle) setResult(a ReserveResult) {
 
 // reserveAtOwner sends the request to one owner. A reservation does not change a handle's claimant, so an error has no
 // effect that clients can see, even if the request arrived.
-func (h *Handles) reserveAtOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (response ReserveResponse, err error) {
+func (h *Handles) reserveAtOwner(ctx context.Context, owner string, request ReserveRequest, wait time.Duration) (response ReserveResponse, err error) {
 	if why := h.policy().whyOwnerUnknown(); why != "" {
 		return response, &UnavailableError{why}
 	}
 	if owner == h.cfg.Region {
-		return h.Reserve(ctx, wishes, wait), nil
+		return h.Reserve(ctx, request, wait), nil
 	}
-	ctx, cancel := h.ownerContext(ctx, wishes.Intents[0].Name, owner, wait)
+	ctx, cancel := h.ownerContext(ctx, request.Intents[0].Name, owner, wait)
 	defer cancel()
-	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &response); err != nil || len(response.Results) != len(wishes.Intents) {
+	if err := h.Call(ctx, owner, "/reserve", wait, request, &response); err != nil || len(response.Results) != len(request.Intents) {
 		return response, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerUnavailable, owner, len(response.Results), err)
 	}
 	return response, nil
@@ -109,13 +109,13 @@ const maxConcurrentReserves = 512
 // Reserve reserves handles that this region owns, as a participant in the prepare phase. It reports a handle as
 // Reserved only when the reservation is durable, so that a successor of this owner honours it. wait is the timeout for
 // that.
-func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration) ReserveResponse {
-	response := ReserveResponse{Results: make([]ReserveResult, len(wishes.Intents))}
+func (h *Handles) Reserve(ctx context.Context, request ReserveRequest, wait time.Duration) ReserveResponse {
+	response := ReserveResponse{Results: make([]ReserveResult, len(request.Intents))}
 	var all errgroup.Group
 	all.SetLimit(maxConcurrentReserves)
-	for i, wish := range wishes.Intents {
+	for i, intent := range request.Intents {
 		all.Go(func() error {
-			response.Results[i] = h.reserve(ctx, wishes.Batch, wish, wait)
+			response.Results[i] = h.reserve(ctx, request.Batch, intent, wait)
 			return nil
 		})
 	}
@@ -123,13 +123,13 @@ func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration
 	return response
 }
 
-func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wait time.Duration) ReserveResult {
+func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent Intent, wait time.Duration) ReserveResult {
 	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
-	if row, err := h.RowName(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
+	if row, err := h.RowName(ctx, intent.Name); err != nil || row != intent.Name || unknown != nil {
 		return ReserveResult{Outcome: Unavailable}
 	}
-	w := region.Write{Op: region.ClaimHandle, Key: wish.Name, Value: wish.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
-	if wish.Release {
+	w := region.Write{Op: region.ClaimHandle, Key: intent.Name, Value: intent.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
+	if intent.Release {
 		w.Op = region.ReleaseHandle
 	}
 	result, err := h.ClaimOrRelease(ctx, w, AckOptions{Wait: wait})

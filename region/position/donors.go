@@ -51,8 +51,8 @@ func (v View) findGap() recovery.Gap {
 // donors returns the reachable peers whose snapshots would close the gap: ready ones first, and then the nearest. A
 // peer that needs a snapshot itself qualifies, because two regions may each lack the other's log.
 func (v View) donors() []string {
-	able := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.closesGap(p) })
-	slices.SortStableFunc(able, func(a, b *peer) int {
+	eligible := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.closesGap(p) })
+	slices.SortStableFunc(eligible, func(a, b *peer) int {
 		switch {
 		case a.report.Ready == b.report.Ready:
 			return cmp.Compare(a.clock.rtt, b.clock.rtt)
@@ -62,7 +62,7 @@ func (v View) donors() []string {
 			return 1
 		}
 	})
-	return peerNames(able)
+	return peerNames(eligible)
 }
 
 // closesGap reports whether a snapshot of p contains the entries that are missing here.

@@ -142,8 +142,8 @@ func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 		if !t.heartbeat.After(t.sealedAt) || t.local.World.Digest != t.remainingWorld.Digest { // The writer may not have noticed the seal yet.
 			return false
 		}
-		heirs := t.peersWhere(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
-		return len(heirs) > 0 && !slices.ContainsFunc(heirs, func(p *peer) bool { return p.lastSeen.IsZero() || !t.lockedView().peerStores(p, t.local.Stored) })
+		successors := t.peersWhere(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
+		return len(successors) > 0 && !slices.ContainsFunc(successors, func(p *peer) bool { return p.lastSeen.IsZero() || !t.lockedView().peerStores(p, t.local.Stored) })
 	})
 	if err != nil {
 		t.lockForUpdate()

@@ -61,7 +61,7 @@ func (t *Tracker) Observe(r region.Report) {
 func (t *Tracker) statusDiffers(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
 	received := before.Instance == now.Instance && before.Round == now.Round && before.Probe == now.Probe && before.Promised == now.Promised
-	return !received || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Able != is.Able || was.Ready != is.Ready ||
+	return !received || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Eligible != is.Eligible || was.Ready != is.Ready ||
 		reportedBallots(was) != reportedBallots(is) || !maps.Equal(was.Resigned, is.Resigned)
 }
 

@@ -97,7 +97,7 @@ func (t *Tracker) buildReport() region.Report {
 		Unverified: l.Log != recovery.Verified, Salvaging: v.salvaging(), MayLackDecisions: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Able: t.electionState.Able, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Eligible: t.electionState.Eligible, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,
 		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}

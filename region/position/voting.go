@@ -13,7 +13,7 @@ type ElectionState struct {
 	Vote         *region.Vote
 	NoStoredVote bool // whether the region's database has no stored vote
 	Proposes     *region.Proposal
-	Able         bool
+	Eligible     bool
 	Resigned     map[string]uint64
 }
 

@@ -44,7 +44,7 @@ type wireReport struct {
 	Vote     *region.Vote      `json:"vote,omitempty"`
 	Withheld bool              `json:"withheld,omitempty"`
 	Proposes *region.Proposal  `json:"proposes,omitempty"`
-	Able     bool              `json:"able,omitempty"`
+	Eligible bool              `json:"able,omitempty"`
 	Resigned map[string]uint64 `json:"resigned,omitempty"`
 	Folds    bool              `json:"folds,omitempty"`
 	Probe    uint64            `json:"ask,omitempty"`
@@ -86,7 +86,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, EscrowEpoch: r.EscrowEpoch,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Heartbeat, ClaimedAt: since,
 		Echoes: make(map[string]wireEcho, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
-		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Able: r.Able, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
+		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Eligible: r.Eligible, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
 	}
 	for peer, e := range r.Echoes {
 		w.Echoes[peer] = wireEcho(e)
@@ -109,7 +109,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, EscrowEpoch: w.EscrowEpoch,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Heartbeat: w.Heartbeat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
-		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Able: w.Able, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,
+		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Eligible: w.Eligible, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,
 	}
 	for peer, e := range w.Echoes {
 		r.Echoes[peer] = region.Echo(e)

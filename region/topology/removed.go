@@ -26,13 +26,13 @@ func (t *Topology) dropRemovedRegions() error {
 		delete(t.Clock.Skew, r.Name)
 		delete(t.NATS.URL, r.Name)
 		delete(t.NATS.Credentials, r.Name)
-		t.Handles.bequeath(r.Name, heir(all, i))
+		t.Handles.reassignShards(r.Name, successor(all, i))
 	}
 	return nil
 }
 
 // successor returns the first region after all[i] that is not removed, wrapping around at the end.
-func heir(all []Region, i int) string {
+func successor(all []Region, i int) string {
 	for _, r := range slices.Concat(all[i:], all[:i]) {
 		if !r.Removed {
 			return r.Name
@@ -41,7 +41,7 @@ func heir(all []Region, i int) string {
 	return ""
 }
 
-func (h *Handles) bequeath(from, to string) {
+func (h *Handles) reassignShards(from, to string) {
 	ranges, ok := h.Owners[from]
 	if !ok {
 		return

@@ -11,7 +11,7 @@ import (
 )
 
 // WithoutRegion returns a copy of full in which the region gone is removed and successor owns its shards of handles.
-func WithoutRegion(t testing.TB, full *topology.Topology, gone, heir string) *topology.Topology {
+func WithoutRegion(t testing.TB, full *topology.Topology, gone, successor string) *topology.Topology {
 	t.Helper()
 	topo := *full
 	topo.Regions = slices.DeleteFunc(slices.Clone(full.Regions), func(r topology.Region) bool { return r.Name == gone })
@@ -19,7 +19,7 @@ func WithoutRegion(t testing.TB, full *topology.Topology, gone, heir string) *to
 	maps.DeleteFunc(topo.RTT, func(pair string, _ time.Duration) bool { return slices.Contains(strings.Split(pair, "-"), gone) })
 	maps.DeleteFunc(topo.Links.Listeners, func(link, _ string) bool { return slices.Contains(strings.Split(link, "_"), gone) })
 	topo.Handles.Owners = maps.Clone(full.Handles.Owners)
-	topo.Handles.Owners[heir] += "," + topo.Handles.Owners[gone]
+	topo.Handles.Owners[successor] += "," + topo.Handles.Owners[gone]
 	delete(topo.Handles.Owners, gone)
 	if err := topo.Validate(); err != nil {
 		t.Fatalf("the smaller topology is not a valid one: %v", err)

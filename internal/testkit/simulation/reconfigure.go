@@ -28,8 +28,8 @@ func (g *generator) reconfigure() {
 		g.recover(names)
 		return
 	default:
-		heir := g.IntN(len(owners))
-		g.topologyArgs[1] = strings.Join(slices.Concat(owners[heir:], owners[:heir]), ",")
+		successor := g.IntN(len(owners))
+		g.topologyArgs[1] = strings.Join(slices.Concat(owners[successor:], owners[:successor]), ",")
 	}
 	g.rollOut(names, g.pick("configure", "change"))
 	g.regionToAdd = ""

@@ -65,7 +65,7 @@ func homeOf(a *region.Assignment, name string) string {
 
 // A LeaseGuard ties one request for a handle to a term of this leader. Holding a guard does not guarantee leadership:
 // the request must call Confirm before it responds.
-type Seat struct {
+type LeaseGuard struct {
 	Term uint64
 	// MustRewrite is true if the term was opened without some member. That member may store an unacknowledged decision
 	// from an earlier term, which could win a later merge. So a claim from an earlier term must be written again in
@@ -82,7 +82,7 @@ type Seat struct {
 // Acquire returns a guard for the open term in which this region leads the named handle. It returns ErrNotLeader if
 // another region leads. Otherwise it waits for a term to open, and returns ErrNoLeader if ctx ends first. The caller
 // must call Release on the guard.
-func (c *Election) Acquire(ctx context.Context, name string) (*Seat, error) {
+func (c *Election) Acquire(ctx context.Context, name string) (*LeaseGuard, error) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
@@ -91,7 +91,7 @@ func (c *Election) Acquire(ctx context.Context, name string) (*Seat, error) {
 		if t != nil && t.leader == leader && t.open && t.resigningSince.IsZero() && !t.ended.Load() {
 			t.activeRequests++
 			c.mu.Unlock()
-			return &Seat{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.Replacements()}, nil
+			return &LeaseGuard{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.Replacements()}, nil
 		}
 		c.mu.Unlock()
 		if leader.Region != "" && leader.Region != c.cfg.Region {
@@ -106,7 +106,7 @@ func (c *Election) Acquire(ctx context.Context, name string) (*Seat, error) {
 }
 
 // Release marks the request as finished. A resigning leader ends its term when the last guard is released.
-func (s *Seat) Release() {
+func (s *LeaseGuard) Release() {
 	s.election.mu.Lock()
 	defer s.election.mu.Unlock()
 	if s.term.activeRequests--; s.term.activeRequests == 0 && !s.term.resigningSince.IsZero() {
@@ -125,7 +125,7 @@ func (c *Election) triggerStep() {
 // following this leader, so that every successor inherits it. The leader must hold its lease, so that no successor has
 // made a newer decision. Finally, the database must not have been replaced during the request, or the result may come
 // from rolled-back rows.
-func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
+func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {
 		follows := func(r *region.Report) bool {
@@ -150,7 +150,7 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 // waitForLease waits until the lease is valid, or until a quorum has echoed a probe that was sent after the guard was
 // acquired. Either shows that this process was the leader at some point during the request. It sends a probe when less
 // than half of the lease remains.
-func (s *Seat) waitForLease(ctx context.Context) error {
+func (s *LeaseGuard) waitForLease(ctx context.Context) error {
 	c := s.election
 	for {
 		c.mu.Lock()

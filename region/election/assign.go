@@ -14,11 +14,11 @@ const minVoters = 3
 
 // desiredAssignment returns the assignment that should replace latest.Assignment, or nil if no change is needed.
 // Regions with the same view compute the same result, so it does not matter which of them proposes it.
-func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
+func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assignment {
 	a := latest.Assignment
 	switch {
 	case !a.HasLeaders():
-		if len(v.World.Voters()) >= minVoters && v.allVoteWithSameTopology() && c.allAble(v) {
+		if len(v.World.Voters()) >= minVoters && v.allVoteWithSameTopology() && c.allEligible(v) {
 			return c.assignmentFromTopology(v, a)
 		}
 		return nil
@@ -42,7 +42,7 @@ const proposerStagger = time.Second
 // shouldPropose reports whether a ballot is needed and this region has waited for its turn. Regions take turns in name
 // order, because simultaneous proposers would preempt each other.
 func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
-	if v.self == region.Witness || c.wish(v, latest) == nil && !v.hasStrandedVoter(latest) {
+	if v.self == region.Witness || c.desiredAssignment(v, latest) == nil && !v.hasStrandedVoter(latest) {
 		c.ballotNeededSince = time.Time{}
 		return false
 	}
@@ -51,7 +51,7 @@ func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
 	}
 	before := 0
 	for _, name := range v.World.Regions {
-		if name < v.self && c.isAble(name) {
+		if name < v.self && c.isEligible(name) {
 			before++
 		}
 	}
@@ -152,7 +152,7 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 		if a.Founding && to != leader.Region {
 			continue // the home may not have accepted a yet, and may still act as owner by its topology.yaml
 		}
-		if c.isAble(to) && (to != leader.Region || v.processOf(to) != leader.Process || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
+		if c.isEligible(to) && (to != leader.Region || v.processOf(to) != leader.Process || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
 			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
 		}
 	}
@@ -169,16 +169,16 @@ const failbackAfter = 30 * time.Second
 // for failbackAfter. Next it prefers the current leader, if that is eligible or only some links to it are down.
 // Otherwise it picks the first eligible member in name order, starting at the home.
 func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
-	since := c.able[home]
+	since := c.eligibleSince[home]
 	switch {
 	case !since.IsZero() && time.Since(since) >= failbackAfter && a.CanLead(home):
 		return home
-	case a.CanLead(leader) && (c.isAble(leader) || !v.reachable(leader) && !v.quorumLostContact(a, leader)):
+	case a.CanLead(leader) && (c.isEligible(leader) || !v.reachable(leader) && !v.quorumLostContact(a, leader)):
 		return leader
 	}
 	at := max(0, slices.Index(a.Members, home))
 	for _, name := range slices.Concat(a.Members[at:], a.Members[:at]) {
-		if c.isAble(name) && a.CanLead(name) {
+		if c.isEligible(name) && a.CanLead(name) {
 			return name
 		}
 	}
@@ -194,21 +194,21 @@ func (c *Election) hasResigned(v *view, home string, leader region.Leader) bool 
 
 // eligibilityGrace is how long a region still counts as eligible after it stops satisfying the conditions, so that a
 // brief stall causes no failover.
-const unableFor = time.Second
+const eligibilityGrace = time.Second
 
 // updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
 func (c *Election) updateEligibility(v *view) {
 	a := c.vote.Assignment
-	if v.Able && c.voting && (!a.HasLeaders() || a.HasQuorum(v.reachable)) {
-		c.wasAble = time.Now()
+	if v.Eligible && c.voting && (!a.HasLeaders() || a.HasQuorum(v.reachable)) {
+		c.lastEligible = time.Now()
 	}
-	c.unable = time.Since(c.wasAble) >= unableFor
+	c.ineligible = time.Since(c.lastEligible) >= eligibilityGrace
 	c.mu.Lock()
 	leaves := c.leaving && c.hasSuccessor
 	c.mu.Unlock()
-	c.setEligible(v.self, c.voting && !leaves && !c.unable && v.self != region.Witness)
+	c.setEligible(v.self, c.voting && !leaves && !c.ineligible && v.self != region.Witness)
 	for name, p := range v.Peers {
-		c.setEligible(name, v.reachable(name) && p.Able)
+		c.setEligible(name, v.reachable(name) && p.Eligible)
 		c.lastListed[name] = time.Now()
 	}
 	for name := range c.lastListed {
@@ -218,26 +218,26 @@ func (c *Election) updateEligibility(v *view) {
 		}
 		c.removedPeers[name] = !listed
 	}
-	maps.DeleteFunc(c.able, func(name string, _ time.Time) bool { return name != v.self && v.Peers[name].Instance == "" })
+	maps.DeleteFunc(c.eligibleSince, func(name string, _ time.Time) bool { return name != v.self && v.Peers[name].Instance == "" })
 }
 
-func (c *Election) setEligible(name string, able bool) {
+func (c *Election) setEligible(name string, eligible bool) {
 	switch {
-	case !able:
-		delete(c.able, name)
-	case c.able[name].IsZero():
-		c.able[name] = time.Now()
+	case !eligible:
+		delete(c.eligibleSince, name)
+	case c.eligibleSince[name].IsZero():
+		c.eligibleSince[name] = time.Now()
 	}
 }
 
-func (c *Election) isAble(name string) bool { return !c.able[name].IsZero() }
+func (c *Election) isEligible(name string) bool { return !c.eligibleSince[name].IsZero() }
 
 // successorAvailable reports whether another member is eligible to lead in place of this region.
 func (c *Election) successorAvailable(v *view) bool {
 	a := v.vote.Assignment
-	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isAble(name) })
+	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isEligible(name) })
 }
 
-func (c *Election) allAble(v *view) bool {
-	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !c.isAble(name) })
+func (c *Election) allEligible(v *view) bool {
+	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !c.isEligible(name) })
 }
