@@ -20,13 +20,13 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	if s.GivenUp(name) && !c.Bool("empty") {
+	if s.IsForceRemoved(name) && !c.Bool("empty") {
 		return fmt.Errorf("%s was force-removed, and its remaining data conflicts with that of the other regions: say --empty to delete it", name)
 	}
 	if err := stack.AddRegion(c.String("root"), name); err != nil {
 		return err
 	}
-	if s.GivenUp(name) {
+	if s.IsForceRemoved(name) {
 		return WithStack(upEmpty)(ctx, c)
 	}
 	return WithStack(up)(ctx, c)
@@ -94,7 +94,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 			return fmt.Errorf("%s runs: to take it out without a loss: pangea world remove %[1]s", name)
 		}
 	}
-	if err := errors.Join(stack.ForceRemoveRegions(c.String("root"), lost), s.GiveUp(lost)); err != nil {
+	if err := errors.Join(stack.ForceRemoveRegions(c.String("root"), lost), s.MarkForceRemoved(lost)); err != nil {
 		return err
 	}
 	return WithStack(up)(ctx, c)

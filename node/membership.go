@@ -21,13 +21,13 @@ func (n *Node) peerLinks() []*link {
 // runLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
 // region has been decommissioned.
 func (n *Node) runLinks(ctx context.Context) error {
-	defer func() { n.closeLinks(n.parting) }()
+	defer func() { n.closeLinks(n.decommissioning) }()
 	for {
 		for _, l := range n.peerLinks() {
 			l.start(ctx)
 		}
 		var look <-chan time.Time
-		if len(n.parting) > 0 {
+		if len(n.decommissioning) > 0 {
 			look = time.After(time.Second)
 		}
 		select {
@@ -92,16 +92,16 @@ func (n *Node) retireLinks(links []*link, next *topology.Topology) {
 			continue
 		}
 		l.removedAt = time.Now()
-		n.parting = append(n.parting, l)
+		n.decommissioning = append(n.decommissioning, l)
 	}
 }
 
 // closeDecommissioned closes each link to a removed region for which shouldClose returns true.
 func (n *Node) closeDecommissioned(shouldClose func(*link) bool) {
-	n.parting = slices.DeleteFunc(n.parting, func(l *link) bool {
+	n.decommissioning = slices.DeleteFunc(n.decommissioning, func(l *link) bool {
 		if shouldClose(l) {
 			n.closeLinks([]*link{l})
-			n.tracker.Parted(l.endpoint.name)
+			n.tracker.LinkClosed(l.endpoint.name)
 			return true
 		}
 		return false
@@ -155,7 +155,7 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	if n.tracker.WaitLeft(ctx, next.Names()) != nil {
 		return false
 	}
-	n.cfg.Logger.Info(region.Left)
+	n.cfg.Logger.Info(region.DecommissionedMessage)
 	return true
 }
 

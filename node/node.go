@@ -29,31 +29,31 @@ import (
 
 // Node is one region. Create it with New, then call Run once.
 type Node struct {
-	cfg         Config
-	localRegion topology.Region // this region's entry in the topology, with its listen addresses
-	started     time.Time
-	instance    string // unique id of this process
-	clock       *clock
-	registry    *prometheus.Registry
-	topology    atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
-	links       atomic.Pointer[[]*link]
-	parting     []*link // links to removed regions whose logs are still being read; accessed only by runLinks
-	trust       *trust.Trust
-	store       Store
-	tracker     *position.Tracker
-	election    *election.Election
-	writer      *writer.Writer
-	feed        *feed.Feed
-	stream      Stream
-	relay       *applier.Relay
-	seeder      *bootstrap.Seeder
-	shipper     *shipper.Shipper
-	monitor     *monitor
-	gc          *gc.Collector
-	handles     *handles.Handles
-	eraser      *eraser.Eraser
-	listener    net.Listener
-	api         *api.API
+	cfg             Config
+	localRegion     topology.Region // this region's entry in the topology, with its listen addresses
+	started         time.Time
+	instance        string // unique id of this process
+	clock           *clock
+	registry        *prometheus.Registry
+	topology        atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
+	links           atomic.Pointer[[]*link]
+	decommissioning []*link // links to removed regions whose logs are still being read; accessed only by runLinks
+	trust           *trust.Trust
+	store           Store
+	tracker         *position.Tracker
+	election        *election.Election
+	writer          *writer.Writer
+	feed            *feed.Feed
+	stream          Stream
+	relay           *applier.Relay
+	seeder          *bootstrap.Seeder
+	shipper         *shipper.Shipper
+	monitor         *monitor
+	gc              *gc.Collector
+	handles         *handles.Handles
+	eraser          *eraser.Eraser
+	listener        net.Listener
+	api             *api.API
 
 	peerLoadLock chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
 	peersLoaded  bool

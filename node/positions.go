@@ -24,6 +24,6 @@ func (p positions) WorldClock() time.Time                  { return p.View().Wor
 func (p positions) Isolated() bool                         { return p.View().Isolated() }
 func (p positions) TopologyMismatch() string               { return p.View().TopologyMismatch() }
 func (p positions) PeerHead(name string) region.Position   { return p.View().PeerHead(name) }
-func (p positions) Departed(name string) bool              { return p.View().Departed(name) }
+func (p positions) FullyRemoved(name string) bool          { return p.View().FullyRemoved(name) }
 func (p positions) CanSettle() bool                        { return p.View().CanSettle() }
 func (p positions) EscrowAccounts() region.EscrowAccounts  { return p.View().EscrowAccounts() }

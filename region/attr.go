@@ -37,7 +37,7 @@ const (
 )
 
 // DecommissionedMessage is logged by a removed region once all other regions have stored its whole log.
-const Left = "the others have the whole log of this region"
+const DecommissionedMessage = "the others have the whole log of this region"
 
 // LogEntryStage writes one debug line for each of the entries first to last of log o, stating that the entry has
 // reached stage.

@@ -33,7 +33,7 @@ type Report struct {
 	SentAt           time.Time      // the send time, by the sender's physical clock
 	Heartbeat        time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
 	Echoes           map[string]Echo
-	Parting          []string // regions removed from the sender's topology.yaml whose entries it may still store
+	Decommissioning  []string // regions removed from the sender's topology.yaml whose entries it may still store
 
 	// Checksums holds the checksum of each peer's current log at the entry given in Stored.
 	Checksums map[crdt.Origin]Checksum

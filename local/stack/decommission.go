@@ -111,7 +111,7 @@ func (s *Stack) confirmDecommissioned(name, back string) error {
 	if err == nil {
 		said, err = readFromOffset(s.LogFile(name), asked)
 	}
-	if err != nil || !strings.Contains(said, region.Left) {
+	if err != nil || !strings.Contains(said, region.DecommissionedMessage) {
 		return errors.Join(fmt.Errorf("%s: %w: %s", name, ErrDecommissionIncomplete, back), err)
 	}
 	return os.Remove(s.settingsFile(name))

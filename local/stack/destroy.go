@@ -50,15 +50,15 @@ func (s *Stack) killAll(names []string) error {
 }
 
 // forceRemovedFile returns the path of the marker file that MarkForceRemoved writes for region.
-func (s *Stack) givenUp(region string) string { return s.statePath(region, "given-up") }
+func (s *Stack) forceRemovedFile(region string) string { return s.statePath(region, "given-up") }
 
 // MarkForceRemoved records that the regions were removed without handing over their writes, so their data must not be
 // reused.
-func (s *Stack) GiveUp(regions []string) error {
+func (s *Stack) MarkForceRemoved(regions []string) error {
 	for _, name := range regions {
 		err := os.MkdirAll(s.statePath(name), 0o755)
 		if err == nil {
-			err = os.WriteFile(s.givenUp(name), nil, 0o644)
+			err = os.WriteFile(s.forceRemovedFile(name), nil, 0o644)
 		}
 		if err == nil {
 			err = os.RemoveAll(s.settingsFile("region-" + name)) // cancels any pending decommissioning
@@ -71,8 +71,8 @@ func (s *Stack) GiveUp(regions []string) error {
 }
 
 // IsForceRemoved reports whether the region's data on disk dates from before a forced removal.
-func (s *Stack) GivenUp(region string) bool {
-	_, err := os.Stat(s.givenUp(region))
+func (s *Stack) IsForceRemoved(region string) bool {
+	_, err := os.Stat(s.forceRemovedFile(region))
 	return err == nil
 }
 

@@ -52,8 +52,8 @@ type Positions interface {
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
 	// CanSettle reports whether the writer would commit a batch with handles, or abort it.
 	CanSettle() bool
-	// Departed reports whether the region was removed, and every surviving entry of its logs is applied here.
-	Departed(region string) bool
+	// FullyRemoved reports whether the region was removed, and every surviving entry of its logs is applied here.
+	FullyRemoved(region string) bool
 	NumRegistered() int
 	// RoutesTo returns the next hops for a request to the region: the region itself, and peers that can forward to it.
 	RoutesTo(region string) []string

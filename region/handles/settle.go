@@ -62,7 +62,7 @@ func (h *Handles) resolveReservation(ctx context.Context, r *region.Reservation,
 	switch q, from := (SettleRequest{r.Name, r.At, by}), r.For.Region(); {
 	case from == h.cfg.Region:
 		settled, err = h.Settle(ctx, q)
-	case h.parts.Positions.Departed(from):
+	case h.parts.Positions.FullyRemoved(from):
 		_, err = h.parts.Writer.Do(ctx, newAbortWrite(r.Name, r.At))
 	default:
 		err = h.Call(ctx, from, "/settle", 0, q, &settled)
@@ -104,7 +104,7 @@ func (h *Handles) AbortAbandoned(ctx context.Context) error {
 	found, err := h.parts.Reader.Reservations(ctx, region.MaxBatchLines)
 	var writes []region.Write
 	for _, r := range found {
-		if of := r.For.Region(); of == h.cfg.Region && h.batches.doneChan(r.For) == nil || h.Owns(r.Name) && h.parts.Positions.Departed(of) {
+		if of := r.For.Region(); of == h.cfg.Region && h.batches.doneChan(r.For) == nil || h.Owns(r.Name) && h.parts.Positions.FullyRemoved(of) {
 			writes = append(writes, newAbortWrite(r.Name, r.At))
 		}
 	}

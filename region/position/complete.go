@@ -51,7 +51,7 @@ func (v View) Completeness() region.Completeness {
 		c.Until[p.name] = p.stable.settledUntil
 	}
 	for name := range v.removed {
-		if !v.Departed(name) {
+		if !v.FullyRemoved(name) {
 			c.Leaving = append(c.Leaving, name)
 		}
 	}

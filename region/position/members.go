@@ -48,13 +48,13 @@ func (t *Tracker) addPeer(name string) {
 	})
 	slices.SortFunc(t.peers, func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
 	delete(t.removed, name)
-	delete(t.parting, name)
+	delete(t.decommissioning, name)
 }
 
 // removePeer discards all state of a peer except its last log, which version vectors may still name. The remaining
 // peers must report again, because they may have been storing entries of the removed peer.
 func (t *Tracker) removePeer(name string) {
-	t.removed[name], t.parting[name] = lastLog(name, t.peer(name).stored), stillRead
+	t.removed[name], t.decommissioning[name] = lastLog(name, t.peer(name).stored), linkOpen
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
 	t.stepRecovery(recovery.DataInput{Event: recovery.PeerRemoved})
 	for _, p := range t.peers {

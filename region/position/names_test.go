@@ -130,19 +130,19 @@ func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 // What rests on an entry that was lost with a region that is not in topology.yaml any more does not
 // wait for it for ever, but for as long as a peer reads that region's log.
 func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
-	for want, parting := range map[uint64][]string{6: nil, 7: {"ap"}} {
+	for want, decommissioning := range map[uint64][]string{6: nil, 7: {"ap"}} {
 		synctest.Test(t, func(t *testing.T) {
 			tracker := track("us", 0, "eu")
 			tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
 			for range 11 {
 				r := report(eu, 1, crdt.Vector{ap: 6})
 				delete(r.Echoes, "ap")
-				r.Parting = parting
+				r.Decommissioning = decommissioning
 				tracker.Observe(r)
 				time.Sleep(time.Second)
 			}
 			if got := tracker.View().LastRecoverable(ap, 7, time.Now()); got != want {
-				t.Errorf("eu still reads %v: of 7 entries of ap %d remain, want %d", parting, got, want)
+				t.Errorf("eu still reads %v: of 7 entries of ap %d remain, want %d", decommissioning, got, want)
 			}
 		})
 	}

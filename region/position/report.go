@@ -98,7 +98,7 @@ func (t *Tracker) buildReport() region.Report {
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,
 		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Eligible: t.electionState.Eligible, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,
-		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Parting: v.partingFrom(),
+		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Decommissioning: v.decommissioningRegions(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
 	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false

@@ -31,7 +31,7 @@ type Tracker struct {
 func New(self, instance string, now func() time.Time) *Tracker {
 	t := &Tracker{now: now, lastProbe: Probe{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
 	t.facts = facts{
-		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
+		self: self, instance: instance, removed: map[string]crdt.Vector{}, decommissioning: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
 		changed: make(chan struct{}), statusChanged: make(chan struct{}),
 	}
 	t.markStale("starting")

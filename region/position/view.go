@@ -24,14 +24,14 @@ type facts struct {
 	self     string
 	instance string // the ID of this process, which peers echo
 
-	local        *Local
-	replacements uint64                 // how often the database was replaced by a copy that lacks data
-	peers        []*peer                // the other regions, sorted by name
-	witness      *peer                  // the voter that stores no data, or nil if there is none
-	removed      map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	parting      map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
-	rates        map[crdt.Origin]logRates
-	relayEarly   crdt.Vector // the positions last passed to Tracker.RelayEarly
+	local           *Local
+	replacements    uint64                 // how often the database was replaced by a copy that lacks data
+	peers           []*peer                // the other regions, sorted by name
+	witness         *peer                  // the voter that stores no data, or nil if there is none
+	removed         map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
+	decommissioning map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
+	rates           map[crdt.Origin]logRates
+	relayEarly      crdt.Vector // the positions last passed to Tracker.RelayEarly
 
 	heartbeat   time.Time // when the writer last showed that it is alive
 	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
@@ -63,7 +63,7 @@ func (f *facts) clone() *facts {
 		c.witness = new(*f.witness)
 	}
 	c.removed, c.rates, c.initialSync = maps.Clone(f.removed), maps.Clone(f.rates), f.initialSync.clone()
-	c.parting, c.deliveries.open = maps.Clone(f.parting), slices.Clone(f.deliveries.open)
+	c.decommissioning, c.deliveries.open = maps.Clone(f.decommissioning), slices.Clone(f.deliveries.open)
 	return &c
 }
 

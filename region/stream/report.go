@@ -35,7 +35,7 @@ type wireReport struct {
 	Heartbeat        time.Time           `json:"beat,omitzero"`
 	ClaimedAt        time.Time           `json:"since,omitzero"` // when the sender claimed its names in a NATS cluster: see nameClaim
 	Echoes           map[string]wireEcho `json:"echoes,omitempty"`
-	Parting          []string            `json:"parting,omitempty"`
+	Decommissioning  []string            `json:"parting,omitempty"`
 
 	Sums  map[crdt.Origin]region.Checksum `json:"sums,omitempty"`
 	World string                          `json:"world,omitempty"`
@@ -85,7 +85,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		MissingDeps: wireVector(r.MissingDeps), Floors: wireVector(r.FirstRetained),
 		Ready: r.Ready, NeedsSnapshot: r.Needs, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, EscrowEpoch: r.EscrowEpoch,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Heartbeat, ClaimedAt: since,
-		Echoes: make(map[string]wireEcho, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
+		Echoes: make(map[string]wireEcho, len(r.Echoes)), Decommissioning: r.Decommissioning, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
 		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Eligible: r.Eligible, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
 	}
 	for peer, e := range r.Echoes {
@@ -108,7 +108,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		MissingDeps: crdt.Vector(w.MissingDeps), FirstRetained: crdt.Vector(w.Floors),
 		Ready: w.Ready, Needs: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, EscrowEpoch: w.EscrowEpoch,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Heartbeat: w.Heartbeat,
-		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
+		Echoes: make(map[string]region.Echo, len(w.Echoes)), Decommissioning: w.Decommissioning, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
 		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Eligible: w.Eligible, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,
 	}
 	for peer, e := range w.Echoes {

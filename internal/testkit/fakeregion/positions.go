@@ -46,8 +46,8 @@ func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { ret
 // CanSettle always returns true.
 func (*Region) CanSettle() bool { return true }
 
-// Departed always returns false.
-func (*Region) Departed(string) bool { return false }
+// FullyRemoved always returns false.
+func (*Region) FullyRemoved(string) bool { return false }
 
 // Waits returns the number of calls that have begun to wait.
 func (r *Region) Waits() int {

@@ -27,7 +27,7 @@ type permittedAnomalies struct {
 	stampedAhead       map[string]bool            // cells, and whole records, that were written while a clock was ahead
 	destroyed          map[crdt.Origin][]*process // for each destroyed log, the processes that had received a report of it
 	lastMachineRestore time.Time                  // the time of the last restore of a whole machine
-	given              map[string]absence         // the regions that an operator has force-removed
+	forceRemoved       map[string]removalPeriod   // the regions that an operator has force-removed
 	skipHandles        bool                       // whether the guarantees for handles are suspended, such as by a restore during a partition
 	mayFreeze          bool                       // whether stock may be frozen although no disk was lost
 	unconfirmed        bool                       // whether a region started before its stream held its current log, which may freeze its stock
@@ -46,7 +46,7 @@ type seqReuse struct {
 // for which peers do not wait.
 func (w *World) holder(at region.Position) string {
 	for name, m := range w.machines {
-		if m.running != nil && m.database.entry(at) != nil && !w.wasDeregistered(name) && !w.givenUp(name) {
+		if m.running != nil && m.database.entry(at) != nil && !w.wasDeregistered(name) && !w.isForceRemoved(name) {
 			return name
 		}
 	}
@@ -175,7 +175,7 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 		removed := !slices.Contains(w.regions(), log.Region) && !w.machine(log.Region).left
 		// Regions do not wait for a de-registered or force-removed peer, nor for entries of a truncated log that only
 		// such a peer may have.
-		if m != nil && (removed || m.database.deregistered[log.Region] || w.lostLogs[log] && len(m.database.deregistered)+len(w.given) > 0) {
+		if m != nil && (removed || m.database.deregistered[log.Region] || w.lostLogs[log] && len(m.database.deregistered)+len(w.forceRemoved) > 0) {
 			sent[log] = min(seq, seen[log])
 		}
 	}
@@ -201,10 +201,10 @@ func (w *World) trimClientVectors() {
 			if w.lostLogs[log] {
 				c.seen[log] = min(seq, left[log])
 			}
-			if w.lostLogs[log] && len(w.given) > 0 && w.machines[log.Region].database.head().Origin == log && slices.Contains(w.regions(), log.Region) {
+			if w.lostLogs[log] && len(w.forceRemoved) > 0 && w.machines[log.Region].database.head().Origin == log && slices.Contains(w.regions(), log.Region) {
 				c.seen[log] = min(seq, known[log]) // all peers that knew the epoch were force-removed, so its region reuses it
 			}
-			if _, given := w.given[log.Region]; (given || !w.isRemembered(log.Region)) && known[log] == 0 {
+			if _, given := w.forceRemoved[log.Region]; (given || !w.isRemembered(log.Region)) && known[log] == 0 {
 				delete(c.seen, log) // no remaining region is required to know this log
 			}
 		}

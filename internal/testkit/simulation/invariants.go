@@ -24,7 +24,7 @@ func (w *World) checkSeqReuse(e *region.Entry) {
 		return
 	}
 	for _, m := range w.machines {
-		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.givenUp(m.name) {
+		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.isForceRemoved(m.name) {
 			w.fail("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}

@@ -146,7 +146,7 @@ func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
 		return
 	}
 	for _, other := range w.machines[name].topology.Names() {
-		if same, finished := p.aged[other]; (same || !finished) && !w.givenUp(other) {
+		if same, finished := p.aged[other]; (same || !finished) && !w.isForceRemoved(other) {
 			w.violation = cmp.Or(w.violation, audit.Erasure{Traces: w.machine(other).tracesOf(p)}.Check())
 		}
 	}
@@ -188,7 +188,7 @@ func (w *World) checkErasures() error {
 }
 
 func (w *World) observeErasure(p *person) (seen audit.Erasure) {
-	if slices.ContainsFunc(w.regions(), func(name string) bool { _, given := w.given[name]; return given }) {
+	if slices.ContainsFunc(w.regions(), func(name string) bool { _, given := w.forceRemoved[name]; return given }) {
 		return seen // nothing is guaranteed if a force-removed region was added again with its data
 	}
 	for _, name := range w.regions() {
@@ -204,7 +204,7 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 		}
 		seen.Traces = append(seen.Traces, m.tracesOf(p)...)
 		for _, field := range p.laterFields {
-			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 && !w.lostSingleRegionLog() {
+			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.forceRemoved) == 0 && !w.lostSingleRegionLog() {
 				seen.Missing = append(seen.Missing, fmt.Sprintf("%s: %s of %s, written after the deletion", name, field, p.name))
 			}
 		}

@@ -25,7 +25,7 @@ func (g *generator) reconfigure() {
 		g.leave(names)
 		return
 	case kind == 4:
-		g.recover(names)
+		g.forceRemove(names)
 		return
 	default:
 		successor := g.IntN(len(owners))
@@ -64,7 +64,7 @@ func (g *generator) leave(names []string) {
 
 // forceRemove kills or partitions the victim, or all regions but one, and force-removes them. One of them may be added
 // again.
-func (g *generator) recover(names []string) {
+func (g *generator) forceRemove(names []string) {
 	lost := []string{g.victim}
 	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.chanceInTen(6) {
 		left := g.pick(rest...)

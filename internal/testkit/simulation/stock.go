@@ -40,7 +40,7 @@ func (w *World) stockCommand(words []string) {
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
 	case "drop":
-		whole := len(w.lostLogs)+len(w.given) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
+		whole := len(w.lostLogs)+len(w.forceRemoved) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
 		w.record.running.Go(func() { w.releaseOrDrop(at, key, whole) })
 		return
 	}
@@ -102,7 +102,7 @@ func (w *World) checkStocks() error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(w.stocks)) {
 		s, at := w.stocks[key], w.regions()[0]
-		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
+		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.forceRemoved) > 0 || w.mayFreeze || w.unconfirmed
 		l := w.stockLevel(at, key)
 		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
 		// After buyAll nothing is on sale, so the writes must balance with the zero level.

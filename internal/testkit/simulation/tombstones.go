@@ -15,7 +15,7 @@ import (
 // may be wrong about its own clock and about two that it compares. There is no bound once a region was de-registered or
 // force-removed, because peers do not wait for its TTL extensions.
 func (w *World) maxExpirySkew() time.Duration {
-	if len(w.given) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
+	if len(w.forceRemoved) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
 		return audit.AnySkew
 	}
 	if w.maxSkew+w.maxRTT == 0 {

@@ -70,7 +70,7 @@ func (w *World) mayDiverge(class, key string) bool {
 // rollback.
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
-	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
+	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.forceRemoved) > 0
 	if e.Origin.Unsynced() && w.machines[name].synced && !suspects {
 		w.fail("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}

@@ -9,21 +9,21 @@ import (
 // then it may still commit a batch for which handles are reserved (I15).
 
 // linkOpen is the value in facts.decommissioning while the link to a removed region is open.
-const stillRead = math.MaxUint64
+const linkOpen = math.MaxUint64
 
 // LinkClosed records that the log of the named removed region is no longer read.
-func (t *Tracker) Parted(name string) {
+func (t *Tracker) LinkClosed(name string) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	if _, parts := t.parting[name]; parts {
-		t.parting[name] = t.deliveries.begun
+	if _, parts := t.decommissioning[name]; parts {
+		t.decommissioning[name] = t.deliveries.begun
 	}
 }
 
 // decommissioningRegions returns the removed regions from which this region may still store entries directly.
-func (v View) partingFrom() (names []string) {
-	for name, received := range v.parting {
-		if received == stillRead || !v.deliveries.ended(received) {
+func (v View) decommissioningRegions() (names []string) {
+	for name, received := range v.decommissioning {
+		if received == linkOpen || !v.deliveries.ended(received) {
 			names = append(names, name)
 		}
 	}
@@ -31,15 +31,15 @@ func (v View) partingFrom() (names []string) {
 	return names
 }
 
-// stillRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
+// linkOpen reports whether this region or a reporting peer may yet store more entries of the named removed region.
 func (v View) stillRead(name string) bool {
-	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.report.Parting, name) }
-	return slices.Contains(v.partingFrom(), name) || slices.ContainsFunc(v.peers, reads)
+	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.report.Decommissioning, name) }
+	return slices.Contains(v.decommissioningRegions(), name) || slices.ContainsFunc(v.peers, reads)
 }
 
 // FullyRemoved reports whether no region lists the named region in its topology.yaml or reads its log, and all of its
 // entries that any region stores are applied here.
-func (v View) Departed(name string) bool {
+func (v View) FullyRemoved(name string) bool {
 	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.registeredPeerMissing() {
 		return false
 	}
