@@ -25,7 +25,7 @@ func awaitableStates() []awaitableState {
 	return []awaitableState{
 		{"ready", "serves", func(s region.Status) bool { return s.Ready }},
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
-		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Seed != nil && s.Seed.Donor != "" }},
+		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Bootstrap != nil && s.Bootstrap.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
 			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds have only the reason.
 				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })

@@ -73,12 +73,12 @@ func seconds(s float64) time.Duration { return time.Duration(math.Round(s * floa
 
 // notReadyReason returns s.Reason, with the progress of a snapshot installation if one is running.
 func notReadyReason(s region.Status) string {
-	if s.Ready || s.Seed == nil || s.Seed.Rows == 0 || s.Seed.Donor == "" {
+	if s.Ready || s.Bootstrap == nil || s.Bootstrap.Rows == 0 || s.Bootstrap.Donor == "" {
 		return s.Reason
 	}
-	text := fmt.Sprintf("%s: %d of about %d rows", s.Reason, s.Seed.Rows, s.Seed.TotalRows)
-	if s.Seed.SecondsLeft < 0 {
+	text := fmt.Sprintf("%s: %d of about %d rows", s.Reason, s.Bootstrap.Rows, s.Bootstrap.TotalRows)
+	if s.Bootstrap.SecondsLeft < 0 {
 		return text
 	}
-	return fmt.Sprintf("%s, %.0fs left", text, s.Seed.SecondsLeft)
+	return fmt.Sprintf("%s, %.0fs left", text, s.Bootstrap.SecondsLeft)
 }

@@ -46,7 +46,7 @@ type Node struct {
 	feed            *feed.Feed
 	stream          Stream
 	relay           *applier.Relay
-	seeder          *bootstrap.Seeder
+	bootstrapper    *bootstrap.Bootstrapper
 	shipper         *shipper.Shipper
 	monitor         *monitor
 	gc              *gc.Collector
@@ -101,7 +101,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	loops := []func(context.Context) error{
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
-		n.writer.Run, n.runShipper, n.relay.Run, n.seeder.Run,
+		n.writer.Run, n.runShipper, n.relay.Run, n.bootstrapper.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
 		n.monitor.run, n.runRetention,
 		n.election.Run,

@@ -127,7 +127,7 @@ func (n *Node) openCatchUp() (err error) {
 	if n.relay, err = applier.NewRelay(c, n.writer, n.tracker, n.registry); err != nil {
 		return err
 	}
-	n.seeder, err = bootstrap.New(bootstrap.Config{
+	n.bootstrapper, err = bootstrap.New(bootstrap.Config{
 		Region: n.cfg.Region, Address: n.peerAddress, Dial: n.peerDialer(), Registerer: n.registry, Logger: n.cfg.Logger,
 	}, n.tracker, n.writer)
 	return err

@@ -44,7 +44,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, Via: lag.Via,
 		}
 	}
-	s.Seed = n.seeder.Status()
+	s.Bootstrap = n.bootstrapper.Status()
 	space := n.monitor.space.Load()
 	s.Space = append(s.Space, space.stores...)
 	for _, p := range view.Peers() {

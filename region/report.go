@@ -20,7 +20,7 @@ type Report struct {
 	Ordinals         crdt.Vector    // like Applied, but counted in events instead of entries
 	FirstRetained    crdt.Vector    // the first entry of each log that the sender still retains
 	Ready            bool           // the sender serves clients
-	Needs            bool           // the sender needs a snapshot and can install one; it may still be serving
+	NeedsSnapshot    bool           // the sender needs a snapshot and can install one; it may still be serving
 	Leaving          bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
 	Unverified       bool           // the sender is still checking with its peers whether it may continue its log (I14)
 	Salvaging        bool           // the sender's stream may hold entries of its previous logs that no database stores

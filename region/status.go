@@ -25,7 +25,7 @@ type Status struct {
 	GuardsOff []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
 	Space     []Space              `json:"space"`
 	GC        []JobStatus          `json:"gc,omitempty"`
-	Seed      *SeedStatus          `json:"seed,omitempty"` // nil if no snapshot was needed since the start
+	Bootstrap *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 	Problems  []Problem            `json:"problems,omitempty"`
 }
 

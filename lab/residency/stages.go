@@ -35,7 +35,7 @@ func steps() []step {
 		{"no fault", (*trial).runWithoutFault},
 		{"us and eu are cut off, and ap relays", (*trial).partition},
 		{"eu is killed", (*trial).kill},
-		{"ap joins with empty disks", (*trial).join},
+		{"ap joins with empty disks", (*trial).bootstrapFromHome},
 		{"eu is restored from a copy", (*trial).restore},
 		{"all are upgraded", (*trial).upgrade},
 		{"the disk of eu is full", (*trial).fillDisk},
@@ -63,16 +63,16 @@ func (t *trial) kill(ctx context.Context) error {
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
-func (t *trial) join(ctx context.Context) error {
+func (t *trial) bootstrapFromHome(ctx context.Context) error {
 	for range 8 { // retry: ap takes its snapshot from the first peer to respond, which may be us
-		if err := t.joinOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
+		if err := t.bootstrapOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *trial) joinOnce(ctx context.Context) error {
+func (t *trial) bootstrapOnce(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
 	err = t.writeDuringFault(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
 	if err != nil {
@@ -82,8 +82,8 @@ func (t *trial) joinOnce(ctx context.Context) error {
 	if err := t.Regions["ap"].Get("/status", &status); err != nil {
 		return err
 	}
-	if status.Seed != nil && status.Seed.Last != nil {
-		t.Donors = append(t.Donors, status.Seed.Last.Donor)
+	if status.Bootstrap != nil && status.Bootstrap.Last != nil {
+		t.Donors = append(t.Donors, status.Bootstrap.Last.Donor)
 	}
 	return nil
 }

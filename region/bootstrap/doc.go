@@ -2,7 +2,7 @@
 // writer installs the snapshot by merging it into the region's state.
 //
 //	Tracker.SnapshotNeed ──why, donors──▶ Bootstrapper ──GET /snapshot──▶ donor
-//	                                       └──snapshot.Reader──▶ Writer.Join ──▶ Tracker.SnapshotJoined
+//	                                       └──snapshot.Reader──▶ Writer.InstallSnapshot ──▶ Tracker.SnapshotInstalled
 //
 // # Guarantees
 //

@@ -20,7 +20,7 @@ func newClient(cfg Config) *http.Client {
 }
 
 // requestSnapshot requests donor's snapshot, and returns the response body. The caller must close it.
-func (s *Seeder) requestSnapshot(ctx context.Context, donor string) (io.ReadCloser, error) {
+func (s *Bootstrapper) requestSnapshot(ctx context.Context, donor string) (io.ReadCloser, error) {
 	u := url.URL{
 		Scheme: "http", Host: s.cfg.Address(donor), Path: "/snapshot",
 		RawQuery: url.Values{"for": {s.cfg.Region}}.Encode(),

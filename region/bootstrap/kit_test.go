@@ -32,12 +32,12 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...)
 // world is a region, us, that has lost its database, and two donors behind real links:
 // eu, which is asked first, and ap.
 type world struct {
-	links    *links.Network
-	tracker  *position.Tracker
-	writer   *memory
-	seeder   *bootstrap.Seeder
-	registry *prometheus.Registry
-	log      *logtest.Log
+	links        *links.Network
+	tracker      *position.Tracker
+	writer       *memory
+	bootstrapper *bootstrap.Bootstrapper
+	registry     *prometheus.Registry
+	log          *logtest.Log
 }
 
 // begin starts the world, and the bootstrapper.
@@ -54,7 +54,7 @@ func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 	cfg.Address = func(name string) string { return topo.Address("us", name, topology.HTTP) }
 	cfg.PollInterval, cfg.RetryMin, cfg.RetryMax = 10*time.Millisecond, 20*time.Millisecond, 80*time.Millisecond
 	var err error
-	if w.seeder, err = bootstrap.New(cfg, w.tracker, w.writer); err != nil {
+	if w.bootstrapper, err = bootstrap.New(cfg, w.tracker, w.writer); err != nil {
 		t.Fatal(err)
 	}
 	w.run(t)
@@ -110,7 +110,7 @@ func (w *world) run(t *testing.T) {
 		}
 	})
 	running.Go(func() {
-		if err := w.seeder.Run(ctx); err != nil {
+		if err := w.bootstrapper.Run(ctx); err != nil {
 			t.Error(err)
 		}
 	})
@@ -160,7 +160,7 @@ type joined struct {
 	entries []uint64
 }
 
-func (m *memory) Join(ctx context.Context, s *snapshot.Reader) error {
+func (m *memory) InstallSnapshot(ctx context.Context, s *snapshot.Reader) error {
 	j := joined{donor: s.Header.Donor}
 	for row, err := range s.Rows() {
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 
 type metrics struct{ installed, failed prometheus.Counter }
 
-func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
+func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	with := promauto.With(reg)
 	joins := with.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_seed_joins_total",
@@ -33,7 +33,7 @@ func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
 }
 
 // withLock returns a function that calls value with s.mu held.
-func (s *Seeder) withLock(value func() float64) func() float64 {
+func (s *Bootstrapper) withLock(value func() float64) func() float64 {
 	return func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()

@@ -15,13 +15,13 @@ type attempt struct {
 }
 
 // status returns the progress so far, and an estimate of the remaining time.
-func (a *attempt) status() region.SeedStatus {
+func (a *attempt) status() region.BootstrapStatus {
 	rows, bytes := a.snapshot.Progress()
 	took, of, left := time.Since(a.start).Seconds(), max(rows, a.snapshot.Header.Rows), -1.0
 	if rows > 0 {
 		left = took * float64(of-rows) / float64(rows)
 	}
-	return region.SeedStatus{Donor: a.donor, Rows: rows, TotalRows: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
+	return region.BootstrapStatus{Donor: a.donor, Rows: rows, TotalRows: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
 }
 
 // logAttrs returns the attempt's progress as log attributes.
@@ -40,7 +40,7 @@ func (a *attempt) logAttrs() []any {
 func secondsToDuration(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
 // recordNeed records why a snapshot is needed, and logs a new reason if no donor is available.
-func (s *Seeder) recordNeed(why string, donors []string) {
+func (s *Bootstrapper) recordNeed(why string, donors []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if why != "" && why != s.needReason && len(donors) == 0 {
@@ -52,7 +52,7 @@ func (s *Seeder) recordNeed(why string, donors []string) {
 }
 
 // beginAttempt records and logs that donor has begun to send snap.
-func (s *Seeder) beginAttempt(donor string, snap *snapshot.Reader) *attempt {
+func (s *Bootstrapper) beginAttempt(donor string, snap *snapshot.Reader) *attempt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.current = &attempt{donor: donor, start: time.Now(), snapshot: snap}
@@ -61,7 +61,7 @@ func (s *Seeder) beginAttempt(donor string, snap *snapshot.Reader) *attempt {
 }
 
 // finishAttempt records the result of an attempt. err is nil if the snapshot was installed.
-func (s *Seeder) finishAttempt(err error) {
+func (s *Bootstrapper) finishAttempt(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	joined := s.current
@@ -73,7 +73,7 @@ func (s *Seeder) finishAttempt(err error) {
 	}
 	is := joined.status()
 	s.needReason, s.lastError = "", ""
-	s.lastResult = &region.SeedResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
+	s.lastResult = &region.BootstrapResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
 	s.metrics.installed.Inc()
 	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", secondsToDuration(is.Seconds).Round(time.Millisecond))
 }
@@ -82,7 +82,7 @@ func (s *Seeder) finishAttempt(err error) {
 type readTotals struct{ rows, bytes int64 }
 
 // totalRead returns the totals since the process started, including the current attempt. The caller must hold mu.
-func (s *Seeder) totalRead() readTotals {
+func (s *Bootstrapper) totalRead() readTotals {
 	if s.current == nil {
 		return s.earlierTotals
 	}
@@ -92,13 +92,13 @@ func (s *Seeder) totalRead() readTotals {
 
 // Status returns the state of bootstrapping for /status. It is nil if no snapshot is needed and this process has
 // installed none.
-func (s *Seeder) Status() *region.SeedStatus {
+func (s *Bootstrapper) Status() *region.BootstrapStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.needReason == "" && s.lastResult == nil {
 		return nil
 	}
-	var is region.SeedStatus
+	var is region.BootstrapStatus
 	if s.current != nil {
 		is = s.current.status()
 	} else if s.needReason != "" {

@@ -22,7 +22,7 @@ func (v View) mayStopServing() bool {
 		if !p.report.Ready {
 			continue
 		}
-		if p.report.Needs && (p.name < v.self || v.snapshotPostponed()) {
+		if p.report.NeedsSnapshot && (p.name < v.self || v.snapshotPostponed()) {
 			return false
 		}
 		serves = true

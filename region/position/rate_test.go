@@ -126,7 +126,7 @@ func TestLeft_IgnoresASnapshot(t *testing.T) {
 		c.run(2 * time.Second)
 		c.applied = 900_000
 		c.run(time.Second)
-		c.tracker.SnapshotJoined()
+		c.tracker.SnapshotInstalled()
 		c.wantUnknown(t, "after a snapshot")
 		c.merging = 1300
 		c.run(2 * time.Second)

@@ -93,7 +93,7 @@ func (t *Tracker) buildReport() region.Report {
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
-		Ready: ready, Needs: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
+		Ready: ready, NeedsSnapshot: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
 		Unverified: l.Log != recovery.Verified, Salvaging: v.salvaging(), MayLackDecisions: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,

@@ -83,7 +83,7 @@ func begin(t *testing.T, dsn string) *sql.Tx {
 
 func join(t *testing.T, session *store.Session, waiting []*region.Entry, end region.Progress) {
 	t.Helper()
-	j, err := session.BeginJoin(t.Context())
+	j, err := session.BeginInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -180,7 +180,7 @@ func TestSession_AJoinLeavesNothingToReaders(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	remembered(t, dsn, s, session, "1")
-	j, err := session.BeginJoin(t.Context())
+	j, err := session.BeginInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +194,7 @@ func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	remembered(t, dsn, s, session, "1")
-	j, err := session.BeginJoin(t.Context())
+	j, err := session.BeginInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

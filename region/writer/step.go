@@ -17,8 +17,8 @@ func (w *Writer) step(ctx context.Context) error {
 	}
 	w.detectPause()
 	select {
-	case j := <-w.joins:
-		return w.join(ctx, j)
+	case j := <-w.installs:
+		return w.runInstall(ctx, j)
 	case t := <-w.tasks:
 		return w.runTask(ctx, t)
 	default:
@@ -124,8 +124,8 @@ func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
 		w.currentRequest = r
 	case d := <-w.deliveries:
 		w.pendingDeliveries = append(w.pendingDeliveries, d)
-	case j := <-w.joins:
-		return w.join(ctx, j)
+	case j := <-w.installs:
+		return w.runInstall(ctx, j)
 	case t := <-w.tasks:
 		return w.runTask(ctx, t)
 	}

@@ -53,7 +53,7 @@ type Session interface {
 
 	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
-	BeginJoin(ctx context.Context) (Join, error)
+	BeginInstall(ctx context.Context) (Install, error)
 	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error
 	SetSuspicion(ctx context.Context, d region.Suspicion) error
 	EscrowAccount() region.EscrowAccount
@@ -69,7 +69,7 @@ type Session interface {
 }
 
 // Install is the transaction that installs a snapshot. See store.Install for its methods.
-type Join interface {
+type Install interface {
 	WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error
 	StoreEntries(ctx context.Context, entries []*region.Entry) error
 	Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error
@@ -95,8 +95,8 @@ func (p Postgres) Snapshot(ctx context.Context, use func(Snapshot) error) error 
 
 type session struct{ *store.Session }
 
-func (s session) BeginJoin(ctx context.Context) (Join, error) {
-	j, err := s.Session.BeginJoin(ctx)
+func (s session) BeginInstall(ctx context.Context) (Install, error) {
+	j, err := s.Session.BeginInstall(ctx)
 	if err != nil {
 		return nil, err
 	}

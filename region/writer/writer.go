@@ -28,7 +28,7 @@ type Writer struct {
 
 	requests   chan *request
 	deliveries chan *delivery
-	joins      chan *joining
+	installs   chan *installRequest
 	tasks      chan *task
 	commits    chan region.EncodedEntry
 	groupCount atomic.Uint64       // the number of groups formed so far
@@ -78,7 +78,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
 		requests:   make(chan *request, cfg.MaxQueue),
 		deliveries: make(chan *delivery, 16),
-		joins:      make(chan *joining),
+		installs:   make(chan *installRequest),
 		tasks:      make(chan *task),
 		commits:    make(chan region.EncodedEntry, 256),
 		merging:    make(chan struct{}),

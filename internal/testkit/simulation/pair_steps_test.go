@@ -97,7 +97,7 @@ func (w *pair) join(p, other *party) {
 					logs[log] = joined
 				}
 			}
-			tx, err := p.session.BeginJoin(ctx)
+			tx, err := p.session.BeginInstall(ctx)
 			must(w.t, err)
 			defer tx.Rollback(ctx)
 			must(w.t, state.Join(p.name, state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},

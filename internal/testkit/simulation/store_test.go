@@ -72,7 +72,7 @@ func TestStore_HasOneWriter(t *testing.T) {
 			t.Errorf("another process gets %v, want %v", err, region.ErrFenced)
 		}
 		server.overtake()
-		_, errJoin := session.BeginJoin(ctx)
+		_, errJoin := session.BeginInstall(ctx)
 		for what, err := range map[string]error{
 			"commit": session.Commit(ctx, put("k", "old")), "epoch": session.BeginEpoch(ctx, 2, region.NoSuspicion),
 			"suspicion": session.SetSuspicion(ctx, region.SuspectRollback), "join": errJoin,

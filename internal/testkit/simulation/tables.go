@@ -162,7 +162,7 @@ func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.Tally) {
 }
 
 // balanceLedger makes the ledger of the named region's logs agree with the rows after a snapshot is installed, as
-// store.Join does.
+// store.Install does.
 func (t *tables) balanceLedger(name string) {
 	live := t.rows.Live()
 	for ledgerKey := range t.ledger {

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	joinRows  = 5000    // the number of a snapshot's rows that are written at once
-	joinBytes = 4 << 20 // the bytes of a snapshot's unapplied entries that are written at once
+	installBatchRows  = 5000    // the number of a snapshot's rows that are written at once
+	installBatchBytes = 4 << 20 // the bytes of a snapshot's unapplied entries that are written at once
 )
 
 // installRequest is a snapshot to install, and the channel that receives the outcome.
-type joining struct {
+type installRequest struct {
 	ctx      context.Context
 	snapshot *snapshot.Reader
 	done     chan error
@@ -27,10 +27,10 @@ type joining struct {
 
 // InstallSnapshot merges another region's snapshot into this region's state and advances the positions, in one
 // transaction. Nothing else is written meanwhile. After an error the snapshot is either installed whole or not at all.
-func (w *Writer) Join(ctx context.Context, s *snapshot.Reader) error {
-	j := &joining{ctx: ctx, snapshot: s, done: make(chan error, 1)}
+func (w *Writer) InstallSnapshot(ctx context.Context, s *snapshot.Reader) error {
+	j := &installRequest{ctx: ctx, snapshot: s, done: make(chan error, 1)}
 	select {
-	case w.joins <- j:
+	case w.installs <- j:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -38,12 +38,12 @@ func (w *Writer) Join(ctx context.Context, s *snapshot.Reader) error {
 }
 
 // runInstall installs one snapshot on the writer's goroutine. An error ends the session.
-func (w *Writer) join(ctx context.Context, j *joining) error {
+func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(j.ctx, cancel)()
 	w.refuseWrites()
-	err := w.store.Snapshot(ctx, func(ours Snapshot) error { return w.joinInto(ctx, ours, j.snapshot) })
+	err := w.store.Snapshot(ctx, func(ours Snapshot) error { return w.mergeSnapshot(ctx, ours, j.snapshot) })
 	alive := context.WithoutCancel(ctx)
 	if err != nil {
 		broken := w.session.Ping(alive)
@@ -61,12 +61,12 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 	return err
 }
 
-func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.Reader) error {
-	logs, err := w.joinLogs(ctx, ours.Header, theirs.Header)
+func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snapshot.Reader) error {
+	logs, err := w.mergeProgress(ctx, ours.Header, theirs.Header)
 	if err != nil {
 		return err
 	}
-	tx, err := w.session.BeginJoin(ctx)
+	tx, err := w.session.BeginInstall(ctx)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	err = state.Join(w.cfg.Region,
 		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
 		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinned(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
-		joinRows, func(rows *state.Rows, account *state.LedgerDelta) error {
+		installBatchRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.erasing)
 			w.detectLostAccounts(rows)
 			return tx.WriteRows(ctx, rows, account)
@@ -86,14 +86,14 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	if err != nil {
 		return err
 	}
-	if err := w.joinWaiting(ctx, tx, theirs); err != nil {
+	if err := w.installWaitingEntries(ctx, tx, theirs); err != nil {
 		return err
 	}
 	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.StampFloor))
 }
 
 // mergeProgress returns the progress of each log after the snapshot is installed.
-func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.Progress, error) {
+func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.Progress, error) {
 	logs := map[crdt.Origin]region.Progress{}
 	own := w.session.Head().Origin
 	for log, p := range theirs.Logs {
@@ -128,7 +128,7 @@ func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, th
 
 // installWaitingEntries stores the entries that the donor has not applied and this region has not stored. For each log
 // they must form one checksum chain from this region's position to the donor's (I14).
-func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Reader) error {
+func (w *Writer) installWaitingEntries(ctx context.Context, tx Install, theirs *snapshot.Reader) error {
 	var (
 		last  = map[crdt.Origin]*region.Entry{}
 		batch []*region.Entry
@@ -149,7 +149,7 @@ func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Read
 			continue
 		}
 		batch, bytes = append(batch, e), bytes+len(e.Payload)
-		if bytes >= joinBytes {
+		if bytes >= installBatchBytes {
 			if err := tx.StoreEntries(ctx, batch); err != nil {
 				return err
 			}

@@ -11,14 +11,14 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// snapshotInstall implements writer.Join. It collects the changes of a snapshot and commits them in one transaction.
-type join struct {
+// snapshotInstall implements writer.Install. It collects the changes of a snapshot and commits them in one transaction.
+type snapshotInstall struct {
 	session *session
 	changes []func(*tables)
 }
 
-// BeginJoin implements writer.Session.
-func (s *session) BeginJoin(context.Context) (writer.Join, error) {
+// BeginInstall implements writer.Session.
+func (s *session) BeginInstall(context.Context) (writer.Install, error) {
 	t, err := s.read()
 	if err == nil {
 		err = s.checkFence(t)
@@ -26,23 +26,23 @@ func (s *session) BeginJoin(context.Context) (writer.Join, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &join{session: s}, nil
+	return &snapshotInstall{session: s}, nil
 }
 
-// WriteRows implements writer.Join.
-func (j *join) WriteRows(_ context.Context, rows *state.Rows, account *state.LedgerDelta) error {
+// WriteRows implements writer.Install.
+func (j *snapshotInstall) WriteRows(_ context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	j.changes = append(j.changes, captureChanges(rows, account))
 	return nil
 }
 
-// StoreEntries implements writer.Join.
-func (j *join) StoreEntries(_ context.Context, entries []*region.Entry) error {
+// StoreEntries implements writer.Install.
+func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entry) error {
 	j.changes = append(j.changes, func(t *tables) { t.append(entries...) })
 	return nil
 }
 
-// Commit implements writer.Join. Entries before a gap in a log are deleted.
-func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
+// Commit implements writer.Install. Entries before a gap in a log are deleted.
+func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head
 	next.Floor, next.Commits = floor, next.Commits+1
@@ -71,5 +71,5 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 	return err
 }
 
-// Rollback implements writer.Join.
-func (j *join) Rollback(context.Context) { j.changes = nil }
+// Rollback implements writer.Install.
+func (j *snapshotInstall) Rollback(context.Context) { j.changes = nil }

@@ -15,7 +15,7 @@ import (
 // eu's database and stream are gone. It comes back empty under a new epoch, joins a
 // snapshot while us and ap go on writing, and serves only when it has caught up. All
 // that a survivor had is there, handles and removed tags too, and the ledger balances.
-func TestSeed_ALostRegionJoinsUnderLoad(t *testing.T) {
+func TestBootstrap_ALostRegionJoinsUnderLoad(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	b := newClientLedger()
@@ -118,7 +118,7 @@ func balanced(t *testing.T, w *regiontest.World, name string) {
 // eu is cut off for so long that nobody keeps logs for it any more, nor it for them, and
 // all go on writing. The streams are trimmed too. When it is back both sides join each
 // other, one after the other, so that somebody serves: every write is there.
-func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
+func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: forgetful})
 	b := newClientLedger()
@@ -240,7 +240,7 @@ func logsPurged(t *testing.T, w *regiontest.World, name, peer string) string {
 
 // The receiver is stopped in the middle of a join, then the donor: nothing half-joined
 // is left, and the join is done from the start, by whoever can donate.
-func TestSeed_StartsOverWithoutHarm(t *testing.T) {
+func TestBootstrap_StartsOverWithoutHarm(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	const large = 300                // more than fits in the buffers of a connection
@@ -268,7 +268,7 @@ func TestSeed_StartsOverWithoutHarm(t *testing.T) {
 		t.Errorf("%d rows of half a snapshot are left", n)
 	}
 	release = seedHalf(t, w, "eu")
-	donor := w.Status(t, "eu").Seed.Donor
+	donor := w.Status(t, "eu").Bootstrap.Donor
 	w.Cut(t, donor, "eu", links.BothWays, links.Refuse) // and so what is under way
 	w.Stop(t, donor)
 	release()
@@ -289,7 +289,7 @@ func TestSeed_StartsOverWithoutHarm(t *testing.T) {
 
 // eu has lost everything, has learned that, and is restarted where it reaches nobody before it
 // has joined a snapshot: it does not serve an empty database (I13).
-func TestSeed_IsNeededByTheNextProcessToo(t *testing.T) {
+func TestBootstrap_IsNeededByTheNextProcessToo(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.OK(t, "eu", "POST", "/counter/a/incr", "")
@@ -334,14 +334,14 @@ func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 		return ""
 	})
 	release = w.Lock(t, name, "profile")
-	regiontest.Eventually(t, regiontest.Timeout, func() string { return seeding(t, w, name) })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return bootstrapping(t, w, name) })
 	return release
 }
 
 // bootstrapping describes a region that is not in the middle of a join.
-func seeding(t *testing.T, w *regiontest.World, name string) string {
+func bootstrapping(t *testing.T, w *regiontest.World, name string) string {
 	s := w.Status(t, name)
-	if s.Seed == nil || s.Seed.Rows < joinedFirst {
+	if s.Bootstrap == nil || s.Bootstrap.Rows < joinedFirst {
 		return fmt.Sprintf("%s has not the first rows of a snapshot yet: ready %t, %s", name, s.Ready, s.Reason)
 	}
 	return ""

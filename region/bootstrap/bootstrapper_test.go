@@ -20,7 +20,7 @@ import (
 )
 
 // A region that lost its database joins the first donor's snapshot, once.
-func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
+func TestBootstrapper_UsesTheFirstDonor(t *testing.T) {
 	w := begin(t, bootstrap.Config{}, whole("eu"), whole("ap"))
 	w.waitJoined(t, "eu")
 	if why, _ := w.tracker.SnapshotNeed(); why != "" {
@@ -31,7 +31,7 @@ func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
 		return reason
 	})
 	eventually(t, func() string {
-		s := w.seeder.Status()
+		s := w.bootstrapper.Status()
 		if s.Reason != "" || s.Donor != "" || s.Last == nil || s.Last.Donor != "eu" || s.Last.Rows != rows {
 			return fmt.Sprintf("status %+v, last %+v", s, s.Last)
 		}
@@ -48,7 +48,7 @@ func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
 
 // Whatever is wrong with the first donor, nothing of its snapshot is taken, and the
 // second one's is.
-func TestSeeder_AsksTheNextDonor(t *testing.T) {
+func TestBootstrapper_AsksTheNextDonor(t *testing.T) {
 	eu := whole("eu")
 	stream := bytesOf(t, eu)
 	half := stream[:len(stream)/2]
@@ -94,7 +94,7 @@ func mute(ctx context.Context, _ io.Writer) error { <-ctx.Done(); return ctx.Err
 
 // A link that is cut with half of the snapshot across it ends the attempt, whether the
 // connection breaks or the bytes just vanish.
-func TestSeeder_LinkIsCut(t *testing.T) {
+func TestBootstrapper_LinkIsCut(t *testing.T) {
 	for _, mode := range []links.Mode{links.Refuse, links.Blackhole} {
 		t.Run(string(mode), func(t *testing.T) {
 			t.Parallel()
@@ -134,7 +134,7 @@ func TestBootstrapper_ReportsProgress(t *testing.T) {
 	}
 	w := begin(t, bootstrap.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
 	eventually(t, func() string {
-		s := w.seeder.Status()
+		s := w.bootstrapper.Status()
 		if s == nil || s.Donor != "eu" || s.Rows < rows/4 || s.TotalRows != rows || s.Bytes < int64(len(stream)/4) || s.Seconds <= 0 || s.SecondsLeft <= 0 || s.Reason == "" {
 			return fmt.Sprintf("status %+v", s)
 		}
@@ -159,7 +159,7 @@ func TestBootstrapper_ReportsProgress(t *testing.T) {
 
 // With no donor that can give a whole one, it asks again and again, less and less often, and
 // joins the first that comes.
-func TestSeeder_NeverGivesUp(t *testing.T) {
+func TestBootstrapper_NeverGivesUp(t *testing.T) {
 	eligible := make(chan struct{})
 	half := bytesOf(t, whole("eu"))
 	half = half[:len(half)/2]
@@ -207,7 +207,7 @@ func TestSeeder_NeverGivesUp(t *testing.T) {
 		}
 		return ""
 	})
-	if s := w.seeder.Status(); s.Reason == "" || s.Failure == "" || s.Last != nil {
+	if s := w.bootstrapper.Status(); s.Reason == "" || s.Failure == "" || s.Last != nil {
 		t.Errorf("status %+v", s)
 	}
 	if <-said {
@@ -222,7 +222,7 @@ type needs chan bool
 
 func (n needs) PublishReport(r region.Report) error {
 	select {
-	case n <- r.Needs:
+	case n <- r.NeedsSnapshot:
 	default:
 	}
 	return nil

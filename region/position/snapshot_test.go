@@ -52,7 +52,7 @@ func TestNeed_ALostDatabase(t *testing.T) {
 		tracker.SetDonor("eu")
 		wantUnready(t, tracker, "installing the snapshot of eu")
 		tracker.Advance(has(us2, 0, crdt.Vector{us: 5, eu: 4}))
-		tracker.SnapshotJoined()
+		tracker.SnapshotInstalled()
 		wantNeed(t, tracker, "")
 		wantUnready(t, tracker, "installed a snapshot: waiting for a report from ap, eu")
 		tracker.Observe(report(eu, 6, crdt.Vector{us: 5}))
@@ -142,7 +142,7 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 
 		observe := func(apReady, apNeeds, euReady bool) {
 			a, e := keeps(report(ap, 1, crdt.Vector{us: 3, eu: 4}), crdt.Vector{ap: 1}), keeps(report(eu, 9, crdt.Vector{us: 3, ap: 1}), crdt.Vector{eu: 7})
-			a.Ready, a.Needs, e.Ready = apReady, apNeeds, euReady
+			a.Ready, a.NeedsSnapshot, e.Ready = apReady, apNeeds, euReady
 			tracker.Observe(a)
 			tracker.Observe(e)
 			tracker.Heartbeat()
@@ -180,7 +180,7 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 		observe := func(seconds int, zaNeeds bool) {
 			for range seconds {
 				z, e := report(za, 3, crdt.Vector{eu: 4}), keeps(report(eu, 9, crdt.Vector{za: 3}), crdt.Vector{eu: 7})
-				z.Needs = zaNeeds
+				z.NeedsSnapshot = zaNeeds
 				tracker.Observe(z)
 				tracker.Observe(e)
 				tracker.SnapshotNeed()
@@ -218,7 +218,7 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 type announced struct{ needs atomic.Bool }
 
 func (a *announced) PublishReport(r region.Report) error {
-	a.needs.Store(r.Needs)
+	a.needs.Store(r.NeedsSnapshot)
 	return nil
 }
 

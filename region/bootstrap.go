@@ -4,7 +4,7 @@ import "time"
 
 // BootstrapStatus reports the progress of installing a peer's snapshot, and the result of the previous installation.
 // The counts refer to the snapshot of the current donor.
-type SeedStatus struct {
+type BootstrapStatus struct {
 	Reason      string  `json:"why,omitempty"`   // why a snapshot is needed; "" once one is installed
 	Donor       string  `json:"donor,omitempty"` // the peer that is sending the snapshot; "" if there is none
 	Rows        int64   `json:"rows"`
@@ -13,12 +13,12 @@ type SeedStatus struct {
 	Seconds     float64 `json:"seconds"`
 	SecondsLeft float64 `json:"seconds_left"` // the estimated remaining time; -1 if unknown
 
-	Failure string      `json:"failure,omitempty"` // the error of the last attempt; "" if it succeeded
-	Last    *SeedResult `json:"last,omitempty"`    // the latest snapshot that this process installed, or nil
+	Failure string           `json:"failure,omitempty"` // the error of the last attempt; "" if it succeeded
+	Last    *BootstrapResult `json:"last,omitempty"`    // the latest snapshot that this process installed, or nil
 }
 
 // BootstrapResult describes a snapshot that was installed.
-type SeedResult struct {
+type BootstrapResult struct {
 	Donor   string    `json:"donor"`
 	Rows    int64     `json:"rows"`
 	Seconds float64   `json:"seconds"`

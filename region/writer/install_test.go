@@ -60,7 +60,7 @@ func (r *rig) join(t *testing.T, sent []byte) error {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return r.writer.Join(t.Context(), reader)
+	return r.writer.InstallSnapshot(t.Context(), reader)
 }
 
 // content is all of the database that a join changes.

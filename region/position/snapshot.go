@@ -54,7 +54,7 @@ func (t *Tracker) SetDonor(donor string) {
 }
 
 // SnapshotInstalled records that a snapshot was committed. The region must still catch up with later writes (I13).
-func (t *Tracker) SnapshotJoined() {
+func (t *Tracker) SnapshotInstalled() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	clear(t.rates) // The jump in positions would distort the measured rates.

@@ -16,11 +16,11 @@ import (
 
 // Writer merges a snapshot into the region's state atomically: after an error, nothing has changed.
 type Writer interface {
-	Join(ctx context.Context, s *snapshot.Reader) error
+	InstallSnapshot(ctx context.Context, s *snapshot.Reader) error
 }
 
 // A Bootstrapper downloads and installs a peer's snapshot whenever the region needs one.
-type Seeder struct {
+type Bootstrapper struct {
 	cfg          Config
 	tracker      *position.Tracker
 	writer       Writer
@@ -33,16 +33,16 @@ type Seeder struct {
 	current       *attempt   // the installation in progress, or nil
 	earlierTotals readTotals // rows and bytes read in earlier attempts
 	lastError     string     // error message of the last attempt; "" if it succeeded
-	lastResult    *region.SeedResult
+	lastResult    *region.BootstrapResult
 }
 
 // New returns a Bootstrapper. Call Run to start it.
-func New(cfg Config, tracker *position.Tracker, writer Writer) (*Seeder, error) {
+func New(cfg Config, tracker *position.Tracker, writer Writer) (*Bootstrapper, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	s := &Seeder{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loggedErrors: map[string]string{}}
+	s := &Bootstrapper{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loggedErrors: map[string]string{}}
 	s.metrics = newMetrics(cfg.Registerer, s)
 	return s, nil
 }
@@ -51,7 +51,7 @@ func New(cfg Config, tracker *position.Tracker, writer Writer) (*Seeder, error) 
 const idlePollFactor = 10
 
 // Run installs snapshots as they are needed, until ctx is cancelled.
-func (s *Seeder) Run(ctx context.Context) error {
+func (s *Bootstrapper) Run(ctx context.Context) error {
 	pause := s.cfg.RetryMin
 	for {
 		wait := s.cfg.PollInterval
@@ -78,7 +78,7 @@ func (s *Seeder) Run(ctx context.Context) error {
 
 // tryDonors tries each donor in order until a snapshot is installed. If all fail, it postpones this region's request,
 // so that peers waiting for a snapshot from this region can go first.
-func (s *Seeder) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
+func (s *Bootstrapper) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
 		err := s.fetchAndInstall(ctx, donor)
 		s.finishAttempt(err)
@@ -103,7 +103,7 @@ func (s *Seeder) tryDonors(ctx context.Context, donors []string, pause time.Dura
 }
 
 // fetchAndInstall downloads donor's snapshot, and installs it as it arrives.
-func (s *Seeder) fetchAndInstall(ctx context.Context, donor string) error {
+func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error {
 	stream, err := s.requestSnapshot(ctx, donor)
 	if err != nil {
 		return err
@@ -122,14 +122,14 @@ func (s *Seeder) fetchAndInstall(ctx context.Context, donor string) error {
 		s.tracker.SetDonor("")
 		return err
 	}
-	s.tracker.SnapshotJoined()
+	s.tracker.SnapshotInstalled()
 	return nil
 }
 
 // install passes the snapshot to the writer, and logs the progress until the writer returns.
-func (s *Seeder) install(ctx context.Context, a *attempt) error {
+func (s *Bootstrapper) install(ctx context.Context, a *attempt) error {
 	joined := make(chan error, 1)
-	go func() { joined <- s.writer.Join(ctx, a.snapshot) }()
+	go func() { joined <- s.writer.InstallSnapshot(ctx, a.snapshot) }()
 	tick := time.NewTicker(s.cfg.ProgressEvery)
 	defer tick.Stop()
 	for {

@@ -14,14 +14,14 @@ import (
 )
 
 // Install is the transaction that merges another region's snapshot, including its log positions, into the database.
-type Join struct {
+type Install struct {
 	session *Session
 	tx      pgx.Tx
 	format  format.Version // newest log format of the rows written so far
 }
 
 // BeginInstall starts installing a snapshot. Call Commit or Rollback before using the session again.
-func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
+func (w *Session) BeginInstall(ctx context.Context) (*Install, error) {
 	if err := w.loadPartitions(ctx); err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 		return nil, wrapUnavailable("begin installing a snapshot", err)
 	}
 	w.store.cache.Clear() // The snapshot may change any row.
-	j := &Join{session: w, tx: tx}
+	j := &Install{session: w, tx: tx}
 	batch := &pgx.Batch{}
 	batch.Queue(enableSeqScan)
 	w.queueHead(batch, w.head)
@@ -42,7 +42,7 @@ func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 }
 
 // Rollback aborts the installation. After Commit it does nothing.
-func (j *Join) Rollback(ctx context.Context) {
+func (j *Install) Rollback(ctx context.Context) {
 	j.session.store.partitionChanges.Add(1)
 	if j.tx.Rollback(ctx) == nil {
 		j.session.EnableReads()
@@ -50,7 +50,7 @@ func (j *Join) Rollback(ctx context.Context) {
 }
 
 // WriteRows writes merged rows and the corresponding ledger changes.
-func (j *Join) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
+func (j *Install) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
 	j.format = max(j.format, rows.Format)
@@ -59,7 +59,7 @@ func (j *Join) WriteRows(ctx context.Context, rows *state.Rows, account *state.L
 }
 
 // StoreEntries stores new entries of other logs.
-func (j *Join) StoreEntries(ctx context.Context, entries []*region.Entry) error {
+func (j *Install) StoreEntries(ctx context.Context, entries []*region.Entry) error {
 	for _, e := range entries {
 		if err := j.session.ensurePartition(ctx, j.tx, e.Origin, e.Seq); err != nil {
 			return err
@@ -70,7 +70,7 @@ func (j *Join) StoreEntries(ctx context.Context, entries []*region.Entry) error 
 	return j.send(ctx, batch)
 }
 
-func (j *Join) send(ctx context.Context, batch *pgx.Batch) error {
+func (j *Install) send(ctx context.Context, batch *pgx.Batch) error {
 	if batch.Len() == 0 {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (j *Join) send(ctx context.Context, batch *pgx.Batch) error {
 // Commit stores the log positions and commits the installation. It also reconciles the ledger of this region's logs
 // with the remaining rows (I9). Events whose rows have disappeared count as superseded, because a snapshot does not
 // show whether the replacing writes were concurrent. Additional rows count as committed.
-func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
+func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
 	queueDeleteBeforeGaps(batch, w.positions, logs)
