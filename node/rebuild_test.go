@@ -13,7 +13,7 @@ import (
 
 // An erasure replaces the stream of us after its backup. us is then restored while no peer can be reached, and gets all later
 // writes from the new stream.
-func TestSalvage_AfterAnErasure(t *testing.T) {
+func TestReplay_AfterAnErasure(t *testing.T) {
 	t.Parallel()
 	for name, regions := range map[string][]string{"alone": {"us"}, "its peer is away": {"us", "eu"}} {
 		t.Run(name, func(t *testing.T) {

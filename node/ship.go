@@ -32,7 +32,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		tail, err := n.streamTail(ctx, local.Origin)
 		if err != nil {
 			n.serveIfReplayBlocked(local.Origin, since, err)
-			sleep(ctx, salvagePause)
+			sleep(ctx, replayMinBackoff)
 			continue
 		}
 		if why := detectRollback(tail, local.Origin, local.Head); why != "" {
@@ -40,7 +40,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 			_ = n.tracker.WaitLogEnded(ctx, local.Origin)
 			continue
 		}
-		n.salvage(ctx, local.Origin)
+		n.replayStream(ctx, local.Origin)
 		if err := n.shipEpoch(ctx, local.Origin, unused == local.Origin); err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}
-		if !sleep(ctx, salvagePause) {
+		if !sleep(ctx, replayMinBackoff) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",
 				region.EntryAttr(origin, head.Seq), "err", err)
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}

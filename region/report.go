@@ -23,7 +23,7 @@ type Report struct {
 	NeedsSnapshot    bool           // the sender needs a snapshot and can install one; it may still be serving
 	Leaving          bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
 	Unverified       bool           // the sender is still checking with its peers whether it may continue its log (I14)
-	Salvaging        bool           // the sender's stream may hold entries of its previous logs that no database stores
+	Replaying        bool           // the sender's stream may hold entries of its previous logs that no database stores
 	MayLackDecisions bool           // the sender's database may lack handle claims or releases that a peer stores
 	Unsynced         bool           // the sender may lack deletions whose tombstones other regions have collected
 	Stalled          bool           // the sender's latest attempt to merge remote entries failed

@@ -88,10 +88,10 @@ func (t *Tracker) SetFloors(floors crdt.Vector) {
 
 // SetReplayed records that the entries of logs before own were replayed from the region's stream. If complete is false,
 // the remaining entries are unavailable for now, and the region may serve without them.
-func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
+func (t *Tracker) SetReplayed(own crdt.Origin, complete bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: own, Complete: whole}})
+	t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: own, Complete: complete}})
 	t.updateAllReady(t.lockedView())
 	t.broadcast()
 }

@@ -72,7 +72,7 @@ func (v View) currentLog(name string) crdt.Origin {
 // unchanged unless all registered peers have passed the barrier and no region is replaying its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
-	if v.salvaging() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
+	if v.replayPending() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Replaying }) {
 		return vec
 	}
 	known, out := v.storedByPeers(), vec.Clone()
@@ -113,9 +113,9 @@ func (v View) allReadyLongEnough() bool {
 
 // allReady reports whether all regions are reachable and ready.
 func (v View) allReady() bool {
-	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.salvaging() && v.passedBarrier(v.peers)
+	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.replayPending() && v.passedBarrier(v.peers)
 	for _, p := range v.peers {
-		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.Salvaging
+		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.Replaying
 	}
 	return all
 }

@@ -25,7 +25,7 @@ func TestLastRecoverable(t *testing.T) {
 		"its log goes on":         {seconds: 20, want: 7, ap: func(r *region.Report) { r.Origin = ap }},
 		"eu stores it":            {seconds: 20, want: 7, eu: func(r *region.Report) { r.Stored = crdt.Vector{ap: 7} }},
 		"eu is not ready":         {seconds: 20, want: 7, eu: func(r *region.Report) { r.Ready = false }},
-		"eu has more to read":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Salvaging = true }},
+		"eu has more to read":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Replaying = true }},
 		"eu does not hear us":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Echoes = nil }},
 		"eu has another file":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.WorldDigest = "with one more region" }},
 		"eu is another each time": {seconds: 20, want: 7, eu: func(r *region.Report) { r.Instance = time.Now().String() }},

@@ -133,7 +133,7 @@ func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 		switch {
 		case t.local == nil:
 			return false
-		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.lockedView().salvaging(): // The region may have writes that its database lacks.
+		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.lockedView().replayPending(): // The region may have writes that its database lacks.
 			t.sealedAt = time.Time{}
 			return false
 		case t.sealedAt.IsZero():

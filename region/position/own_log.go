@@ -18,7 +18,7 @@ func (v View) Survey() (s recovery.Survey) {
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.Salvaging && (r.HasChecksum || r.Stored == 0)
+		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.Replaying && (r.HasChecksum || r.Stored == 0)
 	}
 	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
@@ -69,7 +69,7 @@ func (v View) databaseEmpty() bool {
 }
 
 // replayPending reports whether the region's stream may have entries that no database stores.
-func (v View) salvaging() bool { return v.data.ReplayPending(v.local.Origin, v.local.Suspicion) }
+func (v View) replayPending() bool { return v.data.ReplayPending(v.local.Origin, v.local.Suspicion) }
 
 // HasOwnDecisions reports whether the database contains every claim and release of a handle that this region has made.
 // A region that lacks one could give the same handle to a second claimant (I10).
@@ -81,7 +81,7 @@ func (v View) HasOwnDecisions() bool {
 // If the database is new or was rolled back, every registered peer must have acknowledged this process. After any other
 // restart one peer is enough, because only a restore of the whole machine goes undetected.
 func (v View) HasOwnWrites() bool {
-	if v.local == nil || v.salvaging() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
+	if v.local == nil || v.replayPending() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
 		return false
 	}
 	some, all := false, true

@@ -58,7 +58,7 @@ func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 	tracker := track("us", 0, "eu")
 	tracker.Advance(has(us, 3, nil))
 	restored := report(eu2, 0, nil)
-	restored.Salvaging = true
+	restored.Replaying = true
 	tracker.Observe(restored)
 	if _, all, settled := survey(tracker); all || !settled {
 		t.Errorf("all %t, settled %t, want false, true", all, settled)
@@ -115,10 +115,10 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		tracker.Advance(local(5, 5))
 		tracker.Observe(report(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
-		tracker.Salvaged(us, true)
+		tracker.SetReplayed(us, true)
 		wantUnready(t, tracker, "its own stream")
 		tracker.Advance(local(8, 5))
-		tracker.Salvaged(us2, true)
+		tracker.SetReplayed(us2, true)
 		if tracker.View().HasOwnWrites() {
 			t.Error("what the stream had is not applied")
 		}
@@ -154,7 +154,7 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		tracker.Advance(older)
 		peer.Advance(has(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
-		tracker.Salvaged(us2, false)
+		tracker.SetReplayed(us2, false)
 		time.Sleep(3 * time.Second)
 		tracker.Heartbeat()
 		wantReady(t, tracker)
@@ -162,7 +162,7 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 			t.Error("us decides about handles")
 		}
 		wantVector(t, "at eu, stable is", peer.View().Stable(), nil)
-		tracker.Salvaged(us2, true)
+		tracker.SetReplayed(us2, true)
 		time.Sleep(3 * time.Second)
 		wantVector(t, "at eu, stable is", peer.View().Stable(), crdt.Vector{us: 5, eu: 1})
 		if tracker.WhyNotLeading() != "" || !tracker.View().HasOwnWrites() {
@@ -249,7 +249,7 @@ func TestSound(t *testing.T) {
 				for _, r := range c.reports {
 					tracker.Observe(r)
 				}
-				tracker.Salvaged(us2, c.stream)
+				tracker.SetReplayed(us2, c.stream)
 				if (tracker.WhyNotLeading() == "") != c.sound {
 					t.Errorf("sound is %t", !c.sound)
 				}
@@ -363,11 +363,11 @@ func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
 		restored := report(eu2, 0, crdt.Vector{eu: 5})
-		restored.Salvaging = true
+		restored.Replaying = true
 		tracker.Observe(restored)
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu: 9}) })
 		w.want(t, errWaiting)
-		restored.Salvaging = false
+		restored.Replaying = false
 		tracker.Observe(restored)
 		w.want(t, nil)
 
@@ -376,7 +376,7 @@ func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 		tracker.Advance(older)
 		w = waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{us: 2}) })
 		w.want(t, errWaiting)
-		tracker.Salvaged(us2, true)
+		tracker.SetReplayed(us2, true)
 		w.want(t, nil)
 	})
 }

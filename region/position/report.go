@@ -94,7 +94,7 @@ func (t *Tracker) buildReport() region.Report {
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
 		Ready: ready, NeedsSnapshot: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
-		Unverified: l.Log != recovery.Verified, Salvaging: v.salvaging(), MayLackDecisions: !v.HasOwnDecisions(),
+		Unverified: l.Log != recovery.Verified, Replaying: v.replayPending(), MayLackDecisions: !v.HasOwnDecisions(),
 		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,
 		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Eligible: t.electionState.Eligible, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,

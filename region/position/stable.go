@@ -26,7 +26,7 @@ type stability struct {
 // observe makes r the pending report unless one is pending already. Replacing that one would keep reports from ever
 // settling under load.
 func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
-	if s.pending == nil && r.Ready && !r.Salvaging {
+	if s.pending == nil && r.Ready && !r.Replaying {
 		s.pending, s.pendingHead = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
 		s.pendingBegun, s.pendingUntil = begunBefore, until
 	}
@@ -36,7 +36,7 @@ func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 // any region stores is applied here, or is covered by the head that its origin reports. A region whose database was
 // lost or restored may report a lower head than others store.
 func (v View) reportsConclusive() bool {
-	if !v.fullMeshSeen() || !v.passedBarrier(v.peers) || v.salvaging() {
+	if !v.fullMeshSeen() || !v.passedBarrier(v.peers) || v.replayPending() {
 		return false
 	}
 	coming := v.local.Applied.Clone()

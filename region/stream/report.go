@@ -25,7 +25,7 @@ type wireReport struct {
 	Unverified       bool                `json:"unproven,omitempty"`
 	EscrowEpoch      uint32              `json:"till,omitempty"`
 	Leaving          bool                `json:"leaving,omitempty"`
-	Salvaging        bool                `json:"salvaging,omitempty"`
+	Replaying        bool                `json:"salvaging,omitempty"`
 	MayLackDecisions bool                `json:"doubtful,omitempty"`
 	Unsynced         bool                `json:"unmet,omitempty"`
 	Stalled          bool                `json:"stalled,omitempty"`
@@ -83,7 +83,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Origin: r.Origin, Instance: r.Instance, Head: wireHead(r.Head),
 		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.Ordinals),
 		MissingDeps: wireVector(r.MissingDeps), Floors: wireVector(r.FirstRetained),
-		Ready: r.Ready, NeedsSnapshot: r.NeedsSnapshot, Leaving: r.Leaving, Unverified: r.Unverified, Salvaging: r.Salvaging, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, EscrowEpoch: r.EscrowEpoch,
+		Ready: r.Ready, NeedsSnapshot: r.NeedsSnapshot, Leaving: r.Leaving, Unverified: r.Unverified, Replaying: r.Replaying, MayLackDecisions: r.MayLackDecisions, Unsynced: r.Unsynced, EscrowEpoch: r.EscrowEpoch,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Heartbeat: r.Heartbeat, ClaimedAt: since,
 		Echoes: make(map[string]wireEcho, len(r.Echoes)), Decommissioning: r.Decommissioning, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
 		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Eligible: r.Eligible, Resigned: r.Resigned, Folds: r.FoldsNames, Probe: r.Probe,
@@ -106,7 +106,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		MissingDeps: crdt.Vector(w.MissingDeps), FirstRetained: crdt.Vector(w.Floors),
-		Ready: w.Ready, NeedsSnapshot: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Salvaging: w.Salvaging, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, EscrowEpoch: w.EscrowEpoch,
+		Ready: w.Ready, NeedsSnapshot: w.NeedsSnapshot, Leaving: w.Leaving, Unverified: w.Unverified, Replaying: w.Replaying, MayLackDecisions: w.MayLackDecisions, Unsynced: w.Unsynced, EscrowEpoch: w.EscrowEpoch,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Heartbeat: w.Heartbeat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Decommissioning: w.Decommissioning, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
 		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Eligible: w.Eligible, Resigned: w.Resigned, FoldsNames: w.Folds, Probe: w.Probe,

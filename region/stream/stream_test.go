@@ -292,7 +292,7 @@ func TestPeer_ReportArrivesWhole(t *testing.T) {
 		Origin: us, Head: region.Head{Seq: 7, Ordinal: 70, Checksum: region.Checksum{1, 2, 255}},
 		Stored: crdt.Vector{us: 7, eu: 3}, Applied: crdt.Vector{us: 7, eu: 3}, Ordinals: crdt.Vector{us: 70},
 		MissingDeps: crdt.Vector{eu: 4}, FirstRetained: crdt.Vector{us: 2},
-		Ready: true, NeedsSnapshot: true, Unverified: true, Salvaging: true, Round: 3, Format: 2, SentAt: at,
+		Ready: true, NeedsSnapshot: true, Unverified: true, Replaying: true, Round: 3, Format: 2, SentAt: at,
 		Echoes: map[string]region.Echo{"eu": {Instance: "a", Round: 5, SentAt: at, ReceivedAt: at.Add(time.Second)}},
 	}
 	for { // the subscription may arrive after the first ones

@@ -313,7 +313,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 		t.Error("the next process decides about handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest
-	second.tracker.Salvaged(second.tracker.Local().Origin, true)
+	second.tracker.SetReplayed(second.tracker.Local().Origin, true)
 	waitSuspicion(t, second, region.NoSuspicion)
 	stop()
 	third := rigWithPeer(t, r.dsn)

@@ -18,7 +18,7 @@ import (
 // What us wrote last reached no peer, and its database is an older copy: the stream alone
 // has it. The database refuses to take it back at first. It is tried until it does, and
 // nothing is served before.
-func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
+func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	writeEntries(t, w, 10)
@@ -61,7 +61,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 
 // us has lost its database, and is alone. Its stream, which begins late, has what reached
 // no peer: when us learns of eu it joins a snapshot, and goes on from there with the stream.
-func TestSalvage_FollowsTheSnapshot(t *testing.T) {
+func TestReplay_FollowsTheSnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
@@ -98,7 +98,7 @@ func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 
 // An older copy of the database takes the place of the newer one under a running us. What
 // only the stream has is not lost.
-func TestSalvage_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
+func TestReplay_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	writeEntries(t, w, 10)
@@ -123,7 +123,7 @@ func TestSalvage_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 // us is restored, and what comes before the rest of its stream is only at eu, which is away.
 // us serves meanwhile, and takes writes, but owns no handle. When eu is back, all
 // that the stream had is there.
-func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
+func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
@@ -170,7 +170,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 
 // us is restored while nobody can read its stream, which alone has what us wrote last. us
 // serves without that, and owns no handle; then all is there.
-func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
+func TestReplay_AStreamThatCannotBeReadYet(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Clustered: "us"})
 	writeEntries(t, w, 10)
@@ -209,7 +209,7 @@ func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 
 // One dump is restored twice, where nobody but the stream knows of the epoch that was begun
 // in between. Its number is not taken again (I14), and nothing of it is lost.
-func TestSalvage_TheSameDumpTwice(t *testing.T) {
+func TestReplay_TheSameDumpTwice(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
 	writeEntries(t, w, 5)

@@ -20,22 +20,22 @@ var (
 )
 
 const (
-	salvagePause, salvageMaxPause = 200 * time.Millisecond, 2 * time.Second
-	salvageEntries                = 256 // maximum number of entries per delivery to the writer
+	replayMinBackoff, replayMaxBackoff = 200 * time.Millisecond, 2 * time.Second
+	replayBatchSize                    = 256 // maximum number of entries per delivery to the writer
 )
 
 // replayStream recovers entries of an earlier epoch from the region's own stream, which may have the only copy after a
 // restore. It must run before the shipper replaces the stream. It retries until every recoverable entry is stored, or
 // ctx ends. Meanwhile peers read the current log from /log, and the region serves no clients (I13), unless
 // serveIfReplayBlocked allows it.
-func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
-	s := &salvage{node: n, log: n.stream.Log(own), currentLog: own}
-	wait, since := salvagePause, time.Now()
+func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
+	s := &streamReplay{node: n, log: n.stream.Log(own), currentLog: own}
+	wait, since := replayMinBackoff, time.Now()
 	for logged := false; ctx.Err() == nil; logged = true {
 		found := s.numRecovered
 		err := s.replayRemaining(ctx)
 		if err == nil {
-			n.tracker.Salvaged(own, true)
+			n.tracker.SetReplayed(own, true)
 			break
 		}
 		n.serveIfReplayBlocked(own, since, err)
@@ -43,10 +43,10 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
 		}
 		if s.numRecovered > found {
-			wait = salvagePause
+			wait = replayMinBackoff
 		}
 		sleep(ctx, wait)
-		wait = min(2*wait, salvageMaxPause)
+		wait = min(2*wait, replayMaxBackoff)
 	}
 	if s.numRecovered > 0 {
 		n.cfg.Logger.Info("stored entries that only the previous stream had", region.LogAttr(own), "entries", s.numRecovered)
@@ -57,11 +57,11 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errGapUnreachable) {
-		n.tracker.Salvaged(own, false)
+		n.tracker.SetReplayed(own, false)
 	}
 }
 
-type salvage struct {
+type streamReplay struct {
 	node         *Node
 	log          Log
 	currentLog   crdt.Origin // the region's current log, whose entries are not replayed
@@ -69,7 +69,7 @@ type salvage struct {
 }
 
 // replayRemaining delivers the stream's entries that the database does not store yet.
-func (s *salvage) replayRemaining(ctx context.Context) error {
+func (s *streamReplay) replayRemaining(ctx context.Context) error {
 	tail, err := s.node.streamTail(ctx, s.currentLog)
 	if err != nil || tail.Origin == s.currentLog {
 		return err
@@ -84,7 +84,7 @@ func (s *salvage) replayRemaining(ctx context.Context) error {
 		if err != nil || e.Origin == s.currentLog {
 			continue // skip a damaged entry; the writer detects the resulting gap
 		}
-		if len(run) == salvageEntries || !continuesRun(run, e) {
+		if len(run) == replayBatchSize || !continuesRun(run, e) {
 			if err := s.deliver(ctx, run); err != nil {
 				return err
 			}
@@ -106,7 +106,7 @@ func continuesRun(run []*region.Entry, e *region.Entry) bool {
 
 // deliver passes run to the writer. It drops only entries that can never be stored: those of a forked history, and
 // those after a gap that no peer's log or snapshot can fill.
-func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
+func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	if len(run) == 0 {
 		return nil
 	}
