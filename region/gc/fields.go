@@ -62,7 +62,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
 	rows := state.NewRows()
 	for _, t := range due {
-		rows.WantMember(region.Prefs, t.Field)
+		rows.AddMemberRead(region.Prefs, t.Field)
 	}
 	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, t := range due {

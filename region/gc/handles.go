@@ -47,7 +47,7 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 func (j *handleJob) drop(ctx context.Context, due []store.LifecyclePart) error {
 	rows := state.NewRows()
 	for _, p := range due {
-		rows.Want(&region.Write{Op: region.ReleaseHandle, Key: p.Key})
+		rows.AddWriteReads(&region.Write{Op: region.ReleaseHandle, Key: p.Key})
 	}
 	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, p := range due {

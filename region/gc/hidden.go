@@ -91,9 +91,9 @@ func (j *hiddenJob) drop(ctx context.Context) error {
 
 func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []state.Member, finished map[region.Ref]crdt.Vector) error {
 	rows := state.NewRows()
-	rows.WantSweep(class, members)
+	rows.AddSweepReads(class, members)
 	for ref := range finished {
-		rows.WantLife(ref)
+		rows.AddLifecycleRead(ref)
 	}
 	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		tx.Sweep()

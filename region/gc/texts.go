@@ -90,7 +90,7 @@ func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...strin
 		if err != nil {
 			return 0, err
 		}
-		rows.WantText(keys[n])
+		rows.AddTextRead(keys[n])
 		size += more
 	}
 	err = j.transact(ctx, rows, func(*state.Tx) (floor crdt.Stamp, changes int) {

@@ -61,12 +61,12 @@ func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 func (p *Plan) newDryRun(w *region.Write) *Plan {
 	rows := NewRows()
 	rows.Context, rows.scanLimit = p.Rows.Context, p.Rows.scanLimit
-	rows.Want(w)
+	rows.AddWriteReads(w)
 	for class, lifecycles := range rows.Lifecycles {
 		copyCells(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
 	}
-	rows.WantEnded(w, p.Now)
-	p.wantListed(rows)
+	rows.AddExpiryReads(w, p.Now)
+	p.addLoadedMembers(rows)
 	rows.copyFrom(p.Rows)
 	trial := *p
 	trial.Tx, trial.Entry.Events = NewTx(p.localRegion, rows), nil
@@ -88,7 +88,7 @@ func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
 
 // addLoadedMembers adds to rows the tags and fields that this transaction has loaded for the records whose members rows
 // needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
-func (c *Tx) wantListed(rows *Rows) {
+func (c *Tx) addLoadedMembers(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.membersToList)), maps.Keys(rows.pendingDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
 	for _, ref := range refs {
@@ -96,7 +96,7 @@ func (c *Tx) wantListed(rows *Rows) {
 			addToSet(&rows.fullyLoaded, ref)
 		}
 		for _, name := range c.membersOf(ref.Class, ref.Key) {
-			rows.WantMember(ref.Class, Member{ref.Key, name})
+			rows.AddMemberRead(ref.Class, Member{ref.Key, name})
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 	edit := region.Write{Op: region.SpliceText, Key: "t", Value: "x"}
 	batch := region.Write{Op: region.Atomic, Lines: []region.Write{edit, {Op: region.DeleteRecord, RecordClass: region.Text, Key: "u"}, {Op: region.PutProfile, Key: "p", MustExist: true}}}
 	rows := state.NewRows()
-	rows.Want(&batch)
+	rows.AddWriteReads(&batch)
 	rows.Text["t"], rows.Text["u"] = text.New(nil), text.New(nil)
 	log := crdt.Origin{Region: "us", Epoch: 1}
 	plan := state.NewPlan(state.NewTx("us", rows), region.Entry{Origin: log, Seq: 1, Deps: crdt.Vector{log: 0}, FirstOrdinal: 1, CommittedAt: time.Now()}, 0, state.HLC)

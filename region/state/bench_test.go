@@ -27,7 +27,7 @@ func BenchmarkRows_Want(b *testing.B) {
 	writes := bench.NewWrites(1)
 	eachSize(b, "write", func(b *testing.B, n int) {
 		for b.Loop() {
-			want(writes.Group(n))
+			addToReadSet(writes.Group(n))
 		}
 	})
 }
@@ -39,7 +39,7 @@ func BenchmarkPlan_Do(b *testing.B) {
 	eachSize(b, "write", func(b *testing.B, n int) {
 		origin, now := crdt.Origin{Region: "us", Epoch: 1}, time.UnixMicro(1_767_323_045_123_456)
 		group := writes.Group(n)
-		rows := want(group)
+		rows := addToReadSet(group)
 		deps := crdt.Vector{origin: 0, {Region: "eu", Epoch: 1}: 2_345_678, {Region: "ap", Epoch: 1}: 1_234_567}
 		for seq := uint64(1); b.Loop(); seq++ {
 			deps[origin] = seq - 1
@@ -67,7 +67,7 @@ func BenchmarkTx_ApplyEntry(b *testing.B) {
 		for i, name := range []string{"eu", "ap"} {
 			log := bench.NewLog(crdt.Origin{Region: name, Epoch: 1}, group)
 			turns[i] = log.Next(b, n)
-			rows.WantEntry(turns[i])
+			rows.AddEntryReads(turns[i])
 			state.NewTx("us", rows).ApplyEntry(turns[i])
 			turns[i] = log.Next(b, n)
 		}
@@ -96,10 +96,10 @@ func again(e *region.Entry) {
 	}
 }
 
-func want(writes []region.Write) *state.Rows {
+func addToReadSet(writes []region.Write) *state.Rows {
 	rows := state.NewRows()
 	for i := range writes {
-		rows.Want(&writes[i])
+		rows.AddWriteReads(&writes[i])
 	}
 	return rows
 }

@@ -41,9 +41,9 @@ func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 
 // AddCollectionReads adds the rows that Tx.CollectTombstones needs to the read set.
 func (r *Rows) AddCollectionReads(ref region.Ref) {
-	r.WantLife(ref)
+	r.AddLifecycleRead(ref)
 	if ref.Class == region.Counter {
-		want(r.Counter, ref.Key)
+		addToReadSet(r.Counter, ref.Key)
 	}
 }
 

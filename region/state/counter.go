@@ -10,8 +10,8 @@ import (
 
 type counterRules struct{}
 
-func (counterRules) want(r *Rows, w *region.Write)       { want(r.Counter, w.Key) }
-func (counterRules) wantEvent(r *Rows, ev *region.Event) { want(r.Counter, ev.Key) }
+func (counterRules) addWriteReads(r *Rows, w *region.Write)  { addToReadSet(r.Counter, w.Key) }
+func (counterRules) addEventReads(r *Rows, ev *region.Event) { addToReadSet(r.Counter, ev.Key) }
 
 func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	cell := p.Rows.Counter[w.Key]
@@ -57,8 +57,8 @@ func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
 	return shares
 }
 
-func (counterRules) wantDeletion(r *Rows, key string, _ bool) { want(r.Counter, key) }
-func (counterRules) wantExistence(r *Rows, key string)        { want(r.Counter, key) }
+func (counterRules) addDeletionReads(r *Rows, key string, _ bool) { addToReadSet(r.Counter, key) }
+func (counterRules) addExistenceReads(r *Rows, key string)        { addToReadSet(r.Counter, key) }
 func (counterRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(c.Rows.Counter[key].New.Exists())
 }

@@ -13,9 +13,9 @@ import (
 type deletionRules interface {
 	// addDeletionReads adds the rows that a deletion of key needs to the read set. Unless mayHide is set, the deletion
 	// must drop all rows of the record in one transaction.
-	wantDeletion(r *Rows, key string, mayHide bool)
+	addDeletionReads(r *Rows, key string, mayHide bool)
 	// addExistenceReads adds the rows that checkMustExist needs to the read set.
-	wantExistence(r *Rows, key string)
+	addExistenceReads(r *Rows, key string)
 	// checkMustExist returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
 	// returns a region.RetryLaterError if the loaded rows are inconclusive.
 	checkExists(c *Tx, key string) error

@@ -66,8 +66,8 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 			w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "z"})
 		}
 		write, rows := region.Write{Op: region.AddTag, Key: "k", Member: "y", MustExist: true}, state.NewRows()
-		rows.Want(&write)
-		if ap.rows.Fill(rows); rows.WantEnded(&write, w.now) {
+		rows.AddWriteReads(&write)
+		if ap.rows.Fill(rows); rows.AddExpiryReads(&write, w.now) {
 			ap.rows.Fill(rows)
 		}
 		p := state.NewPlan(state.NewTx("ap", rows), region.Entry{Origin: ap.origin, Seq: 9, Deps: crdt.Vector{}}, 0, state.HLC)

@@ -15,14 +15,14 @@ const MaxActiveErasures, MaxActivePatterns = 10_000, 200_000
 // erasureRules implements classRules for region.Erasures (I17).
 type erasureRules struct{}
 
-func (erasureRules) want(r *Rows, w *region.Write)       { r.wantErasure(w.Key) }
-func (erasureRules) wantEvent(r *Rows, ev *region.Event) { r.wantErasure(ev.Key) }
+func (erasureRules) addWriteReads(r *Rows, w *region.Write)  { r.addErasureRead(w.Key) }
+func (erasureRules) addEventReads(r *Rows, ev *region.Event) { r.addErasureRead(ev.Key) }
 
-func (r *Rows) wantErasure(id string) {
+func (r *Rows) addErasureRead(id string) {
 	if r.Erasures == nil {
 		r.Erasures = map[string]*Cell[*region.Erasure]{}
 	}
-	want(r.Erasures, id)
+	addToReadSet(r.Erasures, id)
 }
 
 // plan starts an erasure or records its progress. Progress is rejected if the erasure has already advanced, or if the
@@ -54,7 +54,7 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 		return
 	}
 	j.joinErasureStep(cell, theirs.Erasure)
-	j.Rows.wantErasure(ours.Key)
+	j.Rows.addErasureRead(ours.Key)
 	j.Rows.Erasures[ours.Key] = cell
 }
 

@@ -187,7 +187,7 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	anew := *w
 	anew.Seen = nil
 	empty := NewRows()
-	empty.Want(&anew)
+	empty.AddWriteReads(&anew)
 	empty.Text[w.Key] = text.New(nil)
 	trial := NewPlan(NewTx(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
 	result, err := rulesOf(w.Class()).plan(trial, &anew)

@@ -9,8 +9,8 @@ import (
 
 type handleRules struct{}
 
-func (handleRules) want(r *Rows, w *region.Write)       { want(r.Handle, w.Key) }
-func (handleRules) wantEvent(r *Rows, ev *region.Event) { want(r.Handle, ev.Key) }
+func (handleRules) addWriteReads(r *Rows, w *region.Write)  { addToReadSet(r.Handle, w.Key) }
+func (handleRules) addEventReads(r *Rows, ev *region.Event) { addToReadSet(r.Handle, ev.Key) }
 
 func (handleRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	switch reserved := region.ParseHandleState(p.Rows.Handle[w.Key].New).Reservation(w.Key); {

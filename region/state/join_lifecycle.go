@@ -84,7 +84,7 @@ func (j *joiner) finishRecord() {
 	r := &j.record
 	j.mergeLifecycles()
 	for range ChangedParts(&r.ours, &r.joined) {
-		j.Rows.WantLife(r.Ref)
+		j.Rows.AddLifecycleRead(r.Ref)
 		*j.Rows.Lifecycles[r.Class][r.Key] = Cell[Lifecycle]{Old: r.ours, New: r.joined}
 		break
 	}

@@ -166,11 +166,11 @@ func (w *lifecycleWorld) write(k *memRegion) {
 func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	rows := k.newRows()
 	for i := range writes {
-		rows.Want(&writes[i])
+		rows.AddWriteReads(&writes[i])
 	}
 	k.rows.Fill(rows)
 	for i := range writes {
-		rows.WantEnded(&writes[i], w.now)
+		rows.AddExpiryReads(&writes[i], w.now)
 	}
 	k.rows.Fill(rows)
 	log, deps := w.logs[k.origin], k.applied.Clone()
@@ -210,7 +210,7 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
 			e, rows := next[0], k.newRows()
-			rows.WantEntry(e)
+			rows.AddEntryReads(e)
 			k.rows.Fill(rows)
 			c := state.NewTx(k.origin.Region, rows)
 			c.ApplyEntry(e)
@@ -255,9 +255,9 @@ func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
 	rows.AddCollectionReads(ref)
 	for id := range k.rows {
 		if id.Name != "" {
-			rows.WantMember(id.Class, state.Member{Key: id.Key, Name: id.Name})
+			rows.AddMemberRead(id.Class, state.Member{Key: id.Key, Name: id.Name})
 		} else if id.Class == region.Text && id.Part == "" {
-			rows.WantText(id.Key)
+			rows.AddTextRead(id.Key)
 		}
 	}
 	k.rows.Fill(rows)
@@ -281,7 +281,7 @@ func (w *lifecycleWorld) sweep(k *memRegion) {
 	}
 	w.logf("%s drops hidden rows", k.origin)
 	rows := state.NewRows()
-	rows.WantSweep(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
+	rows.AddSweepReads(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
 	k.rows.Fill(rows)
 	c := state.NewTx(k.origin.Region, rows)
 	c.Sweep()

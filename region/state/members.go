@@ -25,7 +25,7 @@ const (
 
 // requestMembers asks ResolveMembers to add up to n members of the record to the read set, in addition to the members
 // that the transaction changes.
-func (r *Rows) wantMembers(ref region.Ref, n int) {
+func (r *Rows) requestMembers(ref region.Ref, n int) {
 	if r.fullyLoaded[ref] {
 		return
 	}
@@ -86,7 +86,7 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 			names = names[:needed[ref]]
 		}
 		for _, name := range names {
-			r.WantMember(ref.Class, Member{ref.Key, name})
+			r.AddMemberRead(ref.Class, Member{ref.Key, name})
 		}
 	}
 	return err
@@ -105,7 +105,7 @@ func (r *Rows) resolveUnsyncedFields(from MemberLister) error {
 	fields, err := from.FieldsAfter(keys, r.unsyncedAfter)
 	for _, field := range fields {
 		if field.Name != expiryField {
-			r.WantMember(region.Prefs, field)
+			r.AddMemberRead(region.Prefs, field)
 		}
 	}
 	return err

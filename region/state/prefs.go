@@ -9,13 +9,15 @@ import (
 
 type prefsRules struct{}
 
-func (prefsRules) want(r *Rows, w *region.Write) {
+func (prefsRules) addWriteReads(r *Rows, w *region.Write) {
 	for i := range w.Fields {
-		want(r.Prefs, Member{w.Key, w.Fields[i].Name})
+		addToReadSet(r.Prefs, Member{w.Key, w.Fields[i].Name})
 	}
 }
 
-func (prefsRules) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key, ev.Member}) }
+func (prefsRules) addEventReads(r *Rows, ev *region.Event) {
+	addToReadSet(r.Prefs, Member{ev.Key, ev.Member})
+}
 
 // plan emits one event for each field that changes. Removing a missing field is a no-op. A write to a missing field
 // gets a stamp above the stamp floor, because it must win against any tombstone that this region has collected and a
@@ -71,17 +73,17 @@ func (j *joiner) replacementTombstone(r crdt.Register) crdt.Register {
 	return r
 }
 
-func (prefsRules) wantDeletion(r *Rows, key string, mayHide bool) {
+func (prefsRules) addDeletionReads(r *Rows, key string, mayHide bool) {
 	ref := region.Ref{Class: region.Prefs, Key: key}
 	if !mayHide {
-		r.wantMembers(ref, math.MaxInt32)
+		r.requestMembers(ref, math.MaxInt32)
 	} else if !r.fullyLoaded[ref] {
 		addToSet(&r.pendingDeletions, ref)
 	}
 }
 
-func (prefsRules) wantExistence(r *Rows, key string) {
-	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
+func (prefsRules) addExistenceReads(r *Rows, key string) {
+	r.requestMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
 }
 
 func (prefsRules) checkExists(c *Tx, key string) error {

@@ -7,8 +7,8 @@ import (
 
 type profileRules struct{}
 
-func (profileRules) want(r *Rows, w *region.Write)       { want(r.Profile, w.Key) }
-func (profileRules) wantEvent(r *Rows, ev *region.Event) { want(r.Profile, ev.Key) }
+func (profileRules) addWriteReads(r *Rows, w *region.Write)  { addToReadSet(r.Profile, w.Key) }
+func (profileRules) addEventReads(r *Rows, ev *region.Event) { addToReadSet(r.Profile, ev.Key) }
 
 func (profileRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	stamp := p.nextStamp(p.Rows.Profile[w.Key].New)
@@ -24,8 +24,8 @@ func (profileRules) join(j *joiner, ours, theirs *Row) {
 	setIfChanged(j.Rows.Profile, ours.Key, ours.Register, j.joinRegister(ours, theirs))
 }
 
-func (profileRules) wantDeletion(r *Rows, key string, _ bool) { want(r.Profile, key) }
-func (profileRules) wantExistence(r *Rows, key string)        { want(r.Profile, key) }
+func (profileRules) addDeletionReads(r *Rows, key string, _ bool) { addToReadSet(r.Profile, key) }
+func (profileRules) addExistenceReads(r *Rows, key string)        { addToReadSet(r.Profile, key) }
 func (profileRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(!c.Rows.Profile[key].New.Empty())
 }

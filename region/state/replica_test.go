@@ -91,7 +91,7 @@ func (r *replica) keep(rows *state.Rows, account *state.LedgerDelta) {
 func (r *replica) write(now time.Time, writes ...region.Write) ([]region.Result, []error) {
 	rows := state.NewRows()
 	for i := range writes {
-		rows.Want(&writes[i])
+		rows.AddWriteReads(&writes[i])
 	}
 	r.fill(rows)
 	p := state.NewPlan(state.NewTx(r.origin.Region, rows), region.Entry{
@@ -127,7 +127,7 @@ func (r *replica) receive(e *region.Entry) bool {
 		panic(err)
 	}
 	rows := state.NewRows()
-	rows.WantEntry(e)
+	rows.AddEntryReads(e)
 	r.fill(rows)
 	c := state.NewTx(r.origin.Region, rows)
 	c.ApplyEntry(e)

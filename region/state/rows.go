@@ -15,8 +15,8 @@ import (
 // file.
 type classRules interface {
 	// addWriteReads and addEventReads extend the read set by the rows needed to plan w or to apply ev.
-	want(r *Rows, w *region.Write)
-	wantEvent(r *Rows, ev *region.Event)
+	addWriteReads(r *Rows, w *region.Write)
+	addEventReads(r *Rows, ev *region.Event)
 	// plan turns the local write w into events.
 	plan(p *Plan, w *region.Write) (region.Result, error)
 	// apply merges an event into its row. It reports whether the ledger tracks the event individually, as live or with

@@ -25,7 +25,7 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 			continue
 		}
 		rows := NewRows()
-		rows.Want(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
+		rows.AddWriteReads(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
 		if rows.Lifecycles = nil; rows.Len() == 0 {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}
@@ -51,9 +51,9 @@ func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 		rows := NewRows()
 		for i := range records {
 			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
-			rows.Want(w)
+			rows.AddWriteReads(w)
 			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).hideUpTo(crdt.Vector{{Region: "us"}: 1})
-			rows.WantEnded(w, time.Now())
+			rows.AddExpiryReads(w, time.Now())
 		}
 		if err := rows.ResolveMembers(endless{}); err != nil || len(rows.Prefs) != want {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)

@@ -12,14 +12,14 @@ import (
 // raised.
 type stockRules struct{}
 
-func (stockRules) want(r *Rows, w *region.Write)       { r.wantStock(w.Key) }
-func (stockRules) wantEvent(r *Rows, ev *region.Event) { r.wantStock(ev.Key) }
+func (stockRules) addWriteReads(r *Rows, w *region.Write)  { r.addStockRead(w.Key) }
+func (stockRules) addEventReads(r *Rows, ev *region.Event) { r.addStockRead(ev.Key) }
 
-func (r *Rows) wantStock(key string) {
+func (r *Rows) addStockRead(key string) {
 	if r.Stock == nil {
 		r.Stock = map[string]*Cell[crdt.Stock]{}
 	}
-	want(r.Stock, key)
+	addToReadSet(r.Stock, key)
 }
 
 func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err error) {
@@ -108,7 +108,7 @@ func (stockRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) boo
 
 func (stockRules) join(j *joiner, ours, theirs *Row) {
 	if now := ours.Stock.Join(theirs.Stock); !maps.Equal(now, ours.Stock) {
-		j.Rows.wantStock(ours.Key)
+		j.Rows.addStockRead(ours.Key)
 		j.Rows.Stock[ours.Key] = &Cell[crdt.Stock]{Old: ours.Stock, New: now}
 	}
 }

@@ -20,11 +20,11 @@ type MemberRange struct{ Key, First, Last string }
 
 // AddSweepReads adds one range per record, covering the given members, to the read set. members must be sorted. The
 // store adds the tags or fields in these ranges when it loads the rows.
-func (r *Rows) WantSweep(class region.Class, members []Member) {
+func (r *Rows) AddSweepReads(class region.Class, members []Member) {
 	r.Sweep.Class = class
 	for i, m := range members {
 		if i == 0 || m.Key != members[i-1].Key {
-			r.WantLife(region.Ref{Class: class, Key: m.Key})
+			r.AddLifecycleRead(region.Ref{Class: class, Key: m.Key})
 			r.Sweep.Ranges = append(r.Sweep.Ranges, MemberRange{Key: m.Key, First: m.Name})
 		}
 		r.Sweep.Ranges[len(r.Sweep.Ranges)-1].Last = m.Name

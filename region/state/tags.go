@@ -9,8 +9,12 @@ import (
 
 type tagRules struct{}
 
-func (tagRules) want(r *Rows, w *region.Write)       { want(r.Tags, Member{w.Key, w.Member}) }
-func (tagRules) wantEvent(r *Rows, ev *region.Event) { want(r.Tags, Member{ev.Key, ev.Member}) }
+func (tagRules) addWriteReads(r *Rows, w *region.Write) {
+	addToReadSet(r.Tags, Member{w.Key, w.Member})
+}
+func (tagRules) addEventReads(r *Rows, ev *region.Event) {
+	addToReadSet(r.Tags, Member{ev.Key, ev.Member})
+}
 
 func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	p.purgeHidden(region.Tags, Member{w.Key, w.Member})
@@ -72,12 +76,12 @@ func survivingAdds(adds crdt.Dots, expired bool) crdt.Dots {
 	return adds
 }
 
-func (tagRules) wantDeletion(r *Rows, key string, _ bool) {
+func (tagRules) addDeletionReads(r *Rows, key string, _ bool) {
 	addToSet(&r.pendingSetDeletions, region.Ref{Class: region.Tags, Key: key})
 }
 
-func (tagRules) wantExistence(r *Rows, key string) {
-	r.wantMembers(region.Ref{Class: region.Tags, Key: key}, 1)
+func (tagRules) addExistenceReads(r *Rows, key string) {
+	r.requestMembers(region.Ref{Class: region.Tags, Key: key}, 1)
 }
 
 func (tagRules) checkExists(c *Tx, key string) error {

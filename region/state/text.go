@@ -19,11 +19,11 @@ const (
 
 type textRules struct{}
 
-func (textRules) want(r *Rows, w *region.Write)       { r.WantText(w.Key) }
-func (textRules) wantEvent(r *Rows, ev *region.Event) { r.WantText(ev.Key) }
+func (textRules) addWriteReads(r *Rows, w *region.Write)  { r.AddTextRead(w.Key) }
+func (textRules) addEventReads(r *Rows, ev *region.Event) { r.AddTextRead(ev.Key) }
 
 // AddTextRead adds the text key to the read set.
-func (r *Rows) WantText(key string) {
+func (r *Rows) AddTextRead(key string) {
 	if _, there := r.Text[key]; !there {
 		r.Text[key] = nil
 	}
@@ -42,13 +42,13 @@ func (textRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) 
 	return false
 }
 
-func (textRules) wantDeletion(r *Rows, key string, mayHide bool) {
-	if r.WantText(key); !mayHide {
+func (textRules) addDeletionReads(r *Rows, key string, mayHide bool) {
+	if r.AddTextRead(key); !mayHide {
 		addToSet(&r.fullyLoaded, region.Ref{Class: region.Text, Key: key})
 	}
 }
 
-func (textRules) wantExistence(r *Rows, key string) { r.WantText(key) }
+func (textRules) addExistenceReads(r *Rows, key string) { r.AddTextRead(key) }
 func (textRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(c.Rows.Text[key].Len() > 0)
 }

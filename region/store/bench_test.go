@@ -80,7 +80,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 	begin := time.Now()
 	rows := state.NewRows()
 	for i := range group {
-		rows.Want(&group[i])
+		rows.AddWriteReads(&group[i])
 	}
 	read := r.fill(b, rows)
 	took.read += read.Sub(begin)
@@ -107,7 +107,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 	begin := time.Now()
 	rows := state.NewRows()
 	for _, e := range run {
-		rows.WantEntry(e)
+		rows.AddEntryReads(e)
 	}
 	read := r.fill(b, rows)
 	took.read += read.Sub(begin)

@@ -59,7 +59,7 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 		keys = append(keys, key)
 		group := []region.Write{{Op: region.PutProfile, Key: key, Value: "1"}, {Op: region.AddTag, Key: key, Member: "b"}}
 		for i := range group {
-			rows.Want(&group[i])
+			rows.AddWriteReads(&group[i])
 		}
 		if err := session.Fill(t.Context(), rows); err != nil {
 			t.Fatal(err)
@@ -91,7 +91,7 @@ func TestSession_FindsATagOfALargeSet(t *testing.T) {
 			if tag == "0301" {
 				want = 0
 			}
-			rows.Want(&region.Write{Op: region.AddTag, Key: "large", Member: tag})
+			rows.AddWriteReads(&region.Write{Op: region.AddTag, Key: "large", Member: tag})
 			if err := session.Fill(t.Context(), rows); err != nil {
 				t.Fatal(err)
 			}
@@ -131,7 +131,7 @@ func TestSession_ClosedLeavesNothingToReaders(t *testing.T) {
 	rows := state.NewRows()
 	put := []region.Write{{Op: region.PutProfile, Key: "k", Value: "1"}, {Op: region.IncrCounter, Key: "k", By: 1}}
 	for i := range put {
-		rows.Want(&put[i])
+		rows.AddWriteReads(&put[i])
 	}
 	if err := session.Commit(t.Context(), plan(t, session, rows, put)); err != nil {
 		t.Fatal(err)
@@ -156,7 +156,7 @@ func remembered(t *testing.T, dsn string, s *store.Store, session *store.Session
 	t.Helper()
 	rows := state.NewRows()
 	put := region.Write{Op: region.PutProfile, Key: "k", Value: value}
-	rows.Want(&put)
+	rows.AddWriteReads(&put)
 	if err := session.Fill(t.Context(), rows); err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +210,7 @@ func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	}
 	wantProfile(t, s, "joined")
 	planned := state.NewRows()
-	planned.Want(&region.Write{Op: region.PutProfile, Key: "k"})
+	planned.AddWriteReads(&region.Write{Op: region.PutProfile, Key: "k"})
 	if err := session.Fill(t.Context(), planned); err != nil || planned.Profile["k"].New != joined {
 		t.Errorf("the session plans on %+v, %v", planned.Profile["k"].New, err)
 	}

@@ -29,7 +29,7 @@ func encoded(t *testing.T, encoding string) string {
 func commitWrite(t *testing.T, session *store.Session, w region.Write) error {
 	t.Helper()
 	rows := state.NewRows()
-	rows.Want(&w)
+	rows.AddWriteReads(&w)
 	if err := session.Fill(t.Context(), rows); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	rows, incr := state.NewRows(), region.Write{Op: region.IncrCounter, Key: "k", By: 1}
-	rows.Want(&incr)
+	rows.AddWriteReads(&incr)
 	if err := session.Commit(t.Context(), plan(t, session, rows, []region.Write{incr})); err != nil {
 		t.Fatal(err)
 	}

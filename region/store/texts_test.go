@@ -29,7 +29,7 @@ func TestTexts_AreRows(t *testing.T) {
 		t.Helper()
 		rows := state.NewRows()
 		for i := range group {
-			rows.Want(&group[i])
+			rows.AddWriteReads(&group[i])
 		}
 		if err := session.Fill(t.Context(), rows); err != nil {
 			t.Fatal(err)
@@ -64,8 +64,8 @@ func TestTexts_AreLoadedForTheWriter(t *testing.T) {
 	}
 	exec(t, dsn, "delete from text_run")
 	rows := state.NewRows()
-	rows.WantText("k")
-	rows.WantText("none")
+	rows.AddTextRead("k")
+	rows.AddTextRead("none")
 	if err := session.Fill(t.Context(), rows); err != nil || rows.Text["k"].String() != "Hello" || rows.Text["none"].String() != "" {
 		t.Errorf("the writer has %q and %q, %v", rows.Text["k"], rows.Text["none"], err)
 	}

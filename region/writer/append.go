@@ -167,13 +167,13 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
 	rows, again := w.readSet(g.merged), false
 	for i := range g.members {
-		rows.Want(g.members[i].write)
+		rows.AddWriteReads(g.members[i].write)
 	}
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, err
 	}
 	for i := range g.members {
-		again = rows.WantEnded(g.members[i].write, now)
+		again = rows.AddExpiryReads(g.members[i].write, now)
 	}
 	if !again {
 		return rows, nil

@@ -100,7 +100,7 @@ func (w *Writer) readSet(a mergeBatch) *state.Rows {
 	rows := state.NewRows()
 	rows.Context = w.basis()
 	for _, e := range a.toApply {
-		rows.WantEntry(e)
+		rows.AddEntryReads(e)
 	}
 	return rows
 }

@@ -81,8 +81,8 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	}
 	rows := state.NewRows()
 	rows.Idempotency, rows.Context = r.once, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
-	rows.Want(&w)
-	if r.rows.Fill(rows); rows.WantEnded(&w, time.Now()) {
+	rows.AddWriteReads(&w)
+	if r.rows.Fill(rows); rows.AddExpiryReads(&w, time.Now()) {
 		r.rows.Fill(rows)
 	}
 	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{

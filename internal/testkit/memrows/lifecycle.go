@@ -114,7 +114,7 @@ func (r Rows) fillLifecycles(rows *state.Rows) {
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if within(swept, name) && rows.Sweep.Class != region.Text {
-				rows.WantMember(rows.Sweep.Class, state.Member{Key: swept.Key, Name: name})
+				rows.AddMemberRead(rows.Sweep.Class, state.Member{Key: swept.Key, Name: name})
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func (w *pair) merge(p, other *party) {
 	}
 	c.Rows = p.newRows()
 	for _, e := range run {
-		c.Rows.WantEntry(e)
+		c.Rows.AddEntryReads(e)
 	}
 	must(w.t, p.session.Fill(ctx, c.Rows))
 	commitCount := state.NewTx(p.name, c.Rows)
@@ -163,7 +163,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	for _, part := range page {
 		rows.AddCollectionReads(part.Ref)
 	}
-	rows.WantSweep(class, tags)
+	rows.AddSweepReads(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
 	commitCount := state.NewTx(p.name, rows)
 	c := &store.Commit{Rows: rows, Account: &commitCount.Ledger}
@@ -181,7 +181,7 @@ func (w *pair) collectTexts(p, other *party) {
 	w.logf("%q, %v", keys, failure(err))
 	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
 	for _, key := range keys {
-		c.Rows.WantText(key)
+		c.Rows.AddTextRead(key)
 	}
 	must(w.t, p.session.Fill(context.Background(), c.Rows))
 	both, theirs := p.applied(), other.applied()

@@ -174,11 +174,11 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 		group = append(group, w.draw())
 	}
 	for i := range group {
-		rows.Want(&group[i])
+		rows.AddWriteReads(&group[i])
 	}
 	must(w.t, p.session.Fill(context.Background(), rows))
 	for i := range group {
-		rows.WantEnded(&group[i], w.now)
+		rows.AddExpiryReads(&group[i], w.now)
 	}
 	must(w.t, p.session.Fill(context.Background(), rows))
 	head := p.session.Head()

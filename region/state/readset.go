@@ -26,41 +26,41 @@ type StoredResult struct {
 func (a StoredResult) Used() bool { return a.Result.Outcome != 0 }
 
 // AddWriteReads adds the rows needed to plan w to the read set.
-func (r *Rows) Want(w *region.Write) {
+func (r *Rows) AddWriteReads(w *region.Write) {
 	for line := range w.Each() {
-		r.wantLine(line)
+		r.addSingleWriteReads(line)
 	}
 	if w.Idempotency.Key != "" {
-		want(r.Idempotency, w.Idempotency.Key)
+		addToReadSet(r.Idempotency, w.Idempotency.Key)
 	}
 }
 
-func (r *Rows) wantLine(w *region.Write) {
+func (r *Rows) addSingleWriteReads(w *region.Write) {
 	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op.Deletes()
-	r.WantLife(ref)
+	r.AddLifecycleRead(ref)
 	r.notePendingExpiry(ref, w.Expires)
 	if w.ErasureID != "" {
-		r.wantErasure(w.ErasureID)
+		r.addErasureRead(w.ErasureID)
 	}
 	if deletes {
-		r.wantOwnDeletion(ref)
+		r.addLocalDeletionReads(ref)
 	} else if w.Op != region.ReclaimExpiry {
-		rulesOf(ref.Class).want(r, w)
+		rulesOf(ref.Class).addWriteReads(r, w)
 	}
 	if w.MustExist {
-		deletionRulesOf(ref.Class).wantExistence(r, w.Key)
+		deletionRulesOf(ref.Class).addExistenceReads(r, w.Key)
 	}
 }
 
 // addLocalDeletionReads adds the rows needed to plan a local deletion of the record to the read set.
-func (r *Rows) wantOwnDeletion(ref region.Ref) {
-	r.wantDeletion(ref, r.Context.GenerationsEnabled, r.Context.Stable)
+func (r *Rows) addLocalDeletionReads(ref region.Ref) {
+	r.addDeletionReads(ref, r.Context.GenerationsEnabled, r.Context.Stable)
 }
 
 // addDeletionReads adds the rows that a deletion needs to the read set. Writes from unsynced logs that seen does not
 // cover may survive the deletion, so their rows must be loaded rather than hidden.
-func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector) {
-	deletionRulesOf(ref.Class).wantDeletion(r, ref.Key, generational)
+func (r *Rows) addDeletionReads(ref region.Ref, generational bool, seen crdt.Vector) {
+	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, generational)
 	for log, applied := range r.Context.Applied {
 		if last, listed := r.unsyncedAfter[log]; log.Unsynced() && seen[log] < applied && (!listed || seen[log] < last) {
 			if r.unsyncedAfter == nil {
@@ -72,7 +72,7 @@ func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector)
 }
 
 // AddEntryReads adds the rows needed to apply e to the read set.
-func (r *Rows) WantEntry(e *region.Entry) {
+func (r *Rows) AddEntryReads(e *region.Entry) {
 	for i := range e.Events {
 		ev := &e.Events[i]
 		ref := region.Ref{Class: ev.Class(), Key: ev.Key}
@@ -80,28 +80,28 @@ func (r *Rows) WantEntry(e *region.Entry) {
 		case region.Withheld:
 			continue
 		case region.RecordDelete:
-			r.wantDeletion(ref, ev.Generational, e.Deps)
+			r.addDeletionReads(ref, ev.Generational, e.Deps)
 		case region.ExpirySet:
 			r.notePendingExpiry(ref, region.Expiry(ev.Value))
 		default:
-			rulesOf(ref.Class).wantEvent(r, ev)
+			rulesOf(ref.Class).addEventReads(r, ev)
 		}
-		r.WantLife(ref)
+		r.AddLifecycleRead(ref)
 	}
 }
 
 // AddExpiryReads adds the further rows that w needs if its record has an expiry or hidden rows. That depends on the
 // record's Lifecycle, so call it after the rows have been loaded. It reports whether the store must load rows again.
-func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
+func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 	for line := range w.Each() {
 		if line.Class().Deletable() {
-			r.wantEnded(line, now)
+			r.addSingleExpiryReads(line, now)
 		}
 	}
 	return len(r.membersToList)+len(r.pendingDeletions) > 0
 }
 
-func (r *Rows) wantEnded(w *region.Write, now time.Time) {
+func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle, rules := r.lifecycle(ref), deletionRulesOf(ref.Class)
 	if w.Op == region.ReclaimExpiry {
@@ -110,7 +110,7 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	soon := now.Add(nearExpiryWindow)
 	near := lifecycle.Expires().Passed(soon) || r.pendingExpiries[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
-		r.wantOwnDeletion(ref)
+		r.addLocalDeletionReads(ref)
 	}
 	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.Used()
 	expires := lifecycle.Expires() != "" || r.pendingExpiries[ref] != ""
@@ -118,10 +118,10 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 		return
 	}
 	if !w.MustExist {
-		rules.wantExistence(r, w.Key)
+		rules.addExistenceReads(r, w.Key)
 	}
 	if len(lifecycle.HiddenUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
-		r.wantMembers(ref, 0)
+		r.requestMembers(ref, 0)
 		addToSet(&r.existenceScans, ref)
 	}
 }
@@ -137,7 +137,7 @@ func (r *Rows) notePendingExpiry(ref region.Ref, expiry region.Expiry) {
 }
 
 // AddLifecycleRead adds the record's Lifecycle to the read set, if its class is deletable.
-func (r *Rows) WantLife(ref region.Ref) {
+func (r *Rows) AddLifecycleRead(ref region.Ref) {
 	if !ref.Class.Deletable() {
 		return
 	}
@@ -147,22 +147,22 @@ func (r *Rows) WantLife(ref region.Ref) {
 	if r.Lifecycles[ref.Class] == nil {
 		r.Lifecycles[ref.Class] = map[string]*Cell[Lifecycle]{}
 	}
-	want(r.Lifecycles[ref.Class], ref.Key)
+	addToReadSet(r.Lifecycles[ref.Class], ref.Key)
 }
 
 func (r *Rows) lifecycle(ref region.Ref) *Lifecycle { return &r.Lifecycles[ref.Class][ref.Key].New }
 
 // AddMemberRead adds the tag or field m, and the Lifecycle of its record, to the read set.
-func (r *Rows) WantMember(class region.Class, m Member) {
-	r.WantLife(region.Ref{Class: class, Key: m.Key})
+func (r *Rows) AddMemberRead(class region.Class, m Member) {
+	r.AddLifecycleRead(region.Ref{Class: class, Key: m.Key})
 	if class == region.Tags {
-		want(r.Tags, m)
+		addToReadSet(r.Tags, m)
 	} else {
-		want(r.Prefs, m)
+		addToReadSet(r.Prefs, m)
 	}
 }
 
-func want[K comparable, T any](cells map[K]*Cell[T], key K) {
+func addToReadSet[K comparable, T any](cells map[K]*Cell[T], key K) {
 	if cells[key] == nil {
 		cells[key] = new(Cell[T])
 	}
