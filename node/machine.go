@@ -89,6 +89,7 @@ func (realMachine) OpenStore(ctx context.Context, cfg store.Config) (Store, erro
 func (realMachine) ServeStream(cfg stream.Config) (Stream, error) {
 	return adaptServer(stream.Serve(cfg))
 }
+
 func (realMachine) ConnectCluster(cfg stream.ClusterConfig) (Stream, error) {
 	return adaptServer(stream.ConnectCluster(cfg))
 }

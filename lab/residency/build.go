@@ -15,8 +15,8 @@ import (
 // pinCheck is the source line that keeps pinned events out of the replicated log. disabledPinCheck replaces it with a
 // condition that is never true.
 const (
-	pinCheck         = `if p.Pins.Keep(ev.Class(), ev.Key) {`
-	disabledPinCheck = `if ev.Key == "" && p.Pins.Keep(ev.Class(), ev.Key) {`
+	pinCheck         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
+	disabledPinCheck = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
 )
 
 // build is a region binary in a temporary directory.

@@ -12,6 +12,7 @@ type tagRules struct{}
 func (tagRules) addWriteReads(r *Rows, w *region.Write) {
 	addToReadSet(r.Tags, Member{w.Key, w.Member})
 }
+
 func (tagRules) addEventReads(r *Rows, ev *region.Event) {
 	addToReadSet(r.Tags, Member{ev.Key, ev.Member})
 }

@@ -1,0 +1,4 @@
+package text
+
+// Deprecated: Use [CharRange].
+type Letters = CharRange
