@@ -21,3 +21,13 @@ func Until(ctx context.Context, every time.Duration, check func() (done bool, er
 		}
 	}
 }
+
+// Sleep waits for d, and reports whether d passed before ctx ended.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
