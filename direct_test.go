@@ -30,7 +30,7 @@ func TestRequestsWithinPangeaAreDirect(t *testing.T) {
 		}
 		for n := range ast.Preorder(file) {
 			if goesByProxy(n) {
-				t.Errorf("%s goes by HTTP_PROXY: use request.Direct, or an http.Client with a Transport", set.Position(n.Pos()))
+				t.Errorf("%s goes by HTTP_PROXY: use request.DirectClient, or an http.Client with a Transport", set.Position(n.Pos()))
 			}
 		}
 		return nil

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	answer "github.com/pangea-db/pangea/internal/problem"
+	problems "github.com/pangea-db/pangea/internal/problem"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region/topology"
@@ -93,9 +93,9 @@ func TestCredentials_ARefusedRepeatSettlesNothing(t *testing.T) {
 	var asked atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if w.Header().Set("X-Served-By", "us"); asked.Add(1) == 1 {
-			answer.Write(w, http.StatusGatewayTimeout, "unknown-outcome", "Repeat it.")
+			problems.Write(w, http.StatusGatewayTimeout, "unknown-outcome", "Repeat it.")
 		} else {
-			answer.Write(w, http.StatusUnauthorized, "unauthorized", "Send a valid token.")
+			problems.Write(w, http.StatusUnauthorized, "unauthorized", "Send a valid token.")
 		}
 	}))
 	defer server.Close()

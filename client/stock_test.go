@@ -67,7 +67,7 @@ func TestTakeStock_Repeats(t *testing.T) {
 		want          []error
 		asked         int // of the second
 	}{
-		"another region has the rights": {[]string{noRights}, []string{ok}, nil, 1},
+		"another region has the units": {[]string{noRights}, []string{ok}, nil, 1},
 		"none has":                      {[]string{noRights, ok}, []string{noRights}, []error{client.ErrEscrowUnavailable}, 1},
 		"the one that has is away":      {[]string{noRights, ok}, []string{away}, []error{client.ErrEscrowUnavailable}, 1},
 		"sold out":                      {[]string{soldOut}, []string{ok}, []error{client.ErrSoldOut}, 0},

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	answers "github.com/pangea-db/pangea/internal/problem"
+	problems "github.com/pangea-db/pangea/internal/problem"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
@@ -74,7 +74,7 @@ func TestSession_SpliceLongTexts(t *testing.T) {
 	proxy := httputil.NewSingleHostReverseProxy(region)
 	older := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.ContentLength > 64<<10 {
-			answers.Write(rw, http.StatusRequestEntityTooLarge, "too-large", "")
+			problems.Write(rw, http.StatusRequestEntityTooLarge, "too-large", "")
 			return
 		}
 		proxy.ServeHTTP(rw, r)

@@ -167,7 +167,7 @@ func reportsEachClass(t *testing.T, w *regiontest.World) {
 }
 
 func reportsDeletions(t *testing.T, w *regiontest.World) {
-	live := watch(t, w.URL("eu", "/changes?prefix=mortal")).want("start")
+	live := watch(t, w.URL("eu", "/changes?prefix=doomed")).want("start")
 	gone := func(key string) {
 		t.Helper()
 		live.want("profile "+key, "profile "+key)
@@ -175,14 +175,14 @@ func reportsDeletions(t *testing.T, w *regiontest.World) {
 			t.Errorf("%s was reported twice, and is %d %s", key, a.Status, a.Body)
 		}
 	}
-	w.OK(t, "us", "PUT", "/profile/mortal:deleted", "1")
-	w.OK(t, "us", "DELETE", "/profile/mortal:deleted", "")
-	gone("mortal:deleted")
-	w.OK(t, "us", "PUT", "/profile/mortal:ended", "1", "X-Expires", time.Now().Format(time.RFC3339)) // long after it, each region may delete the record
-	gone("mortal:ended")
-	w.OK(t, "us", "PUT", "/profile/mortal%2Ferased", "1")
-	erase(t, w, "us", `{"prefixes":["mortal/"]}`)
-	gone("mortal/erased")
+	w.OK(t, "us", "PUT", "/profile/doomed:deleted", "1")
+	w.OK(t, "us", "DELETE", "/profile/doomed:deleted", "")
+	gone("doomed:deleted")
+	w.OK(t, "us", "PUT", "/profile/doomed:ended", "1", "X-Expires", time.Now().Format(time.RFC3339)) // long after it, each region may delete the record
+	gone("doomed:ended")
+	w.OK(t, "us", "PUT", "/profile/doomed%2Ferased", "1")
+	erase(t, w, "us", `{"prefixes":["doomed/"]}`)
+	gone("doomed/erased")
 }
 
 func reportsPinned(t *testing.T, w *regiontest.World, router string) {

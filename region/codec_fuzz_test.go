@@ -28,7 +28,7 @@ func FuzzDecode(f *testing.F) {
 		e, err := region.Decode(payload)
 		if err != nil {
 			if !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewerFormat) {
-				t.Fatalf("%v is neither ErrCorrupt nor ErrNewer", err)
+				t.Fatalf("%v is neither ErrCorrupt nor ErrNewerFormat", err)
 			}
 			return
 		}

@@ -73,7 +73,7 @@ func TestMayRepeat(t *testing.T) {
 	}
 	for method, want := range map[string]bool{"GET": true, "HEAD": true, "POST": false, "PUT": false, "DELETE": false, "PATCH": false} {
 		if got := isReadOnly([]byte(method), "/batch"); got != want {
-			t.Errorf("isSafe(%s) = %v", method, got)
+			t.Errorf("isReadOnly(%s) = %v", method, got)
 		}
 	}
 }

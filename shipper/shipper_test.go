@@ -169,7 +169,7 @@ func TestShipper_MissedAndRepeatedCommits(t *testing.T) {
 	s.stop()
 }
 
-// A zero Record says that the writer may have dropped some: after a new session it
+// A zero EncodedEntry says that the writer may have dropped some: after a new session it
 // does not know what the last one sent.
 func TestShipper_AZeroRecordMakesItReadTheOutbox(t *testing.T) {
 	l := openLog(t, serve(t, t.TempDir()), us)

@@ -40,7 +40,7 @@ func BenchmarkDocument_Edit(b *testing.B) {
 	b.StopTimer()
 	d.Collect(seen, all)
 	runs := slices.Collect(d.Runs())
-	b.ReportMetric(float64(chars), "letters")
+	b.ReportMetric(float64(chars), "chars")
 	b.ReportMetric(float64(len(runs)), "runs")
 	runs = nil
 	with := heap()

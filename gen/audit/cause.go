@@ -40,7 +40,7 @@ func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
 	return logs
 }
 
-// runningTotal considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
+// upTo considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
 func (l *logWrites) upTo(seq uint64) (last, latest *operation) {
 	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.logHead.seq) - int(seq) })
 	if n == 0 {

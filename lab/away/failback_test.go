@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// flawless are findings of which every claim holds.
+// returns builds results for which every claim holds.
 func returns() []*FailbackResult {
 	whole := func(guard bool) *FailbackResult {
 		return &FailbackResult{

@@ -31,7 +31,7 @@ func newOperator(parts *stack.Stack, s *shop) *operator {
 	return &operator{Stack: parts, shop: s, toFreeze: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
-// Save implements chaos.LocalProcesses, as do Restore and Harm.
+// Save implements chaos.LocalProcesses, as do Restore and DamageStream.
 func (o *operator) Save(ctx context.Context, region string) error {
 	var b backupStatus
 	if o.shop.plan.load.singleRegion {

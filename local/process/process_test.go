@@ -22,13 +22,13 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestStopDeliversTheSignal(t *testing.T) {
 	f := files(t)
-	f.start(t, `trap 'echo told; exit' TERM; echo up; while :; do sleep 0.05; done`)
+	f.start(t, `trap 'echo signalled; exit' TERM; echo up; while :; do sleep 0.05; done`)
 	f.awaitLog(t, "up")
 	if err := process.Stop(t.Context(), f.pid, syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	f.wantDead(t)
-	f.awaitLog(t, "told")
+	f.awaitLog(t, "signalled")
 }
 
 // TestKillLeavesNoOrphan: a child that ignores its parent's death must be gone
@@ -53,7 +53,7 @@ func TestKillLeavesNoOrphan(t *testing.T) {
 // handled by one that is paused.
 func TestPauseHoldsTheChildrenToo(t *testing.T) {
 	f := files(t)
-	f.start(t, `trap 'echo told; exit' TERM; sh -c 'echo child $$; while :; do sleep 0.02; done' & while :; do sleep 0.02; done`)
+	f.start(t, `trap 'echo signalled; exit' TERM; sh -c 'echo child $$; while :; do sleep 0.02; done' & while :; do sleep 0.02; done`)
 	child := number(t, f.awaitLog(t, "child "))
 	pid, _, err := process.Find(f.pid)
 	if err != nil {
@@ -84,7 +84,7 @@ func TestPauseHoldsTheChildrenToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.wantDead(t)
-	f.awaitLog(t, "told")
+	f.awaitLog(t, "signalled")
 	if paused, err := process.Pause(t.Context(), f.pid); err != nil || paused {
 		t.Fatalf("paused the dead: %v, %v", paused, err)
 	}

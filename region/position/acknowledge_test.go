@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A peer's new process is answered only when all has been stored or dropped that came before it was
-// heard of (I14); what comes later does not keep it waiting.
+// A peer's new process is acknowledged only when all entries that arrived before its first report are stored or dropped
+// (I14). Later entries do not delay the acknowledgement.
 func TestReport_AcknowledgesAfterEarlierDeliveriesAreStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
@@ -25,14 +25,14 @@ func TestReport_AcknowledgesAfterEarlierDeliveriesAreStored(t *testing.T) {
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
 		if acknowledged() {
-			t.Error("eu answers while it may store more")
+			t.Error("eu acknowledges while it may store more")
 		}
 		later := here.BeginDelivery()
 		defer later()
 		before()
 		time.Sleep(20 * time.Millisecond)
 		if !acknowledged() {
-			t.Error("eu does not answer at once when it has stored all")
+			t.Error("eu does not acknowledge at once when it has stored all")
 		}
 	})
 }
@@ -47,12 +47,12 @@ func TestReport_DoesNotAcknowledgeWhileAMergeIsInDoubt(t *testing.T) {
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
 		if _, all, _ := survey(there); all {
-			t.Error("eu answers and does not know what it stores")
+			t.Error("eu acknowledges and does not know what it stores")
 		}
 		here.Advance(has(eu, 1, nil))
 		time.Sleep(time.Second)
 		if _, all, _ := survey(there); !all {
-			t.Error("eu does not answer")
+			t.Error("eu does not acknowledge")
 		}
 	})
 }

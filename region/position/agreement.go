@@ -82,7 +82,7 @@ const isolationTimeout = ReportTimeout + reportInterval + 500*time.Millisecond
 // peersWithUnknownDecisions returns the peers that may store decisions about handles which are missing here.
 //
 // Each decision is stored by two regions, so one of several peers may be ignored, provided that no other region was
-// lost, and that the peer has been isolated long enough to have stopped deciding. A sole peer is never ignored, because
+// lost, and that the peer has been isolated long enough to have stopped leading. A sole peer is never ignored, because
 // it may have run as a world of one region.
 func (v View) peersWithUnknownDecisions() []string {
 	gone, missing := len(v.local.World.RemovedIn(v.membership.world)), []*peer(nil)

@@ -14,8 +14,8 @@ func world(digest string, regions ...string) region.World {
 	return region.World{Digest: digest, Regions: regions}
 }
 
-// Who has another topology.yaml than before knows what others had decided, before it decides (I10). Each
-// decision is stored by its owner and a peer: one region may be missing, if none is gone besides.
+// A region whose topology.yaml has changed learns all earlier decisions before it leads (I10). Each decision is stored
+// by its owner and a peer, so one region may be unreachable, provided that none was removed.
 func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 	for name, c := range map[string]struct {
 		before    region.World
@@ -27,11 +27,11 @@ func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 		"the same":                                     {before: world("new", "ap", "eu", "sa", "us"), missing: 2, leads: true},
 		"a database of the first release":              {missing: 2, leads: true},
 		"a new database":                               {before: world("none"), suspicion: region.SuspectEmpty, missing: 1},
-		"owners changed, all answer":                   {before: world("old", "ap", "eu", "sa", "us"), leads: true},
+		"owners changed, all report":                   {before: world("old", "ap", "eu", "sa", "us"), leads: true},
 		"owners changed, one is missing":               {before: world("old", "ap", "eu", "sa", "us"), missing: 1, leads: true},
 		"owners changed, one is missing, one was lost": {before: world("old", "ap", "eu", "sa", "us"), missing: 1, lost: true},
 		"owners changed, two are missing":              {before: world("old", "ap", "eu", "sa", "us"), missing: 2},
-		"a region was taken out, all answer":           {before: world("old", "ap", "eu", "sa", "us", "xx"), leads: true},
+		"a region was taken out, all report":           {before: world("old", "ap", "eu", "sa", "us", "xx"), leads: true},
 		"a region was taken out, and one is absent":    {before: world("old", "ap", "eu", "sa", "us", "xx"), missing: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -55,8 +55,7 @@ func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 	}
 }
 
-// A new owner has applied what its peers stored when they had all answered; what they store since is
-// decided by itself.
+// A new owner applies what its peers stored when they had all acknowledged it. Later decisions are its own.
 func TestWhyNotLeading_UntilEarlierDecisionsAreApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -70,7 +69,7 @@ func TestWhyNotLeading_UntilEarlierDecisionsAreApplied(t *testing.T) {
 		tracker.Observe(report(eu, 5, nil))
 		tracker.Observe(report(eu, 9, nil))
 		if tracker.WhyNotLeading() == "" {
-			t.Error("us decides without entries 4 and 5 of eu")
+			t.Error("us leads without entries 4 and 5 of eu")
 		}
 		local(5)
 		if why := tracker.WhyNotLeading(); why != "" {
@@ -79,7 +78,7 @@ func TestWhyNotLeading_UntilEarlierDecisionsAreApplied(t *testing.T) {
 	})
 }
 
-// While regions in reach have different files nobody decides, and the word of one that differs confirms
+// While reachable regions have different topology files, no region leads, and a report with another topology confirms
 // nothing.
 func TestDisagreement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -92,13 +91,13 @@ func TestDisagreement(t *testing.T) {
 		other.WorldDigest, other.Checksums = "new", map[crdt.Origin]region.Checksum{us: {}}
 		tracker.Observe(other)
 		if tracker.WhyNotLeading() == "" || tracker.View().TopologyMismatch() == "" {
-			t.Error("us decides beside another file")
+			t.Error("us leads beside another file")
 		}
 		confirmed := waitFor(func() error { return tracker.WaitConfirmed(t.Context(), crdt.Vector{us: 7}, false) })
 		confirmed.want(t, errWaiting)
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) }).want(t, nil)
 		if !tracker.View().Isolated() || tracker.WhyNotLeading() != tracker.View().TopologyMismatch() {
-			t.Errorf("nobody in reach agrees, and %s", tracker.WhyNotLeading())
+			t.Errorf("no reachable peer agrees, and %s", tracker.WhyNotLeading())
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
 		confirmed.want(t, nil)
@@ -110,8 +109,8 @@ func TestDisagreement(t *testing.T) {
 	})
 }
 
-// A region that is cut off from all others does not answer for its handles: two others may have got another
-// topology.yaml, and have decided. If they were restarted, it first applies what they have (I10).
+// A region that is cut off from all peers does not serve its handles: two peers may have made decisions under another
+// topology.yaml. If they were restarted, it first applies their entries (I10).
 func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -135,7 +134,7 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 			}
 			time.Sleep(6 * time.Second)
 			if tracker.WhyNotLeading() == "" {
-				t.Error("it decides while it is cut off")
+				t.Error("it leads while it is cut off")
 			}
 		}
 		observe("second", 5)
@@ -148,8 +147,8 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 	})
 }
 
-// A region that no other has in its topology.yaml serves nobody: the others would forget removals that it
-// may contradict (I7).
+// A region that no peer lists in its topology.yaml does not serve: the peers would collect tombstones that its writes
+// may conflict with (I7).
 func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")

@@ -25,7 +25,7 @@ func TestCompleteness_OfAPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, first := track("us", 0, "eu"), time.Now()
 		tracker.Advance(has(us, 5, nil))
-		wantUntil(t, "with nothing heard", tracker, "eu", time.Time{})
+		wantUntil(t, "without reports", tracker, "eu", time.Time{})
 		tracker.Observe(report(eu, 7, nil))
 		wantUntil(t, "with its entries under way", tracker, "eu", time.Time{})
 		time.Sleep(time.Minute)
@@ -51,7 +51,7 @@ func TestCompleteness_OfTheRegionItself(t *testing.T) {
 		tracker.Advance(&restored)
 		wantUntil(t, "in an older copy", tracker, "us", time.Time{})
 		tracker.Advance(&verified)
-		wantUntil(t, "while a peer that may have more has not answered", tracker, "us", time.Time{})
+		wantUntil(t, "while a peer that may have more has not reported", tracker, "us", time.Time{})
 		tracker.Observe(report(eu, 0, nil))
 		time.Sleep(time.Microsecond) // a write that begins now is stamped with the millisecond
 		tracker.Advance(&verified)

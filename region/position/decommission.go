@@ -31,7 +31,7 @@ func (v View) decommissioningRegions() (names []string) {
 	return names
 }
 
-// linkOpen reports whether this region or a reporting peer may yet store more entries of the named removed region.
+// stillRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
 func (v View) stillRead(name string) bool {
 	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.report.Decommissioning, name) }
 	return slices.Contains(v.decommissioningRegions(), name) || slices.ContainsFunc(v.peers, reads)

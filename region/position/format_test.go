@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Who waits for entries that an older build cannot read is told what to do.
+// If a region waits for entries that its build cannot read, the reason names the remedy.
 func TestReadiness_NamesTheNewerBuild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")

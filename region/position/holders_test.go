@@ -33,8 +33,8 @@ func hold(tracker *position.Tracker, d time.Duration, says map[crdt.Origin]crdt.
 	}
 }
 
-// A silent origin's log is read from who has it, once its silence has lasted, and only
-// if the relay is on. The origin itself is heard again: its stream has the rest.
+// The log of an origin that has been unreachable for a while is read from the peers that store it, if the relay is on.
+// Once the origin reports again, its stream delivers the rest.
 func TestWanted_ASilentOriginsLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -56,8 +56,8 @@ func TestWanted_ASilentOriginsLog(t *testing.T) {
 	})
 }
 
-// No stream brings a former epoch of anyone, this region included, whether the relay is
-// on or off. Who has a new log may hold what it had of the former.
+// No stream delivers a previous epoch of any region, this one included, whether the relay is on or off. A region with a
+// new log may still hold entries of its previous one.
 func TestWanted_FormerEpochs(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
 	tracker.Advance(has(us2, 3, crdt.Vector{us: 2, eu: 4}))
@@ -81,8 +81,8 @@ func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 	wantWanted(t, tracker, 0)
 }
 
-// Of a peer that was never heard of it is not known which log is its present one: its
-// logs are read from others when it counts as silent.
+// The current log of a peer that has never reported is unknown. Its logs are read from other peers once it counts as
+// unreachable.
 func TestLogsToRelay_APeerThatNeverReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -117,14 +117,14 @@ func TestWanted_TheHolders(t *testing.T) {
 	})
 }
 
-// A silent origin that still counts as reachable is not asked to relay its own present
-// log, though it has more of it than anyone.
+// An origin that has stopped reporting but still counts as reachable is not asked to relay its own current log, though
+// it stores the most of it.
 func TestWanted_AnOriginDoesNotRelayItsOwnLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 3, nil))
 		tracker.Observe(report(eu, 7, nil))
-		time.Sleep(relayAfter) // within Silence: it still counts as reachable
+		time.Sleep(relayAfter) // within ReportTimeout: it still counts as reachable
 		wantWanted(t, tracker, relayAfter)
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
 		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})

@@ -54,7 +54,7 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 	})
 }
 
-// Another peer may have got further than the origin's last report tells.
+// Another peer may store more entries than the origin's last report shows.
 func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -73,7 +73,7 @@ func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 	})
 }
 
-// A silent peer may have written anything since.
+// An unreachable peer may have written anything since its last report.
 func TestLag_SilenceCountsAsAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -90,8 +90,8 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 	})
 }
 
-// A peer that was seeded anew begins another log. What is missing of the former one,
-// and of this region's own former log, is behind as well.
+// A peer that was bootstrapped again begins another log. Missing entries of its previous log, and of this region's own
+// previous log, count as lag too.
 func TestLag_AgeInANewEpoch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -105,17 +105,17 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 			t.Errorf("an entry of a second ago: %+v", lag)
 		}
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{}) {
-			t.Errorf("of the former log, which nobody has more of: %+v", lag)
+			t.Errorf("of the previous log, which nobody has more of: %+v", lag)
 		}
 		former := crdt.Origin{Region: "us", Epoch: 9}
 		tracker.Observe(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
 		time.Sleep(time.Second)
 		lags := tracker.View().Lag()
 		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, TimeToCatchUp: -time.Second}) {
-			t.Errorf("of the former log, once eu has more of it: %+v", lag)
+			t.Errorf("of the previous log, once eu has more of it: %+v", lag)
 		}
 		if lag := lags[former]; lag != (region.Lag{Entries: 2, Writes: 20, Age: time.Second, TimeToCatchUp: -time.Second}) {
-			t.Errorf("of a former log of this region: %+v", lag)
+			t.Errorf("of a previous log of this region: %+v", lag)
 		}
 		if lag, ok := lags[us]; ok {
 			t.Errorf("of the own log: %+v", lag)
@@ -123,7 +123,8 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 	})
 }
 
-// While a third region hears the origin, the silence of the link is no lag: what is missing is.
+// While a third region receives the origin's reports, only missing entries count as lag, not the time since the link
+// was cut.
 func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -150,7 +151,7 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		deaf.Echoes["eu"] = last
 		tracker.Observe(deaf)
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, OriginUnreachable: true}) {
-			t.Errorf("ap has not heard eu for 7 s: %+v", lag)
+			t.Errorf("ap has had no report from eu for 7 s: %+v", lag)
 		}
 	})
 }
@@ -166,7 +167,7 @@ func TestLag_BehindAPeerThatNeverReported(t *testing.T) {
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
-			t.Errorf("when ap hears eu: %+v", lag)
+			t.Errorf("when ap reaches eu: %+v", lag)
 		}
 	})
 }

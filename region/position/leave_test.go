@@ -22,9 +22,9 @@ func TestLeave_HandsEverythingOver(t *testing.T) {
 		want   bool
 	}{
 		"both have all":                          {eu: crdt.Vector{us: 5, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}, want: true},
-		"one lacks the end of the former log":    {eu: crdt.Vector{us: 4, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}},
+		"one lacks the end of the previous log":    {eu: crdt.Vector{us: 4, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}},
 		"one lacks what another region wrote":    {eu: crdt.Vector{us: 5, ap: 2}, ap: crdt.Vector{us: 5, ap: 3}},
-		"one was never heard":                    {eu: crdt.Vector{us: 5, ap: 3}},
+		"one has never reported":                    {eu: crdt.Vector{us: 5, ap: 3}},
 		"that one leaves too":                    {eu: crdt.Vector{us: 5, ap: 3}, stay: []string{"eu"}, want: true},
 		"that one is de-registered":              {eu: crdt.Vector{us: 5, ap: 3}, before: deregister("ap"), want: true},
 		"nobody is registered who could have it": {eu: crdt.Vector{us: 5, ap: 3}, before: deregister("ap", "eu")},
@@ -56,8 +56,8 @@ func TestLeave_HandsEverythingOver(t *testing.T) {
 	}
 }
 
-// A region that has lost its disks starts when another one is leaving. It has never known that one as a peer, and tells it
-// all the same what it stores.
+// A region that has lost its disks starts while another region is leaving. It has never had that region as a peer, and
+// still reports its stored positions to it.
 func TestLeave_IsConfirmedByARegionThatHasJustStarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		leaver, fresh := track("us", 0, "eu"), track("eu", 0)
@@ -94,7 +94,7 @@ func waitLeft(t *testing.T, tracker *position.Tracker, stay []string) error {
 	return tracker.WaitLeft(ctx, stay)
 }
 
-// What the region was storing when it began to leave counts too: its writer tells of that afterwards.
+// Entries that the region was storing when it began to leave count too: its writer reports them afterwards.
 func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -105,7 +105,7 @@ func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 		tracker.Leave(region.World{})
 		time.AfterFunc(50*time.Millisecond, func() {
 			if !tracker.View().Sealed() {
-				t.Error("the writer is not told to store nothing more")
+				t.Error("the writer is not asked to store nothing more")
 			}
 			more := has(us, 5, crdt.Vector{ap: 4})
 			more.Log = recovery.Verified
@@ -162,7 +162,7 @@ func TestStable_PeersAreAskedAgainWhenOneIsRemoved(t *testing.T) {
 		tracker.SetMembership(region.World{Regions: []string{"eu", "us"}})
 		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
 		if v := tracker.View().Stable(); v[us] > 0 {
-			t.Errorf("%s is stable, though eu has not answered yet", v)
+			t.Errorf("%s is stable, though eu has not reported yet", v)
 		}
 		tracker.Observe(report(eu, 1, crdt.Vector{us: 1, ap: 0}))
 		if v := tracker.View().Stable(); v[us] != 1 {

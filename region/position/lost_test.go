@@ -26,7 +26,7 @@ func TestLastRecoverable(t *testing.T) {
 		"eu stores it":            {seconds: 20, want: 7, eu: func(r *region.Report) { r.Stored = crdt.Vector{ap: 7} }},
 		"eu is not ready":         {seconds: 20, want: 7, eu: func(r *region.Report) { r.Ready = false }},
 		"eu has more to read":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Replaying = true }},
-		"eu does not hear us":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Echoes = nil }},
+		"eu does not reach us":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Echoes = nil }},
 		"eu has another file":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.WorldDigest = "with one more region" }},
 		"eu is another each time": {seconds: 20, want: 7, eu: func(r *region.Report) { r.Instance = time.Now().String() }},
 		"eu is away":              {seconds: 20, want: 7, eu: func(r *region.Report) { r.Origin.Region = "xx" }},
@@ -63,7 +63,7 @@ func TestLastRecoverable(t *testing.T) {
 	}
 }
 
-// A region that was silent in between may have got it meanwhile.
+// A region that was unreachable for a while may have received the entry meanwhile.
 func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Marks are bounded, and forget neither the oldest nor the newest.
+// The number of marks is bounded, and neither the oldest nor the newest is discarded.
 func TestMarks_AreBounded(t *testing.T) {
 	eu, start := crdt.Origin{Region: "eu", Epoch: 1}, time.Unix(0, 0)
 	at := func(seq uint64) time.Time { return start.Add(time.Duration(seq) * time.Second) }

@@ -12,8 +12,8 @@ import (
 
 var sa = crdt.Origin{Region: "sa", Epoch: 1}
 
-// A region exists if its name was ever heard, from whomever. While a peer that may have heard it is
-// out of reach, or has said nothing yet, nobody says that it does not.
+// A region exists if any report has ever named it. It is not declared unknown while a peer that may know it is
+// unreachable or has not reported yet.
 func TestExists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -67,23 +67,23 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		peers  []string // of us; ap is one, or not in topology.yaml
 		seen   crdt.Vector
 		before func(*position.Tracker)
-		eu     func(*region.Report) // nil: silent
+		eu     func(*region.Report) // nil: unreachable
 		want   error
 	}{
 		"registered":                              {[]string{"eu", "ap"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
 		"de-registered":                           {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Hour), nil},
-		"de-registered, and eu hears it":          {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Second), errWaiting},
-		"de-registered, and eu is silent":         {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
+		"de-registered, and eu reaches it":          {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Second), errWaiting},
+		"de-registered, and eu is unreachable":         {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
 		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, deregister("ap", "eu"), nil, errWaiting},
-		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), receives("ap", time.Hour), nil},
-		"removed, and eu is silent":               {[]string{"eu"}, lost, deregister(), nil, errWaiting},
+		"de-registered, as is af, which reached it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), receives("ap", time.Hour), nil},
+		"removed, and eu is unreachable":               {[]string{"eu"}, lost, deregister(), nil, errWaiting},
 		"removed, and eu is de-registered":        {[]string{"eu"}, lost, deregister("eu"), nil, errWaiting},
 		"removed":                                 {[]string{"eu"}, lost, deregister(), neverReceived, nil},
 		"removed, and eu has the old file still":  {[]string{"eu"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
 		"removed, and eu has another file":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.WorldDigest = "another" }, errWaiting},
 		"removed, and eu has just started":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.Ready = false }, errWaiting},
 		"removed, as are all others":              {nil, lost, deregister(), nil, nil},
-		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverReceived, errWaiting},
+		"never reported":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverReceived, errWaiting},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -127,8 +127,7 @@ func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 	})
 }
 
-// What rests on an entry that was lost with a region that is not in topology.yaml any more does not
-// wait for it for ever, but for as long as a peer reads that region's log.
+// An entry whose dependency was lost with a removed region waits only for as long as a peer reads that region's log.
 func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
 	for want, decommissioning := range map[uint64][]string{6: nil, 7: {"ap"}} {
 		synctest.Test(t, func(t *testing.T) {

@@ -17,8 +17,8 @@ var (
 	eu2 = crdt.Origin{Region: "eu", Epoch: 2}
 )
 
-// Claims tell what every peer that answers stores of the own log, and whether anybody
-// else could know more (I14).
+// The tracker reports how much of the own log each acknowledging peer stores, and whether any other peer could store
+// more (I14).
 func TestClaims(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, sum := track("us", 0, "eu", "ap"), region.Checksum{7}
@@ -27,7 +27,7 @@ func TestClaims(t *testing.T) {
 			claims, gotAll, gotSettled := survey(tracker)
 			claims = slices.DeleteFunc(claims, func(c recovery.PeerRecord) bool { return !c.Acknowledged })
 			if len(claims) != acknowledgements || gotAll != all || gotSettled != settled {
-				t.Errorf("%d answers, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, acknowledgements, all, settled)
+				t.Errorf("%d acknowledgements, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, acknowledgements, all, settled)
 			}
 		}
 		want(0, false, false)
@@ -41,7 +41,7 @@ func TestClaims(t *testing.T) {
 			!claims[0].HasChecksum || claims[0].Checksum != sum {
 			t.Errorf("%+v", claims[0])
 		}
-		other := report(ap, 1, nil) // ap hears another process of this name
+		other := report(ap, 1, nil) // ap has reports from another process of this name
 		other.Echoes["us"] = region.Echo{Instance: "another us", Round: 1}
 		tracker.Observe(other)
 		want(1, false, false)
@@ -86,8 +86,8 @@ func TestObserve_ANewProcessMayKnowLess(t *testing.T) {
 	})
 }
 
-// What a peer stores of this region's former logs was acknowledged: the region has it
-// before it serves, even if the peer could not apply it yet.
+// Entries of this region's previous logs that a peer stores were acknowledged to clients. The region fetches them
+// before it serves, even if the peer could not apply them yet.
 func TestReadiness_WaitsForItsFormerLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -143,8 +143,8 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 	})
 }
 
-// What cannot be had of the stream for now keeps no client waiting. It keeps the region from
-// deciding about handles, and peers from taking its word for what is stable (I7).
+// A stream that cannot be replayed for now keeps no client waiting. It keeps the region from leading handles, and peers
+// from using its reports to find stable entries (I7).
 func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, peer := track("us", 0, "eu"), track("eu", 0, "us")
@@ -159,19 +159,19 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		tracker.Heartbeat()
 		wantReady(t, tracker)
 		if tracker.WhyNotLeading() == "" || tracker.View().HasOwnWrites() {
-			t.Error("us decides about handles")
+			t.Error("us leads handles")
 		}
 		wantVector(t, "at eu, stable is", peer.View().Stable(), nil)
 		tracker.SetReplayed(us2, true)
 		time.Sleep(3 * time.Second)
 		wantVector(t, "at eu, stable is", peer.View().Stable(), crdt.Vector{us: 5, eu: 1})
 		if tracker.WhyNotLeading() != "" || !tracker.View().HasOwnWrites() {
-			t.Error("us decides about no handle")
+			t.Error("us leads no handle")
 		}
 	})
 }
 
-// What waits for what nobody in reach has does not keep a region from serving.
+// Entries whose dependencies no reachable peer stores do not keep a region from serving.
 func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -203,9 +203,8 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 	})
 }
 
-// An owner that went on from an older database, or from none, decides nothing about
-// handles before every registered peer has said what it had decided (I10). Of another
-// restart one peer's word is enough.
+// An owner that continues from a rolled-back or empty database does not lead until every registered peer has reported
+// which of its decisions it stores (I10). After an ordinary restart, one peer's report is enough.
 func TestSound(t *testing.T) {
 	suspected := func(known crdt.Vector, d region.Suspicion) *position.Local {
 		l := has(us2, 1, known)
@@ -223,18 +222,18 @@ func TestSound(t *testing.T) {
 		stream  bool
 		sound   bool
 	}{
-		"proven, and one heard":           {verified, []region.Report{one}, whole, true},
-		"proven, and nobody heard":        {verified, nil, whole, false},
-		"restarted, and nobody heard":     {has(us, 5, nil), nil, whole, false},
-		"restarted, and one heard":        {has(us, 5, crdt.Vector{eu: 1}), []region.Report{report(eu, 1, crdt.Vector{us: 5})}, whole, true},
-		"empty, and one heard":            {has(us, 0, nil), []region.Report{report(eu, 0, nil)}, whole, false},
-		"empty, and all heard":            {has(us, 0, nil), []region.Report{report(eu, 0, nil), report(ap, 0, nil)}, whole, true},
-		"older, and nobody heard":         {older(crdt.Vector{us: 5}), nil, whole, false},
-		"older, and one heard":            {older(crdt.Vector{us: 5}), []region.Report{one}, whole, false},
+		"verified, and one reported":           {verified, []region.Report{one}, whole, true},
+		"verified, and nobody reported":        {verified, nil, whole, false},
+		"restarted, and nobody reported":     {has(us, 5, nil), nil, whole, false},
+		"restarted, and one reported":        {has(us, 5, crdt.Vector{eu: 1}), []region.Report{report(eu, 1, crdt.Vector{us: 5})}, whole, true},
+		"empty, and one reported":            {has(us, 0, nil), []region.Report{report(eu, 0, nil)}, whole, false},
+		"empty, and all reported":            {has(us, 0, nil), []region.Report{report(eu, 0, nil), report(ap, 0, nil)}, whole, true},
+		"older, and nobody reported":         {older(crdt.Vector{us: 5}), nil, whole, false},
+		"older, and one reported":            {older(crdt.Vector{us: 5}), []region.Report{one}, whole, false},
 		"older, and one knows more":       {older(crdt.Vector{us: 5}), []region.Report{one, more}, whole, false},
-		"empty once, and one heard":       {suspected(crdt.Vector{us: 5}, region.SuspectEmpty), []region.Report{one}, whole, false},
-		"unheard, and one heard":          {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one}, whole, true},
-		"unheard, and one knows more":     {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one, more}, whole, false},
+		"empty once, and one reported":       {suspected(crdt.Vector{us: 5}, region.SuspectEmpty), []region.Report{one}, whole, false},
+		"unconfirmed, and one reported":          {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one}, whole, true},
+		"unconfirmed, and one knows more":     {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one, more}, whole, false},
 		"older, and what they know too":   {older(crdt.Vector{us: 7}), []region.Report{one, more}, whole, true},
 		"older, and the stream has more":  {older(crdt.Vector{us: 7}), []region.Report{one, more}, part, false},
 		"older, and a deaf peer has more": {older(crdt.Vector{us: 5}), []region.Report{one, deaf(more)}, whole, false},
@@ -258,14 +257,14 @@ func TestSound(t *testing.T) {
 	}
 }
 
-// deaf is what a peer says that does not hear us.
+// deaf returns the report of a peer that receives no reports from us.
 func deaf(r region.Report) region.Report {
 	r.Echoes = nil
 	return r
 }
 
-// A peer that is heard, and does not hear this region, still tells what is missing here
-// and what contradicts its log: a link may be cut one way.
+// A link may be cut one way. The report of a peer that cannot receive this region's reports still shows missing entries
+// and rollbacks.
 func TestReadiness_APeerThatDoesNotAcknowledgeCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -287,7 +286,7 @@ func TestReadiness_APeerThatDoesNotAcknowledgeCounts(t *testing.T) {
 	})
 }
 
-// A proof that was lost is not found again in what peers said before.
+// Once the log is no longer verified, earlier reports cannot verify it again.
 func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -296,7 +295,7 @@ func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 		tracker.Advance(verified)
 		tracker.Observe(early(report(eu, 0, nil)))
 		if _, all, _ := survey(tracker); !all {
-			t.Error("eu does not answer")
+			t.Error("eu does not acknowledge")
 		}
 		tracker.Advance(has(us, 4, nil))
 		if _, all, _ := survey(tracker); all {
@@ -304,7 +303,7 @@ func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 		}
 		tracker.Observe(report(eu, 0, nil))
 		if _, all, _ := survey(tracker); !all {
-			t.Error("eu does not answer")
+			t.Error("eu does not acknowledge")
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 4})) // without a checksum
 		if _, all, _ := survey(tracker); all {
@@ -337,7 +336,7 @@ func TestWaitApplied_DoesNotWaitForWhatIsLost(t *testing.T) {
 		future := crdt.Vector{{Region: "eu", Epoch: 3}: 1}
 		waitFor(func() error { return tracker.WaitApplied(t.Context(), future) }).want(t, errWaiting)
 
-		time.Sleep(6 * time.Second) // nobody in reach: somebody may have them
+		time.Sleep(6 * time.Second) // no peer is reachable, and any may have them
 		waitFor(func() error { return tracker.WaitApplied(t.Context(), token) }).want(t, errWaiting)
 	})
 }
@@ -356,8 +355,7 @@ func TestWaitApplied_WaitsForAnEpochThatHasJustBegun(t *testing.T) {
 	})
 }
 
-// While a region reads back what its own stream has of a former log, nobody knows where that
-// log ends.
+// While a region replays a previous log from its own stream, the end of that log is unknown.
 func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -381,8 +379,8 @@ func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 	})
 }
 
-// A database that was created empty may replace a lost one. If a peer had heard of the log before, it says so, and the
-// first write begins another one (I14).
+// A database that was created empty may replace a lost one. A peer that knew the log before reports so, and the first
+// write begins another epoch (I14).
 func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 	for former, want := range map[uint32]bool{0: false, 1: true} {
 		tracker := track("us", 0, "eu")
@@ -395,7 +393,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 		r.Echoes["us"] = echo
 		tracker.Observe(r)
 		if claims, _, _ := survey(tracker); claims[0].EpochReused != want {
-			t.Errorf("former epoch %d: %+v", former, claims[0])
+			t.Errorf("previous epoch %d: %+v", former, claims[0])
 		}
 	}
 }

@@ -42,7 +42,7 @@ func (c *catchUp) want(t *testing.T, when string, want time.Duration) {
 func (c *catchUp) wantUnknown(t *testing.T, when string) {
 	t.Helper()
 	if got := c.left(); got >= 0 {
-		t.Errorf("%s: %s left, want it not to be told", when, got)
+		t.Errorf("%s: %s left, want no estimate", when, got)
 	}
 }
 
@@ -70,9 +70,8 @@ func TestLeft_AfterAStart(t *testing.T) {
 	})
 }
 
-// After an hour of silence the peer's log is far ahead at once: it did not grow as
-// fast as that, and nothing was to be applied meanwhile. How fast it grew in that hour
-// is soon forgotten.
+// After an hour without reports, the peer's log jumps far ahead. It did not grow that fast, and nothing could be
+// applied meanwhile. The growth rate of that hour soon stops affecting the estimate.
 func TestLeft_AfterACut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &catchUp{tracker: track("us", 0, "eu"), writing: 300, merging: 2300}

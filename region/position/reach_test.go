@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// A request for eu goes to eu, or to a peer that hears eu.
+// A request for eu goes to eu, or to a peer that can reach eu.
 func TestWays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -21,21 +21,21 @@ func TestWays(t *testing.T) {
 			}
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{}))
-		want("only eu was heard", "eu")
+		want("only eu has reported", "eu")
 		tracker.Observe(report(ap, 0, crdt.Vector{}))
-		want("both hear each other", "eu", "ap")
+		want("both reach each other", "eu", "ap")
 		time.Sleep(position.FailoverTimeout)
 		tracker.Observe(report(ap, 0, crdt.Vector{}))
-		want("eu is silent here", "ap", "eu")
+		want("eu is unreachable here", "ap", "eu")
 		time.Sleep(position.ReportTimeout)
 		tracker.Observe(report(ap, 0, crdt.Vector{}))
 		want("for long", "ap")
 		deaf := report(ap, 0, crdt.Vector{})
 		deaf.SentAt = deaf.SentAt.Add(position.FailoverTimeout)
 		tracker.Observe(deaf)
-		want("ap does not hear eu either")
+		want("ap does not reach eu either")
 		if got := tracker.View().RoutesTo(""); len(got) > 0 {
-			t.Errorf("a request for nobody, as long as nobody decides, goes to %v", got)
+			t.Errorf("a request for nobody, as long as nobody leads, goes to %v", got)
 		}
 	})
 }

@@ -37,7 +37,7 @@ func beat(tracker *position.Tracker, d time.Duration) {
 	}
 }
 
-// A region that starts hears every peer, and applies what they had (I13).
+// A starting region waits for a report from every peer, and applies the reported entries (I13).
 func TestReadiness_AwaitsEveryPeerAndCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -98,7 +98,7 @@ func TestReport_AsksOftenOnlyWhileTheRegionWaits(t *testing.T) {
 	})
 }
 
-// A peer's answer counts, whatever this region's clock was set to since it began to ask.
+// A peer's acknowledgement counts even if this region's clock was changed after the probe.
 func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ahead atomic.Int64
@@ -112,13 +112,12 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		time.Sleep(500 * time.Millisecond)
 		wantReady(t, here)
 		if here.WhyNotLeading() != "" {
-			t.Error("us decides about no handle")
+			t.Error("us leads no handle")
 		}
 	})
 }
 
-// A silent peer is left out after Silence, and named. With nobody else the region is
-// isolated.
+// A peer that has not reported within ReportTimeout is left out, and named. Without any peer the region is isolated.
 func TestReadiness_LeavesSilentPeersOut(t *testing.T) {
 	for name, received := range map[string]bool{"one of two": true, "both": false} {
 		t.Run(name, func(t *testing.T) {
@@ -138,7 +137,7 @@ func TestReadiness_LeavesSilentPeersOut(t *testing.T) {
 				}
 				tracker.Observe(report(eu, 9, nil))
 				if r := tracker.Readiness(); !r.Ready || r.Isolated {
-					t.Errorf("once it has heard of eu: %+v", r)
+					t.Errorf("once it has a report from eu: %+v", r)
 				}
 			})
 		})
@@ -155,7 +154,7 @@ func TestReadiness_WaitsForNothingThatIsOutOfReach(t *testing.T) {
 		wantUnready(t, tracker, "9 entries of eu")
 		beat(tracker, 4*time.Second)
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 4}))
-		beat(tracker, time.Second) // eu has been silent for 5 s
+		beat(tracker, time.Second) // eu has been unreachable for 5 s
 		wantUnready(t, tracker, "4 entries of eu")
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 4}))
 		wantReady(t, tracker)
@@ -198,7 +197,7 @@ func TestReadiness_RollbackOfTheOwnLog(t *testing.T) {
 	})
 }
 
-// Why the database cannot be opened is told until it is open.
+// The reason why the database cannot be opened is reported until it is open.
 func TestReadiness_NamesWhatTheWriterFailedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0)

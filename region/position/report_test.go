@@ -98,7 +98,7 @@ func TestWaitStored_AsksForWhatWasNotReported(t *testing.T) {
 	})
 }
 
-// Peers tell of an entry by themselves if somebody waited when it was written.
+// Peers report an entry without a probe if a request was waiting when it was written.
 func TestWaitStored_DoesNotAskForWhatIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, d := track("us", 0, "eu"), &diary{}

@@ -28,7 +28,7 @@ func TestLengthen_RestoresOnlyWhatShortenOmits(t *testing.T) {
 		t.Errorf("%s is lengthened to %s", short, whole)
 	}
 	if whole := view.Lengthen(crdt.Vector{us(latest): 5, us(7): 0}); whole[us(7)] != 0 || whole[eu] != 0 {
-		t.Errorf("a log that is named, or is no former one, has risen: %s", whole)
+		t.Errorf("a log that is named, or is no previous one, has risen: %s", whole)
 	}
 	if whole := view.Lengthen(crdt.Vector{us(latest): 1}); len(whole) != 1 {
 		t.Errorf("a vector before the cause is lengthened to %s", whole)

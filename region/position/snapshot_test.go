@@ -27,8 +27,8 @@ func keeps(r region.Report, floors crdt.Vector) region.Report {
 	return r
 }
 
-// A database that is empty, though peers know a log of the region, needs a snapshot: it
-// merges nothing before, and does not serve. It still does when nobody is in reach.
+// A database that is empty, though peers know a log of the region, needs a snapshot. Until then the region neither
+// merges nor serves, even if no peer is reachable.
 func TestNeed_ALostDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -97,7 +97,7 @@ func TestNeed_ANewRegionReadsLogs(t *testing.T) {
 	})
 }
 
-// A region that is below what anybody in reach keeps of some log needs a snapshot.
+// A region needs a snapshot if no reachable peer retains the next entry of some log.
 func TestNeed_BelowRetention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
@@ -160,7 +160,7 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 		} {
 			for range 6 {
 				observe(c.apReady, c.apNeeds, c.euReady)
-				tracker.SnapshotNeed() // as the seeder asks, all the time
+				tracker.SnapshotNeed() // as the bootstrapper asks, all the time
 				time.Sleep(time.Second)
 			}
 			if _, donors := tracker.SnapshotNeed(); !slices.Equal(donors, c.donors) {

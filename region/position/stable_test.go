@@ -24,7 +24,7 @@ func TestStable_NeedsThePeersLogUpToItsClaim(t *testing.T) {
 	tracker := track("us", 0, "eu")
 	wantVector(t, "with no database, stable is", tracker.View().Stable(), nil)
 	tracker.Advance(has(us, 5, nil))
-	wantVector(t, "with nothing heard, stable is", tracker.View().Stable(), nil)
+	wantVector(t, "without reports, stable is", tracker.View().Stable(), nil)
 	tracker.Observe(report(eu, 7, crdt.Vector{us: 4}))
 	wantVector(t, "with eu's entries under way, stable is", tracker.View().Stable(), nil)
 	tracker.Observe(report(eu, 9, crdt.Vector{us: 5})) // later claims do not hold the first one up
@@ -44,8 +44,8 @@ func TestStable_CountsEveryPeerKeptTheRegistered(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 5, crdt.Vector{eu: 3}))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 4}))
-		wantVector(t, "with ap unheard, stable is", tracker.View().Stable(), nil)
-		wantVector(t, "with ap unheard, kept is", tracker.View().AppliedByAll(), nil)
+		wantVector(t, "without a report from ap, stable is", tracker.View().Stable(), nil)
+		wantVector(t, "without a report from ap, kept is", tracker.View().AppliedByAll(), nil)
 		wantFetched(t, tracker, 0)
 		behind := report(ap, 0, crdt.Vector{us: 1, eu: 2})
 		behind.Stored = crdt.Vector{us: 3, eu: 3}

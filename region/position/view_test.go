@@ -16,7 +16,7 @@ func queryResults(v position.View) string {
 		v.ClockLead(), v.CanCommit(), v.WhyLeaving(), v.RegionExists("sa"), v.WhyUnwritable(region.Text))
 }
 
-// After each change a new view shows it, and all earlier views answer as before.
+// After each change a new view shows it, and all earlier views are unchanged.
 func TestView_IsImmutable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")

@@ -31,11 +31,11 @@ func TestUneditable(t *testing.T) {
 		tracker := track("us", 0, "ap", "eu")
 		tracker.Advance(has(us, 3, nil))
 		time.Sleep(position.ReportTimeout) // it serves alone by now
-		wantUneditable(t, tracker, "no other region has been in reach")
+		wantUneditable(t, tracker, "no other region has been reachable")
 		former := newBuild(eu, 7, nil)
 		former.Echoes["us"] = region.Echo{Instance: "the process before"}
 		tracker.Observe(former)
-		wantUneditable(t, tracker, "no other region has been in reach")
+		wantUneditable(t, tracker, "no other region has been reachable")
 		tracker.Observe(newBuild(eu, 7, nil))
 		wantUneditable(t, tracker, "still being applied")
 		tracker.Observe(newBuild(eu, 9, nil)) // what was written since does not count
@@ -44,7 +44,7 @@ func TestUneditable(t *testing.T) {
 		time.Sleep(time.Hour) // alone again
 		wantUneditable(t, tracker, "")
 		tracker.Advance(has(us, 2, crdt.Vector{eu: 7}))
-		wantUneditable(t, tracker, "no other region has been in reach")
+		wantUneditable(t, tracker, "no other region has been reachable")
 	})
 }
 
@@ -84,10 +84,10 @@ func TestSynced_NotByAnUnsyncedPeer(t *testing.T) {
 	r := report(eu, 0, nil)
 	r.Ready, r.Unsynced = true, true
 	if tracker.Observe(r); tracker.View().Synced() {
-		t.Error("the region is met by a peer that is unmet")
+		t.Error("the region is synced by a peer that is unsynced")
 	}
 	r.Unsynced = false
 	if tracker.Observe(r); !tracker.View().Synced() {
-		t.Error("the region is not met by a peer that is met")
+		t.Error("the region is not synced by a peer that is synced")
 	}
 }

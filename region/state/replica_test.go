@@ -37,7 +37,7 @@ func newReplica(name string, mode state.ClockMode) *replica {
 	}
 }
 
-// fill copies the wanted rows from what the replica keeps, as Was and as Now.
+// fill copies the rows of the read set from the replica, as their old and their new state.
 func (r *replica) fill(rows *state.Rows) {
 	fill(rows.Profile, r.rows.Profile, same)
 	fill(rows.Handle, r.rows.Handle, same)

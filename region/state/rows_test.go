@@ -59,7 +59,7 @@ func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
 		}
 		if _, later := errors.AsType[*region.RetryLaterError](hiddenOnly(rows)); !later {
-			t.Errorf("%d records: one whose rows were not all read does not get NotYet", records)
+			t.Errorf("%d records: one whose rows were not all read does not get RetryLaterError", records)
 		}
 	}
 }

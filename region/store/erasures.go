@@ -100,7 +100,7 @@ func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
 	}
 }
 
-// selectErasures yields one row per erasure. These rows come last in a snapshot.
+// erasureRows yields one row per erasure. These rows come last in a snapshot.
 func (s *Snapshot) erasureRows() iter.Seq2[state.Row, error] {
 	scan := func(rows pgx.Rows, each func(key, name string, e *region.Erasure) error) error {
 		defer rows.Close()

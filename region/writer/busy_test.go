@@ -44,7 +44,7 @@ func TestDeliver_WhileATableIsLocked(t *testing.T) {
 	})
 	r.write(t)
 	if r.lastWriter(t) != session {
-		t.Error("the session was given up")
+		t.Error("the session was closed")
 	}
 }
 
@@ -81,6 +81,6 @@ func TestDeliver_WhileALogThatWaitsIsLocked(t *testing.T) {
 		return ""
 	})
 	if r.lastWriter(t) != session {
-		t.Error("the session was given up")
+		t.Error("the session was closed")
 	}
 }

@@ -173,10 +173,10 @@ func deliver(t *testing.T, w *writer.Writer, entries ...*region.Entry) {
 	}
 }
 
-// While a region may need a snapshot first, entries of peers are refused and not kept: it could not
-// answer their origin before it had dropped them.
+// While a region may need a snapshot, entries of peers are refused rather than queued: it could not acknowledge their
+// origin until it had dropped them.
 func TestDeliver_IsRefusedWhileNothingMayBeMerged(t *testing.T) {
-	r := newRigWithPeer(t) // eu is not heard of: an empty database may need a snapshot
+	r := newRigWithPeer(t) // eu has not reported: an empty database may need a snapshot
 	first := newRemote("eu").entry(nil)
 	if err := r.writer.Deliver(t.Context(), []*region.Entry{first}); !errors.Is(err, region.ErrUnavailable) {
 		t.Fatalf("it was merged, or %v", err)

@@ -51,7 +51,7 @@ func (r *rig) waitVerified(t *testing.T) *position.Local {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !r.tracker.Local().Log.Permits(recovery.Append) {
-			return "the log is not proven"
+			return "the log is not verified"
 		}
 		return ""
 	})
@@ -67,11 +67,11 @@ func (r *rig) write(t *testing.T) region.Result {
 	return result
 }
 
-// Nothing is appended before every peer has answered, and then the log goes on (I14).
+// Nothing is appended until every peer has acknowledged the process, and then the log continues (I14).
 func TestEpoch_GoesOnWhenEveryPeerAgrees(t *testing.T) {
 	r := newRigWithPeer(t)
 	if _, err := r.writer.Do(t.Context(), incr("a")); err == nil {
-		t.Error("a write was acknowledged before the peer was heard")
+		t.Error("a write was acknowledged before the peer had reported")
 	}
 	r.claim(0, region.Checksum{})
 	r.waitVerified(t)
@@ -148,8 +148,8 @@ func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
 	}
 }
 
-// The database is put back under a running process: by files of before, in which even
-// the last session is one of its own, or by a dump.
+// The database is restored under a running process: from older files, whose last session even belongs to that process,
+// or from a dump.
 func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 	const older = `
 		update log_head set cycle = cycle - 2, seq = 1, ordinal = 1;
@@ -262,8 +262,8 @@ func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 	})
 }
 
-// What could not be read in time may show that the name of the log is taken: it ends, and
-// the next is above that (I14). What is said of a former log says nothing of this one.
+// A late finding may show that the log's epoch is already used. The log then ends, and the next has a higher epoch
+// (I14). A finding about a previous log does not affect the current one.
 func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
@@ -289,14 +289,13 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 		return ""
 	})
 	if l := r.tracker.Local(); l.Stored[us] != 1 || l.Suspicion != region.SuspectRollback {
-		t.Errorf("the former log is at %d, the doubt is %d", l.Stored[us], l.Suspicion)
+		t.Errorf("the previous log is at %d, the suspicion is %d", l.Stored[us], l.Suspicion)
 	}
-	r.writer.ReportRollback(us, 9, "it knows a later epoch than the present one")
+	r.writer.ReportRollback(us, 9, "it knows a later epoch than the current one")
 	goesOn(10)
 }
 
-// What speaks against the database is not forgotten with the process, until all that peers
-// have of its former log is here (I10).
+// A suspicion survives a restart, until the region has all entries of its previous log that peers store (I10).
 func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	r := rigWithPeer(t, newDatabase(t))
 	stop := r.start(t, r.writer)
@@ -310,7 +309,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	stop = second.start(t, second.writer)
 	waitSuspicion(t, second, region.SuspectRollback)
 	if second.tracker.WhyNotLeading() == "" {
-		t.Error("the next process decides about handles")
+		t.Error("the next process leads handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest
 	second.tracker.SetReplayed(second.tracker.Local().Origin, true)
@@ -321,7 +320,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	waitSuspicion(t, third, region.NoSuspicion)
 }
 
-// A new database, or a lost one, may not know of a peer that is silent (I10).
+// A new or lost database may not know of an unreachable peer (I10).
 func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 	r := newRigWithPeer(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
@@ -339,7 +338,7 @@ func waitSuspicion(t *testing.T, r *rig, want region.Suspicion) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if l := r.tracker.Local(); l == nil || l.Suspicion != want {
-			return fmt.Sprintf("the writer says %+v, want doubt %d", l, want)
+			return fmt.Sprintf("the writer says %+v, want suspicion %d", l, want)
 		}
 		return ""
 	})
@@ -372,7 +371,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	r.write(t) // takes six seconds
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if r.tracker.Local().Log.Permits(recovery.Append) {
-			return "the log is proven though nobody was asked"
+			return "the log is verified though nobody was asked"
 		}
 		return ""
 	})
@@ -395,7 +394,7 @@ func TestEpoch_EndsWhenAStoredEntryDependsOnMore(t *testing.T) {
 			r.waitVerified(t)
 			deliver(t, r.writer, newRemote("ap").entry(crdt.Vector{us: 1}))
 			if missingDeps := r.tracker.Local().MissingDeps; missingDeps.String() != "us=1" {
-				t.Errorf("peers are told that it rests on %v", missingDeps)
+				t.Errorf("the report has the missing dependencies %v", missingDeps)
 			}
 			if restart {
 				stop()
@@ -432,11 +431,11 @@ func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 	r.waitVerified(t)
 	first := r.write(t).Position
 	if second := r.write(t).Position; !first.Origin.Unsynced() || second.Origin != first.Origin {
-		t.Errorf("behind its peer the region writes %v and %v, want one unmet epoch", first, second)
+		t.Errorf("behind its peer the region writes %v and %v, want one unsynced epoch", first, second)
 	}
 	report.Applied = crdt.Vector{} // its entry is lost
 	r.tracker.Observe(report)
 	if next := r.write(t).Position; next.Origin.Unsynced() || next.Origin.Epoch <= first.Origin.Epoch {
-		t.Errorf("after it has met its peer the region writes %v, want a later epoch than %v that is not unmet", next, first)
+		t.Errorf("after it has synced with its peer the region writes %v, want a later epoch than %v that is not unsynced", next, first)
 	}
 }

@@ -26,7 +26,7 @@ func (w *Writer) loadErasures(ctx context.Context) error {
 // noteErasures updates w.erasing from the erasures that the commit c has changed.
 func (w *Writer) noteErasures(c *store.Commit) {
 	if c.Account.DropConflicts {
-		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot tell which of them have its subject")
+		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")
 	}
 	for id, cell := range c.Rows.Erasures {
 		if cell.Old != cell.New && cell.Old.InStage(region.Deleting) {

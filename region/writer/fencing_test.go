@@ -57,8 +57,8 @@ func TestFence_AnOldProcessThatMergesIsRefused(t *testing.T) {
 	}
 }
 
-// I1, I12: the client of a commit dies while the database still works on it. The next
-// session waits for the end of it, and tells the waiting caller the truth.
+// I1, I12: the client of a commit dies while the database still works on it. The next session waits for the commit to
+// end, and reports its outcome to the waiting caller.
 func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 	for name, wins := range map[string]bool{"commits": true, "is aborted": false} {
 		t.Run(name, func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 			select {
 			case err := <-outcome:
 				if wins {
-					t.Fatalf("answered %v before the outcome was known", err)
+					t.Fatalf("returned %v before the outcome was known", err)
 				}
 				outcome <- err
 			case <-time.After(500 * time.Millisecond):
@@ -100,10 +100,10 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 			value := number(t, r.sql(t), "select value from counter_value where key = 'a'")
 			entries := number(t, r.sql(t), "select count(*) from outbox")
 			if wins && (err != nil || value != 2 || entries != 2) {
-				t.Errorf("answer %v, counter %d, %d entries; the commit had finished", err, value, entries)
+				t.Errorf("result %v, counter %d, %d entries; the commit had finished", err, value, entries)
 			}
 			if !wins && (!errors.Is(err, region.ErrUnavailable) || value != 1 || entries != 1) {
-				t.Errorf("answer %v, counter %d, %d entries; the commit was aborted", err, value, entries)
+				t.Errorf("result %v, counter %d, %d entries; the commit was aborted", err, value, entries)
 			}
 		})
 	}

@@ -50,7 +50,7 @@ func TestGarbageCollection_DelaysNoClient(t *testing.T) {
 		left := number(t, db, "select count(*) from prefs") - fields/1000
 		open := number(t, db, "select count(*) from text_run where letter > 0 and seen is not null")
 		if pinned := number(t, db, "select count(*) from pin"); left > 0 || open > 0 || pinned < prefixes {
-			return fmt.Sprintf("%d removed fields are left, %d pieces of texts, and %d prefixes", left, open, prefixes-pinned)
+			return fmt.Sprintf("%d removed fields are left, %d runs of texts, and %d prefixes", left, open, prefixes-pinned)
 		}
 		return ""
 	})

@@ -230,8 +230,8 @@ func TestJoin_RefusesAHeaderOfAnotherHistory(t *testing.T) {
 	r.wantRefused(t, sent.Bytes(), region.ErrFork)
 }
 
-// A donor that has more of this region's own log, or something else, shows that the
-// log is not this process's to go on with; a join is not the answer.
+// A donor that has more or different entries of this region's own log shows that this process must not continue the
+// log. Its snapshot is not installed.
 func TestJoin_RefusesAnotherOwnLog(t *testing.T) {
 	for name, c := range map[string]struct {
 		entries int
@@ -278,7 +278,7 @@ func (r *rig) wantRefused(t *testing.T, sent []byte, want error) {
 	}
 	r.write(t)
 	if r.lastWriter(t) != session {
-		t.Error("the session was given up")
+		t.Error("the session was closed")
 	}
 }
 

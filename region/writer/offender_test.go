@@ -77,10 +77,10 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 			}
 			value := number(t, r.sql(t), "select value from counter_value where key = 'a'")
 			if value < acknowledged || value > acknowledged+unknown {
-				t.Errorf("counter %d, acknowledged %d, unanswered %d", value, acknowledged, unknown)
+				t.Errorf("counter %d, acknowledged %d, unknown outcome %d", value, acknowledged, unknown)
 			}
 			checkDense(t, r)
-			t.Logf("acknowledged %d, unanswered %d, counter %d", acknowledged, unknown, value)
+			t.Logf("acknowledged %d, unknown outcome %d, counter %d", acknowledged, unknown, value)
 		})
 	}
 }

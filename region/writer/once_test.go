@@ -6,8 +6,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// The answer under an idempotency key is stored with its write, or neither is: who repeats a write that
-// has failed makes it once (I1).
+// The response for an idempotency key is stored atomically with its write, so a failed write that is retried takes
+// effect once (I1).
 func TestWriter_AKeyIsStoredWithItsWrite(t *testing.T) {
 	r := newRig(t, nil)
 	conn := r.sql(t)
@@ -17,7 +17,7 @@ func TestWriter_AKeyIsStoredWithItsWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := r.writer.Do(t.Context(), write); err == nil {
-		t.Error("a write is answered, and its key is not stored")
+		t.Error("a write is acknowledged, and its key is not stored")
 	}
 	if _, err := conn.Exec(t.Context(), "alter table idempotency drop constraint refused"); err != nil {
 		t.Fatal(err)

@@ -13,9 +13,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// While a commit waits for the standby, which is away, the connection breaks or somebody cancels the
-// wait. Postgres then shows the commit to everybody, but the region tells nobody of it, client or
-// peer, before the standby has it (I1). If that takes over instead, the outcome is unknown.
+// While a commit waits for an unreachable standby, the connection breaks or the wait is cancelled. Postgres then shows
+// the commit to all sessions, but the region shows it to no client or peer until the standby has it (I1). If the
+// standby takes over instead, the outcome is unknown.
 func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	t.Parallel()
 	pair := newPair(t)
@@ -47,7 +47,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			c.end(t, r)
 			r.waitForStandby(t, 2, outcome) // by the next session
 			if count, err := r.store.Counter(t.Context(), "a"); err == nil && count != "1" || r.tracker.Local().Head.Seq != 1 {
-				t.Errorf("clients are told %s, %v, peers %+v", count, err, r.tracker.Local().Head)
+				t.Errorf("clients see %s, %v, peers %+v", count, err, r.tracker.Local().Head)
 			}
 			want := "2"
 			if c.failOver {
@@ -58,13 +58,13 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 				pair.startStandby(t)
 			}
 			if err := <-outcome; c.failOver != errors.Is(err, region.ErrUnknownOutcome) || !c.failOver && err != nil {
-				t.Errorf("the answer is %v", err)
+				t.Errorf("the result is %v", err)
 			}
 			if count, err := r.store.Counter(t.Context(), "a"); err != nil || count != want {
-				t.Errorf("after the answer the counter is %s, %v, want %s", count, err, want)
+				t.Errorf("after the result the counter is %s, %v, want %s", count, err, want)
 			}
 			if seq := r.tracker.Local().Head.Seq; !c.failOver && seq != 2 {
-				t.Errorf("after the answer the vector is at %d, want 2", seq)
+				t.Errorf("after the result the vector is at %d, want 2", seq)
 			}
 		})
 		if !passed {
@@ -73,8 +73,8 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	}
 }
 
-// The answer to a commit is lost, and the next session finds the database without it. That proves
-// that nothing happened only if it is the database that the commit was sent to, and no older (I1).
+// The response to a commit is lost, and the next session finds the database without the commit. That shows that the
+// commit failed only if the database is the same one, and was not rolled back (I1).
 func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 	t.Parallel()
 	const without = `delete from entry where seq > 1; update log_head set ordinal = 1, seq = 1,
@@ -85,7 +85,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 	}{
 		"the same":         {without + "1", region.ErrUnavailable},
 		"an older copy":    {without + "2", region.ErrUnknownOutcome},
-		"another database": {without + "1, identity = 'the former primary'", region.ErrUnknownOutcome},
+		"another database": {without + "1, identity = 'the previous primary'", region.ErrUnknownOutcome},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -103,7 +103,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			}
 			outcome := r.begin(t)
 			r.waitBlocked(t)
-			r.wire.Limit(-1, 0) // the commit has arrived, its answer will not
+			r.wire.Limit(-1, 0) // the commit has arrived, its response will not
 			if err := tx.Rollback(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -116,7 +116,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			r.mustExec(t, c.put)
 			r.wire.Limit(-1, -1)
 			if err := <-outcome; !errors.Is(err, c.want) {
-				t.Errorf("the answer is %v, want %v", err, c.want)
+				t.Errorf("the result is %v, want %v", err, c.want)
 			}
 		})
 	}
@@ -142,7 +142,7 @@ func TestOutcome_AnOlderDatabaseLeadsNoHandle(t *testing.T) {
 	r.write(t)
 }
 
-// The writer's connection breaks, and no other: readers wait for its next session, and get an answer.
+// Only the writer's connection breaks. Readers wait for its next session, and then succeed.
 func TestOutcome_ReadersOutliveTheWritersConnection(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, nil)
@@ -164,7 +164,7 @@ func TestOutcome_ReadersOutliveTheWritersConnection(t *testing.T) {
 	}
 }
 
-// begin makes a write that is answered later.
+// begin starts a write whose result arrives later.
 func (r *rig) begin(t *testing.T) <-chan error {
 	outcome := make(chan error, 1)
 	go func() {
@@ -182,7 +182,7 @@ func (r *rig) waitForStandby(t *testing.T, entries int64, outcome <-chan error) 
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		select {
 		case err := <-outcome:
-			t.Fatalf("the standby is away, the answer is %v", err)
+			t.Fatalf("the standby is away, the result is %v", err)
 		default:
 		}
 		waiting := number(t, conn, "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'SyncRep'")

@@ -39,7 +39,7 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 	readOnly("on")
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: region.Pins{"b": "us"}})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if !r.tracker.Local().DiskFull { // others are to decide about handles
+		if !r.tracker.Local().DiskFull { // others must lead the handles
 			return "the region has not noticed, though it could not pin keys"
 		}
 		return ""

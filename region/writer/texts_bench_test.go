@@ -9,14 +9,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// BenchmarkWriter_EditALongText edits a text of 100,000 letters that has seen a million edits, and reports by how much an edit
+// BenchmarkWriter_EditALongText edits a text of 100,000 characters that has seen a million edits, and reports by how much an edit
 // takes longer than an increment of a counter, its rows, and how long the first edit takes that finds no text in memory.
 func BenchmarkWriter_EditALongText(b *testing.B) {
 	r := newTextRig(b, time.Second)
 	chance := rand.New(rand.NewPCG(1, 2))
 	at, chars := 0, 0
 	next := func() region.Write {
-		if chance.IntN(20) == 0 { // somebody goes elsewhere after 20 letters or so
+		if chance.IntN(20) == 0 { // somebody goes elsewhere after 20 characters or so
 			at = chance.IntN(chars + 1)
 		}
 		if at > 0 && chars > chance.IntN(200_000) {
@@ -42,7 +42,7 @@ func BenchmarkWriter_EditALongText(b *testing.B) {
 	}
 	slices.Sort(edits)
 	slices.Sort(counts)
-	b.ReportMetric(float64(chars), "letters")
+	b.ReportMetric(float64(chars), "chars")
 	b.ReportMetric(float64(number(b, r.sql(b), "select count(*) from text_run")), "rows")
 	b.ReportMetric(1000*(edits[len(edits)/2]-counts[len(counts)/2]).Seconds(), "ms-beside-the-commit")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// What was removed of a text is deleted after a while, also of texts that nobody edits any more, and letters that were typed
+// Removed characters are deleted after a while, also in texts that are no longer edited, and characters that were typed
 // one by one become one row.
 func TestTexts_AreCollected(t *testing.T) {
 	t.Parallel()
@@ -73,7 +73,7 @@ func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
 		t.Errorf("a write waited for %s", longest)
 	}
 	if r.lastWriter(t) != session {
-		t.Error("the session was given up")
+		t.Error("the session was closed")
 	}
 }
 
@@ -126,7 +126,8 @@ func TestTexts_AreAllCollected(t *testing.T) {
 	})
 }
 
-// A space that was removed from an old text goes like any other letter, though it looks like what is left of a log's last one.
+// A space that was removed from an old text is collected like any other character, though it looks like the placeholder
+// for a log's last character.
 func TestTexts_SpacesAreCollected(t *testing.T) {
 	t.Parallel()
 	r := newTextRig(t, 500*time.Millisecond)

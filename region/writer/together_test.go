@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// together has writes and an entry of eu wait for the same transaction. It returns the answers to the writes, and to
-// the delivery.
+// together queues writes and an entry of eu for the same transaction. It returns the results of the writes and of the
+// delivery.
 func (r *rig) together(t *testing.T, eu *remote, writes ...region.Write) (results []region.Result, refused []error, delivered error) {
 	t.Helper()
 	deliver(t, r.writer, eu.entry(nil))
@@ -35,7 +35,7 @@ func TestTogether_OneTransaction(t *testing.T) {
 		t.Fatal(err, errs)
 	}
 	if got := results[0]; got.Value != "4" || got.Vector[eu.origin] != 2 {
-		t.Errorf("answered %s at %s, want 4 at eu=2,us=2", got.Value, got.Vector)
+		t.Errorf("returned %s at %s, want 4 at eu=2,us=2", got.Value, got.Vector)
 	}
 	if n := number(t, r.sql(t), "select count(distinct xmin::text) from entry where seq = 2"); n != 1 {
 		t.Errorf("the entries were stored in %d transactions", n)
@@ -80,8 +80,8 @@ func TestTogether_ARefusedEntry(t *testing.T) {
 	}
 }
 
-// While a table is locked, writer and merge wait for it once each: after more than position.ReportTimeout in one step the region
-// would doubt its log.
+// While a table is locked, writer and merge wait for it once each: after more than position.ReportTimeout in one step
+// the region would have to verify its log again.
 func TestTogether_ALockedTable(t *testing.T) {
 	t.Parallel()
 	r, eu := newRig(t, slowly), newRemote("eu")

@@ -85,7 +85,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	}
 }
 
-// Commits returns a channel that carries each entry of the own log as it is committed, and a zero Record when entries
+// Commits returns a channel that carries each entry of the own log as it is committed, and a zero EncodedEntry when entries
 // may have been missed. If the channel is full, entries are dropped, and must be read from the outbox.
 func (w *Writer) Commits() <-chan region.EncodedEntry { return w.commits }
 

@@ -4,7 +4,7 @@
 //
 //	w := regiontest.New(t, regiontest.Options{})     us, eu and ap, ready
 //	w.Post(t, "us", "/counter/a/incr", "")           a request to one region
-//	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)   also Heal, HealAll, Slow
+//	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)   also Heal, HealAll, SetRTT
 //	w.Stop("eu"); w.Start(t, "eu")                   a region goes and comes back
 //	w.WaitConverged(t)                               equal vectors, equal digests
 //	w.Number(t, "us", "select count(*) from outbox") what the database holds

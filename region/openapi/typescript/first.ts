@@ -8,8 +8,8 @@ const routers = process.argv.slice(2).map((baseUrl) => createClient<paths>({ bas
 const [us, eu, ap] = routers
 
 // ok is the response, unless that is a problem.
-async function ok<T>(answer: Promise<{ data?: T, error?: unknown }>): Promise<T> {
-  const { data, error } = await answer
+async function ok<T>(response: Promise<{ data?: T, error?: unknown }>): Promise<T> {
+  const { data, error } = await response
   assert(data !== undefined, JSON.stringify(error))
   return data
 }

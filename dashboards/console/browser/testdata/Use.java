@@ -11,8 +11,8 @@ class Use {
     static void ask(String method, String url, String body, String... headers) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(url)).method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (headers.length > 0) request.headers(headers);
-        var answer = client.send(request.build(), BodyHandlers.ofString());
-        System.out.print(answer.headers().firstValue("X-Served-By").orElse("") + " " + answer.statusCode() + " " + answer.body());
+        var response = client.send(request.build(), BodyHandlers.ofString());
+        System.out.print(response.headers().firstValue("X-Served-By").orElse("") + " " + response.statusCode() + " " + response.body());
     }
 
     public static void main(String[] args) throws Exception {

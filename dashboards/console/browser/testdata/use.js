@@ -1,9 +1,9 @@
-// Uses the API at base as Node and browsers do, and returns the bodies of the answers.
+// Uses the API at base as Node and browsers do, and returns the bodies of the responses.
 // eslint-disable-next-line no-unused-vars -- The tests append a call.
 async function use(base, key) {
   const ask = async (path, init) => {
-    const answer = await fetch(base + path, init);
-    return answer.headers.get("X-Served-By") + " " + answer.status + " " + await answer.text();
+    const response = await fetch(base + path, init);
+    return response.headers.get("X-Served-By") + " " + response.status + " " + await response.text();
   };
   return [
     await ask(`/counter/${key}/incr`, { method: "POST", body: '{"by":2}' }),

@@ -9,10 +9,10 @@ direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 def ask(method, path, body=None, **headers):
     request = urllib.request.Request(base + path, data=body and body.encode(), method=method, headers=headers)
     try:
-        answer = direct.open(request)
+        response = direct.open(request)
     except urllib.error.HTTPError as e:
-        answer = e
-    print(answer.headers["X-Served-By"], answer.status, answer.read().decode(), end="")
+        response = e
+    print(response.headers["X-Served-By"], response.status, response.read().decode(), end="")
 
 
 ask("POST", f"/counter/{key}/incr", '{"by":2}')
