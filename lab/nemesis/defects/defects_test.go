@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// A patch that no longer applies must follow the code that it changes.
+// Every patch must apply to the current code, so a change to the patched lines must update the patch.
 func TestPatches_Apply(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	if err != nil {
@@ -49,7 +49,7 @@ func TestReadme_ListsThePatches(t *testing.T) {
 	}
 }
 
-// patches are the names of all patches, sorted.
+// patches returns the sorted names of all patches.
 func patches(t *testing.T) (names []string) {
 	t.Helper()
 	files, err := filepath.Glob("*.patch")
