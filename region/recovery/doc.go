@@ -9,7 +9,8 @@
 //     readiness must be known while the writer is blocked.
 //
 // Both Step functions are pure: they perform no I/O, take no lock and read no clock. Callers collect the input and
-// perform the actions. An operation is allowed only if the states of both parts permit it; see [State.Permissions].
+// perform the actions. [State.Permissions] lists what each state permits. The state of the log is checked at each
+// commit. The state of the data is checked when a request is admitted, so an admitted write may still complete.
 //
 // # Guarantees
 //

@@ -109,7 +109,8 @@ func (l *Log) verify(in LogInput) Actions {
 		return l.verifyWithPeers(in)
 	}
 	l.State, l.Suspicion = RolledBack, region.SuspectRollback
-	a := Actions{StoreSuspicion: !alreadyDetected} // The zero Flags clear EscrowVerified and Synced.
+	// The zero Flags clear EscrowVerified and Synced. The suspicion is stored again if an earlier attempt has failed.
+	a := Actions{StoreSuspicion: !alreadyDetected || in.Stored.Suspicion != l.Suspicion}
 	// A waiting write was accepted before the rollback was known. It is refused, and the next tick ends the log.
 	if in.Peers.Finished && in.Event == Tick {
 		a.NewEpoch = l.Rollback.Reason

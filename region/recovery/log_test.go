@@ -113,6 +113,9 @@ func TestLog_IsSafeInEveryReachableState(t *testing.T) {
 				continue
 			}
 			visit(before.log.State, after)
+			if a.StoreSuspicion { // The writer adopts this state even if the statement fails.
+				visit(before.log.State, process{after.log, before.stored})
+			}
 			if a.NewEpoch != "" {
 				renewed, _ := after.step(recovery.LogInput{Event: recovery.EpochBegun})
 				visit(after.log.State, renewed)

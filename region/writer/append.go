@@ -27,7 +27,7 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 		w.refuseWrites()
 		return 0, nil
 	}
-	if err := w.stepRecovery(ctx, recovery.Appending); err != nil {
+	if err := w.stepRecovery(ctx, recovery.Appending); err != nil || !w.mayAppend() {
 		return 0, err
 	}
 	g := w.formGroup()

@@ -35,7 +35,7 @@ func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actio
 	return a
 }
 
-// stepRecovery steps the recovery state machine and performs its actions. An error ends the session.
+// stepRecovery steps the recovery state machine and performs its actions. After an error, the next tick repeats them.
 func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err error) {
 	var stream recovery.StreamCheck
 	verifies := event == recovery.Tick || event == recovery.WriteWaiting
@@ -46,7 +46,8 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	in := w.logInput(event, w.session, view)
 	if verifies {
 		in.Stream, in.Peers = stream, view.Survey()
-		if in.Rollback, err = w.findRollback(ctx, in.Peers.Records); err != nil {
+		in.Rollback, err = w.findRollback(ctx, in.Peers.Records)
+		if err != nil && stream.Reason == "" && !w.ownLog.State.RollbackDetected() { // A failed query must not hide a known rollback.
 			return err
 		}
 	}
