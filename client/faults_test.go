@@ -42,7 +42,7 @@ func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 	const visitors = 10
 	var visiting sync.WaitGroup
 	for range visitors {
-		visiting.Go(func() { failbackAfter(ctx, t, site.URL, &counted) })
+		visiting.Go(func() { visit(ctx, t, site.URL, &counted) })
 	}
 	more := func() {
 		t.Helper()
@@ -77,8 +77,8 @@ func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 	})
 }
 
-// failbackAfter comes again and again as one visitor, and counts each visit that succeeds.
-func failbackAfter(ctx context.Context, t *testing.T, site string, counted *atomic.Int64) {
+// visit comes again and again as one visitor, and counts each visit that succeeds.
+func visit(ctx context.Context, t *testing.T, site string, counted *atomic.Int64) {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		t.Error(err)

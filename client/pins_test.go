@@ -58,8 +58,8 @@ func TestSession_GoesToTheHomeOfAKey(t *testing.T) {
 	}
 }
 
-// destination is a region that responds only for keys of which it is the home.
-func destination(t *testing.T, name string, home *atomic.Value, responses ...int) string {
+// place is a region that responds only for keys of which it is the home.
+func place(t *testing.T, name string, home *atomic.Value, responses ...int) string {
 	t.Helper()
 	var asked atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -84,7 +84,7 @@ func destination(t *testing.T, name string, home *atomic.Value, responses ...int
 func TestSession_FindsTheHomeAgain(t *testing.T) {
 	var home atomic.Value
 	home.Store("eu")
-	s := session(t, destination(t, "eu", &home, 503), destination(t, "us", &home))
+	s := session(t, place(t, "eu", &home, 503), place(t, "us", &home))
 	for _, name := range []string{"eu", "us", "eu"} {
 		home.Store(name)
 		if n, err := s.Counter(t.Context(), "p:a"); n != 1 || err != nil {

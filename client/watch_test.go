@@ -38,7 +38,7 @@ func watching(t *testing.T, opts func(context.Context) iter.Seq2[client.Change, 
 	return watcher{t, pull}
 }
 
-func watchState(t *testing.T, s *client.Session, after string, prefixes ...string) watcher {
+func watch(t *testing.T, s *client.Session, after string, prefixes ...string) watcher {
 	return watching(t, func(ctx context.Context) iter.Seq2[client.Change, error] {
 		return s.WatchAfter(ctx, after, prefixes...)
 	})
@@ -56,7 +56,7 @@ func (w watcher) expect(key string) client.Change {
 
 func readReportedChanges(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""))
-	opts := watchState(t, s, "", "visits:", "cart:")
+	opts := watch(t, s, "", "visits:", "cart:")
 	opts.expect("")
 	w.OK(t, "ap", "POST", "/counter/other/incr", "")
 	written, _ := crdt.ParseVector(w.OK(t, "ap", "POST", "/counter/visits:1/incr", "").Field("version_vector"))
@@ -69,40 +69,40 @@ func readReportedChanges(t *testing.T, w *regiontest.World) {
 }
 
 func resumeWithinABatch(t *testing.T, w *regiontest.World) {
-	opts := watchState(t, session(t, w.URL("us", "")), "", "batch:")
+	opts := watch(t, session(t, w.URL("us", "")), "", "batch:")
 	opts.expect("")
 	w.OK(t, "us", "POST", "/batch?atomic=true", `{"op":"counter.incr","key":"batch:a"}`+"\n"+`{"op":"counter.incr","key":"batch:b"}`)
 	first, last := opts.expect("batch:a"), opts.expect("batch:b")
-	again := watchState(t, session(t, w.URL("ap", "")), first.Version, "batch:")
+	again := watch(t, session(t, w.URL("ap", "")), first.Version, "batch:")
 	again.expect("batch:a")
 	again.expect("batch:b")
 	w.OK(t, "us", "POST", "/counter/batch:c/incr", "")
-	watchState(t, session(t, w.URL("us", "")), last.Version, "batch:").expect("batch:c")
+	watch(t, session(t, w.URL("us", "")), last.Version, "batch:").expect("batch:c")
 }
 
 func endAtARefusal(t *testing.T, w *regiontest.World) {
-	_, err, _ := watchState(t, session(t, w.URL("us", "")), "no vector").pull()
+	_, err, _ := watch(t, session(t, w.URL("us", "")), "no vector").pull()
 	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Name() != "malformed" {
 		t.Errorf("a watch after no vector yields %v", err)
 	}
 	c, _ := client.New(client.Config{Addresses: []string{"http://" + porttest.Address(t)}, Timeout: 100 * time.Millisecond})
 	s, _ := c.Session("")
-	if _, err, _ := watchState(t, s, "").pull(); err == nil {
+	if _, err, _ := watch(t, s, "").pull(); err == nil {
 		t.Error("a watch without any response yields no error")
 	}
 }
 
 func watchAtHome(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""), w.URL("eu", ""))
-	opts := watchState(t, s, "", "gdpr:1")
+	opts := watch(t, s, "", "gdpr:1")
 	opts.expect("")
 	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
-	again := watchState(t, s, opts.expect("gdpr:1").Version, "gdpr:1")
+	again := watch(t, s, opts.expect("gdpr:1").Version, "gdpr:1")
 	again.expect("") // what came between is in no log
 }
 
 func goOnElsewhere(t *testing.T, w *regiontest.World) {
-	opts := watchState(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
+	opts := watch(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
 	opts.expect("")
 	w.Stop(t, "us")
 	for i := range 3 {

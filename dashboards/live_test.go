@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 }
 
 // The interval of prometheus.yml, and that between two points of a picture.
-const prometheusTemplate, step = 5 * time.Second, 5 * time.Second
+const scrape, step = 5 * time.Second, 5 * time.Second
 
 // Whoever opens a board during a bad quarter of an hour sees something in every panel.
 func TestBoards_EveryExpressionHasSomethingToShow(t *testing.T) {
@@ -44,14 +44,14 @@ func TestBoards_EveryExpressionHasSomethingToShow(t *testing.T) {
 		for _, p := range b.Panels {
 			for _, target := range p.Targets {
 				where := fmt.Sprintf("%s: panel %q, %s", b.File, p.Title, target.RefID)
-				shown := s.show(t, where, b.expand(target.Expr, prometheusTemplate, step), begun)
+				shown := s.show(t, where, b.expand(target.Expr, scrape, step), begun)
 				if missing := w.missing(shown); ofEach(target) && len(missing) > 0 {
 					t.Errorf("%s shows nothing of %v: %s", where, missing, target.Expr)
 				}
 			}
 		}
 		for _, a := range b.Annotations.List {
-			s.show(t, fmt.Sprintf("%s: annotation %q", b.File, a.Name), b.expand(a.Target.Expr, prometheusTemplate, step), begun)
+			s.show(t, fmt.Sprintf("%s: annotation %q", b.File, a.Name), b.expand(a.Target.Expr, scrape, step), begun)
 		}
 		for _, v := range b.Templating.List {
 			s.choose(t, b, v, begun)

@@ -42,7 +42,7 @@ func TestDrain_WhileARegionIsAdded(t *testing.T) {
 // drain drains us, whose clients go through a router that knows topo, and has them write.
 func drain(t *testing.T, topo *topology.Topology) {
 	t.Helper()
-	base := streamEndpoint(t, topo)
+	base := route(t, topo)
 	post(t, base+"/counter/a/incr", "us")
 	post(t, base+"/router/drain/us", "")
 	for range 20 {
@@ -50,8 +50,8 @@ func drain(t *testing.T, topo *topology.Topology) {
 	}
 }
 
-// streamEndpoint runs the router of us until the test ends, and returns its URL.
-func streamEndpoint(t *testing.T, topo *topology.Topology) string {
+// route runs the router of us until the test ends, and returns its URL.
+func route(t *testing.T, topo *topology.Topology) string {
 	t.Helper()
 	return routeWith(t, topo, slog.New(slog.DiscardHandler))
 }

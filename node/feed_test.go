@@ -96,7 +96,7 @@ func TestFeed_ReportsEveryChange(t *testing.T) {
 	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		c.Heartbeat = 200 * time.Millisecond
 	}})
-	router := streamEndpoint(t, w.Topology)
+	router := route(t, w.Topology)
 	t.Run("each class", func(t *testing.T) { reportsEachClass(t, w) })
 	t.Run("deletions", func(t *testing.T) { reportsDeletions(t, w) })
 	t.Run("pinned", func(t *testing.T) { reportsPinned(t, w, router) })

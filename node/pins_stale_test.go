@@ -59,7 +59,7 @@ func TestPins_AStaleFileCausesNoLeak(t *testing.T) {
 	})
 
 	w.Stop(t, "us")
-	resp, err := http.Get(streamEndpoint(t, w.Topology) + "/profile/gdpr:a")
+	resp, err := http.Get(route(t, w.Topology) + "/profile/gdpr:a")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -150,7 +150,7 @@ func TestPins_WhatIsNotPinnedMovesNobody(t *testing.T) {
 	for _, name := range w.Names() {
 		w.Change(t, name, &pinned)
 	}
-	base := streamEndpoint(t, &pinned)
+	base := route(t, &pinned)
 	for range 3 {
 		resp, err := http.Post(base+"/counter/used:a/incr", "", nil)
 		if err != nil {

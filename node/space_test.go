@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// spaceUsage is what a region says of one store; the zero Space before it has measured.
-func spaceUsage(t *testing.T, w *regiontest.World, name, store string) region.Space {
+// space is what a region says of one store; the zero Space before it has measured.
+func space(t *testing.T, w *regiontest.World, name, store string) region.Space {
 	t.Helper()
 	for _, s := range w.Status(t, name).Space {
 		if s.Name == store {
@@ -30,7 +30,7 @@ func spaceUsage(t *testing.T, w *regiontest.World, name, store string) region.Sp
 // is empty, or whose forecast or metrics do not go with that.
 func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runsOut bool) string {
 	t.Helper()
-	s := spaceUsage(t, w, name, store)
+	s := space(t, w, name, store)
 	if s.BoundedBy == "" || s.BlockedBy != peer || (s.RunsOutSeconds >= 0) != runsOut {
 		return fmt.Sprintf("%s at %s is not blocked by %q: %+v", store, name, peer, s)
 	}
@@ -50,7 +50,7 @@ func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runs
 // a peer.
 func growing(t *testing.T, w *regiontest.World, name, store string) string {
 	t.Helper()
-	if s := spaceUsage(t, w, name, store); s.Size == 0 || s.GrowthPerSecond <= 0 || s.Limit != 8<<30 || s.Unit != "bytes" {
+	if s := space(t, w, name, store); s.Size == 0 || s.GrowthPerSecond <= 0 || s.Limit != 8<<30 || s.Unit != "bytes" {
 		return fmt.Sprintf("%s at %s does not grow: %+v", store, name, s)
 	}
 	return ""
@@ -101,7 +101,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value, "X-Ack", "peer", "Prefer", "wait=30")
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		outbox, inbox := spaceUsage(t, w, "us", "outbox"), spaceUsage(t, w, "eu", "inbox")
+		outbox, inbox := space(t, w, "us", "outbox"), space(t, w, "eu", "inbox")
 		if outbox.Size == 0 || outbox.Size > limited || inbox.Size == 0 || inbox.Size > limited {
 			return fmt.Sprintf("us keeps %+v, eu %+v", outbox, inbox)
 		}
@@ -182,7 +182,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	w.HealAll(t)
 	w.WaitConverged(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := spaceUsage(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
+		if s := space(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "conflicts", "", false)
@@ -208,13 +208,13 @@ func TestSpace_IdempotencyKeysArePurged(t *testing.T) {
 	begin := time.Now()
 	w.OK(t, "us", "POST", "/counter/a/incr", "", "Idempotency-Key", "once")
 	regiontest.Eventually(t, ttl, func() string {
-		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 1 || s.Unit != "rows" {
+		if s := space(t, w, "us", "idempotency"); s.Size != 1 || s.Unit != "rows" {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "idempotency", "", false)
 	})
 	regiontest.Eventually(t, 3*ttl, func() string {
-		if s := spaceUsage(t, w, "us", "idempotency"); s.Size != 0 {
+		if s := space(t, w, "us", "idempotency"); s.Size != 0 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return ""
@@ -236,7 +236,7 @@ func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":null}`) // remains, since q has no other
 	kept := func(n int64, peer string) func() string {
 		return func() string {
-			if s := spaceUsage(t, w, "us", "tombstones"); s.Size != n || s.Unit != "rows" {
+			if s := space(t, w, "us", "tombstones"); s.Size != n || s.Unit != "rows" {
 				return fmt.Sprintf("us says %+v", s)
 			}
 			return blockedBy(t, w, "us", "tombstones", peer, false)
@@ -261,12 +261,12 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value)
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := spaceUsage(t, w, "us", "stream"); s.Size < bytes/2 || s.Size > bytes || s.Limit != bytes {
+		if s := space(t, w, "us", "stream"); s.Size < bytes/2 || s.Size > bytes || s.Limit != bytes {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "stream", "", false)
 	})
-	if s := spaceUsage(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.BoundedBy == "" {
+	if s := space(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.BoundedBy == "" {
 		t.Errorf("the disk: %+v", s)
 	}
 	w.Start(t, "eu")

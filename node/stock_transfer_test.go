@@ -71,7 +71,7 @@ func TestStock_OneBuyerTakesAllInOneExchange(t *testing.T) {
 	}
 	addEverywhere(t, w, "routed", 100_000)
 	eu, ap := transfers(t, w, "us", "eu"), transfers(t, w, "us", "ap")
-	resp, err := http.Post(streamEndpoint(t, w.Topology)+"/stock/routed/take", "application/json", strings.NewReader(by(300_000)))
+	resp, err := http.Post(route(t, w.Topology)+"/stock/routed/take", "application/json", strings.NewReader(by(300_000)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,7 +47,7 @@ func breakable(t *testing.T) (c *console.Console, asked func() string) {
 	}
 }
 
-func faultRequest(t *testing.T, c http.Handler, host, body string, header ...string) *httptest.ResponseRecorder {
+func press(t *testing.T, c http.Handler, host, body string, header ...string) *httptest.ResponseRecorder {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodPost, "/console/faults", strings.NewReader(body))
 	r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(body)), nil }
@@ -71,7 +71,7 @@ const cut = `{"verb":"partition","words":["us","eu"]}`
 
 func TestFaults_AreDoneByChaos(t *testing.T) {
 	c, asked := breakable(t)
-	w := faultRequest(t, c, "localhost:8081", cut, "Origin", "http://localhost:8081", "Sec-Fetch-Site", "same-origin")
+	w := press(t, c, "localhost:8081", cut, "Origin", "http://localhost:8081", "Sec-Fetch-Site", "same-origin")
 	if got, want := strings.TrimSpace(w.Body.String()), `{"said":"done"}`; w.Code != http.StatusOK || got != want {
 		t.Errorf("got %d %s, want 200 %s", w.Code, got, want)
 	}
@@ -104,7 +104,7 @@ func TestFaults_AreRefused(t *testing.T) {
 	}
 	c, asked := breakable(t)
 	for _, tc := range cases {
-		w := faultRequest(t, c, tc.host, tc.body, tc.header...)
+		w := press(t, c, tc.host, tc.body, tc.header...)
 		if w.Code != tc.status || !strings.Contains(w.Body.String(), "/problems/"+tc.problem) {
 			t.Errorf("%s: got %d %s, want %d %s", tc.name, w.Code, w.Body, tc.status, tc.problem)
 		}
@@ -124,7 +124,7 @@ func TestFaults_SayWhatChaosSays(t *testing.T) {
 		"dead": {502, "toxiproxy is dead"},
 		"slow": {504, "kill slow was not done within 5s and was stopped"},
 	} {
-		w := faultRequest(t, c, "127.0.0.1:8081", `{"verb":"kill","words":["`+word+`"]}`)
+		w := press(t, c, "127.0.0.1:8081", `{"verb":"kill","words":["`+word+`"]}`)
 		if w.Code != want.status || !strings.Contains(w.Body.String(), want.said) {
 			t.Errorf("%s: got %d %s, want %d with %s", word, w.Code, w.Body, want.status, want.said)
 		}
@@ -137,7 +137,7 @@ func TestFaults_NameAProgramThatIsMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := faultRequest(t, c, "localhost:8081", cut)
+	w := press(t, c, "localhost:8081", cut)
 	if w.Code != http.StatusBadGateway || !strings.Contains(w.Body.String(), missing+" does not run") {
 		t.Errorf("got %d %s, want 502 that names %s", w.Code, w.Body, missing)
 	}
@@ -149,7 +149,7 @@ func TestFaults_AreNotThereUnlessAskedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if w := faultRequest(t, c, "localhost:8081", cut); w.Code != http.StatusNotFound {
+	if w := press(t, c, "localhost:8081", cut); w.Code != http.StatusNotFound {
 		t.Errorf("got %d %s, want 404", w.Code, w.Body)
 	}
 }

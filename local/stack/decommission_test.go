@@ -70,7 +70,7 @@ func interrupted(t *testing.T, root string, s *stack.Stack) {
 	if err := s.Pause(t.Context(), "postgres-us"); err != nil {
 		t.Fatal(err)
 	}
-	probeOnce(t, http.MethodPost, "http://"+s.Topology().Regions[1].HTTP+"/counter/kept/incr")
+	ask(t, http.MethodPost, "http://"+s.Topology().Regions[1].HTTP+"/counter/kept/incr")
 	if err := stack.RemoveRegion(root, "eu"); err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func interrupted(t *testing.T, root string, s *stack.Stack) {
 func counter(t *testing.T, url string) int {
 	t.Helper()
 	var c struct{ Value int }
-	if err := json.Unmarshal([]byte(probeOnce(t, http.MethodGet, url)), &c); err != nil {
+	if err := json.Unmarshal([]byte(ask(t, http.MethodGet, url)), &c); err != nil {
 		t.Fatal(err)
 	}
 	return c.Value
@@ -108,7 +108,7 @@ func TestStartReadsTheTopologyAgain(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, nil)
 	var world region.WorldStatus
-	if err := json.Unmarshal([]byte(probeOnce(t, http.MethodGet, "http://"+s.Topology().Regions[0].HTTP+"/world")), &world); err != nil {
+	if err := json.Unmarshal([]byte(ask(t, http.MethodGet, "http://"+s.Topology().Regions[0].HTTP+"/world")), &world); err != nil {
 		t.Fatal(err)
 	}
 	if want := s.Topology().World().Digest; world.Topology != want {

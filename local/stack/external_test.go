@@ -25,9 +25,9 @@ func TestUpUsesAnExternalDatabase(t *testing.T) {
 	up(t, s, words("postgres-us toxiproxy region-us region-eu router-us router-eu"))
 
 	us, eu := s.Topology().Regions[0], s.Topology().Regions[1]
-	probeOnce(t, http.MethodPost, "http://"+eu.Router+"/counter/kept/incr")
+	ask(t, http.MethodPost, "http://"+eu.Router+"/counter/kept/incr")
 	regiontest.Eventually(t, 10*time.Second, func() string {
-		if got := probeOnce(t, http.MethodGet, "http://"+us.HTTP+"/counter/kept"); !strings.Contains(got, `"value":1`) {
+		if got := ask(t, http.MethodGet, "http://"+us.HTTP+"/counter/kept"); !strings.Contains(got, `"value":1`) {
 			return got
 		}
 		return ""

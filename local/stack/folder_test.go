@@ -27,14 +27,14 @@ func TestUpInAnyFolder(t *testing.T) {
 	s := openStack(t, first)
 	up(t, s, s.PartNames())
 	counter := "http://" + s.Topology().Regions[0].Router + "/counter/kept"
-	probeOnce(t, http.MethodPost, counter+"/incr")
+	ask(t, http.MethodPost, counter+"/incr")
 
 	if err := os.Rename(first, second); err != nil {
 		t.Fatal(err)
 	}
 	s = openStack(t, second)
 	up(t, s, s.PartNames())
-	probeOnce(t, http.MethodPost, counter+"/incr")
+	ask(t, http.MethodPost, counter+"/incr")
 	if _, err := os.Stat(first); !os.IsNotExist(err) {
 		t.Errorf("something still writes to the former place: %v", err)
 	}
@@ -52,7 +52,7 @@ func TestUpInAnyFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	up(t, s, s.PartNames())
-	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":2`) {
+	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":2`) {
 		t.Errorf("after all: %s, want the value 2", got)
 	}
 }

@@ -20,7 +20,7 @@ func TestFreshTakesNothing(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
 	counter := "http://" + s.Topology().Regions[0].HTTP + "/counter/kept"
-	probeOnce(t, http.MethodPost, counter+"/incr")
+	ask(t, http.MethodPost, counter+"/incr")
 	if _, err := s.StartFresh(t.Context(), s.Topology(), discardProgress); err == nil || !strings.Contains(err.Error(), "pangea down") {
 		t.Fatalf("beside the stack: got %v, want what to do", err)
 	}
@@ -32,16 +32,16 @@ func TestFreshTakesNothing(t *testing.T) {
 	}
 	for range 2 { // the second finds what the first left
 		fresh := startFresh(t, s)
-		if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":0`) {
+		if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":0`) {
 			t.Fatalf("in the fresh stack: %s, want 0", got)
 		}
-		probeOnce(t, http.MethodPost, counter+"/incr")
+		ask(t, http.MethodPost, counter+"/incr")
 		if err := fresh.Down(t.Context(), discardProgress); err != nil {
 			t.Fatal(err)
 		}
 	}
 	up(t, s, s.PartNames())
-	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
+	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
 		t.Fatalf("after the fresh stacks: %s, want 1", got)
 	}
 	if err := s.Clean(t.Context(), discardProgress); err != nil {

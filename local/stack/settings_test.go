@@ -28,7 +28,7 @@ func TestUpFollowsTheTopology(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
-	probeOnce(t, http.MethodPost, "http://"+s.Topology().Regions[0].Router+"/counter/kept/incr")
+	ask(t, http.MethodPost, "http://"+s.Topology().Regions[0].Router+"/counter/kept/incr")
 
 	eu := s.Topology().Regions[1]
 	edit(t, root, eu.Router, porttest.Address(t))
@@ -80,7 +80,7 @@ func TestUpFollowsTheTopology(t *testing.T) {
 	if _, err := openStack(t, root).Up(t.Context(), discardProgress); err == nil || !strings.Contains(err.Error(), "is taken") {
 		t.Errorf("up on a port that is taken: %v", err)
 	}
-	if got := probeOnce(t, http.MethodGet, "http://"+us.Router+"/counter/kept"); !strings.Contains(got, `"value":1`) {
+	if got := ask(t, http.MethodGet, "http://"+us.Router+"/counter/kept"); !strings.Contains(got, `"value":1`) {
 		t.Errorf("us shows %s, want the value 1, by the router that was not ended for nothing", got)
 	}
 }

@@ -29,7 +29,7 @@ func TestUpBringsBackWhatDied(t *testing.T) {
 	up(t, s, nil)
 
 	counter := "http://" + s.Topology().Regions[1].Router + "/counter/kept"
-	probeOnce(t, http.MethodPost, counter+"/incr")
+	ask(t, http.MethodPost, counter+"/incr")
 	dead := []string{"postgres-eu", "toxiproxy", "region-us", "router-us"}
 	for _, name := range dead {
 		if err := s.Kill(name); err != nil {
@@ -40,7 +40,7 @@ func TestUpBringsBackWhatDied(t *testing.T) {
 		t.Fatalf("after the kills, died are %v, want %v", got, dead)
 	}
 	up(t, s, dead)
-	if got := probeOnce(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
+	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
 		t.Fatalf("after the kills: %s, want the value 1", got)
 	}
 	allReady(t, s)
@@ -131,8 +131,8 @@ func TestDestroyTakesTheData(t *testing.T) {
 	s := openStack(t, root)
 	up(t, s, s.PartNames())
 	us, eu := s.Topology().Regions[0], s.Topology().Regions[1]
-	probeOnce(t, http.MethodPost, "http://"+us.HTTP+"/counter/kept/incr", "X-Ack", "peer")
-	probeOnce(t, http.MethodPost, "http://"+eu.HTTP+"/counter/kept/incr", "X-Ack", "peer")
+	ask(t, http.MethodPost, "http://"+us.HTTP+"/counter/kept/incr", "X-Ack", "peer")
+	ask(t, http.MethodPost, "http://"+eu.HTTP+"/counter/kept/incr", "X-Ack", "peer")
 	for range 2 {
 		if err := s.Destroy(t.Context(), "eu"); err != nil {
 			t.Fatal(err)
@@ -151,7 +151,7 @@ func TestDestroyTakesTheData(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := probeOnce(t, http.MethodGet, "http://"+eu.HTTP+"/counter/kept"); !strings.Contains(got, `"value":2`) {
+	if got := ask(t, http.MethodGet, "http://"+eu.HTTP+"/counter/kept"); !strings.Contains(got, `"value":2`) {
 		t.Fatalf("after the start: %s, want the value 2", got)
 	}
 	readsOnlyReports(t, us)
@@ -258,8 +258,8 @@ func names(t *testing.T, s *stack.Stack, in stack.State) []string {
 	return names
 }
 
-// probeOnce wants the response 200. Headers come in pairs.
-func probeOnce(t *testing.T, method, url string, header ...string) string {
+// ask wants the response 200. Headers come in pairs.
+func ask(t *testing.T, method, url string, header ...string) string {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	if err != nil {

@@ -5,7 +5,7 @@ import "strings"
 func batchCases() []contractCase {
 	keyed := map[string]string{"Idempotency-Key": "{key}"}
 	return []contractCase{
-		{"batch: every op, in order", []parseAmount{
+		{"batch: every op, in order", []step{
 			{Do: "POST /batch", Header: map[string]string{"Content-Type": "application/x-ndjson"}, Body: lines(
 				`{"op":"counter.incr","key":"{key}","by":5}`,
 				`{"op":"counter.decr","key":"{key}","id":"{key}-x"}`,
@@ -21,7 +21,7 @@ func batchCases() []contractCase {
 			{Do: "GET /tags/{key}", Status: 200, Response: `{"tags":["go"]}`},
 			{Do: "GET /prefs/{key}", Status: 200, Response: `{"value":{"a":1}}`},
 		}},
-		{"batch: a bad line harms no other", []parseAmount{
+		{"batch: a bad line harms no other", []step{
 			{Do: "POST /batch", Body: lines(
 				`{"op":"counter.incr","key":"{key}"}`,
 				`{"op":"counter.incr","key":"{key}","by":0}`,
@@ -42,22 +42,22 @@ func batchCases() []contractCase {
 			{Do: "GET /tags/{key}", Status: 200, Response: `{"tags":[]}`},
 			{Do: "GET /profile/{key}", Status: 404, Problem: "absent"},
 		}},
-		{"batch: curl -d removes the line ends", []parseAmount{
+		{"batch: curl -d removes the line ends", []step{
 			{Do: "POST /batch", Body: strings.Repeat(`{"op":"counter.incr","key":"{key}"}`, 3), Status: 200, Raw: "use --data-binary"},
 		}},
-		{"batch: repeated under one key, it happens once", []parseAmount{
+		{"batch: repeated under one key, it happens once", []step{
 			{Do: "POST /batch", Header: keyed, Body: lines(`{"op":"counter.incr","key":"{key}"}`, `{"op":"counter.incr","key":"{key}"}`), Status: 200},
 			{Do: "POST /batch", Header: keyed, Body: lines(`{"op":"counter.incr","key":"{key}"}`, `{"op":"counter.incr","key":"{key}"}`), Status: 200, Raw: `"value":2,"replayed":true`},
 			{Do: "POST /batch", Header: keyed, Body: `{"op":"counter.decr","key":"{key}"}`, Status: 200, Raw: `/problems/idempotency-key-reused`},
 			{Do: "GET /counter/{key}", Status: 200, Response: `{"value":2}`},
 		}},
-		{"batch: without a key an id is only echoed", []parseAmount{
+		{"batch: without a key an id is only echoed", []step{
 			{Do: "POST /batch", Body: lines(`{"op":"counter.incr","key":"{key}","id":"1"}`, `{"op":"counter.incr","key":"{key}","id":"1"}`), Status: 200, Raw: `{"status":200,"id":"1","value":2,"version_vector":"`},
 			{Do: "POST /batch", Body: `{"op":"counter.incr","key":"{key}","id":"1"}`, Status: 200, Raw: `{"status":200,"id":"1","value":3,"version_vector":"`},
 			{Do: "POST /batch", Body: `{"op":"counter.decr","key":"{key}","id":"1"}`, Status: 200, Raw: `{"status":200,"id":"1","value":2,"version_vector":"`},
 			{Do: "GET /counter/{key}", Status: 200, Response: `{"value":2}`},
 		}},
-		{"batch: under a key, a line is known by its id wherever it is", []parseAmount{
+		{"batch: under a key, a line is known by its id wherever it is", []step{
 			{Do: "POST /batch", Header: keyed, Body: lines(`{"op":"counter.incr","key":"{key}","id":"a"}`, `{"op":"counter.incr","key":"{key}","by":10,"id":"b"}`), Status: 200, Raw: `"id":"b","value":11`},
 			{Do: "POST /batch", Header: keyed, Body: lines(`{"op":"counter.incr","key":"{key}","by":10,"id":"b"}`, `{"op":"counter.incr","key":"{key}","by":100,"id":"c"}`), Status: 200, Raw: `"id":"c","value":111`},
 			{Do: "POST /batch", Header: keyed, Body: `{"op":"counter.incr","key":"{key}","by":10,"id":"b"}`, Status: 200, Raw: `"id":"b","value":11,"replayed":true`},
@@ -66,7 +66,7 @@ func batchCases() []contractCase {
 			{Do: "POST /batch", Header: map[string]string{"Idempotency-Key": "{key}-2"}, Body: `{"op":"counter.incr","key":"{key}","id":"a"}`, Status: 200, Raw: `"id":"a","value":112`},
 			{Do: "GET /counter/{key}", Status: 200, Response: `{"value":112}`},
 		}},
-		{"batch: empty, or too large", []parseAmount{
+		{"batch: empty, or too large", []step{
 			{Do: "POST /batch", Status: 400, Problem: "malformed"},
 			{Do: "POST /batch", Body: "\n\n", Status: 400, Problem: "malformed"},
 			{Do: "POST /batch", Body: `{"op":"counter.incr","key":"{key}"}` + strings.Repeat("\n", 8<<20), Status: 413, Problem: "too-large"},

@@ -6,16 +6,16 @@ import (
 )
 
 // puts writes a profile under the case's key with each of the suffixes.
-func puts(value string, suffixes ...string) parseAmount {
+func puts(value string, suffixes ...string) step {
 	var lines strings.Builder
 	for _, suffix := range suffixes {
 		fmt.Fprintf(&lines, `{"op":"profile.put","key":"{key}%s","value":%s}`+"\n", suffix, value)
 	}
-	return parseAmount{Do: "POST /batch", Body: lines.String(), Status: 200}
+	return step{Do: "POST /batch", Body: lines.String(), Status: 200}
 }
 
 // lists expects a page of the profiles that puts has written with the value 1. next is a suffix too, or "".
-func lists(query, next string, suffixes ...string) parseAmount {
+func lists(query, next string, suffixes ...string) step {
 	var items []string
 	for _, suffix := range suffixes {
 		items = append(items, `{"key":"{key}`+suffix+`","value":1}`)
@@ -23,7 +23,7 @@ func lists(query, next string, suffixes ...string) parseAmount {
 	if next != "" {
 		next = `"next":"{key}` + next + `",`
 	}
-	return parseAmount{Do: "GET /profile?prefix={key}" + query, Status: 200, Response: "{}", Raw: `{"items":[` + strings.Join(items, ",") + `],` + next + `"version_vector"`}
+	return step{Do: "GET /profile?prefix={key}" + query, Status: 200, Response: "{}", Raw: `{"items":[` + strings.Join(items, ",") + `],` + next + `"version_vector"`}
 }
 
 // eachClass writes a record of each class that a batch can write under {key}:a, and an emptied one under {key}:b.
@@ -47,12 +47,12 @@ const eachClass = `{"op":"profile.put","key":"{key}:a","value":{"z":1.0,"a":null
 func large() string { return `"` + strings.Repeat("x", 60_000) + `"` }
 
 func listCases() []contractCase {
-	var refusals []parseAmount
+	var refusals []step
 	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "order=up", "next=a", "prefix=%00", "after=%FF", "prefix=%zz", "prefix=a&prefix=b"} {
-		refusals = append(refusals, parseAmount{Do: "GET /profile?" + query, Status: 400, Problem: "malformed"})
+		refusals = append(refusals, step{Do: "GET /profile?" + query, Status: 400, Problem: "malformed"})
 	}
 	return []contractCase{
-		{"a list has pages in the order of bytes", []parseAmount{
+		{"a list has pages in the order of bytes", []step{
 			puts("1", "9", ":", ":Z", ":a", ":a b", ":é", ":\U0010ffff", ":\U0010ffffz", ";"),
 			lists(":&limit=3", ":a", ":", ":Z", ":a"),
 			lists(":&limit=4&after={key}:a", "", ":a b", ":é", ":\U0010ffff", ":\U0010ffffz"),
@@ -63,7 +63,7 @@ func listCases() []contractCase {
 			lists(":&after=z", ""),
 			lists(":_", ""), lists(":%25", ""), lists(":%ED%9F%BF", ""),
 		}},
-		{"a list shows records as reads do", []parseAmount{
+		{"a list shows records as reads do", []step{
 			{Do: "POST /batch", Body: eachClass, Status: 200},
 			{Do: "GET /profile?prefix={key}:", Status: 200, Raw: `[{"key":"{key}:a","value":{"z":1.0,"a":null}}]`},
 			{Do: "GET /counter?prefix={key}:", Status: 200, Raw: `[{"key":"{key}:a","value":9007199254740993,"exact":"9007199254740993"},{"key":"{key}:b","value":0}]`},
@@ -71,7 +71,7 @@ func listCases() []contractCase {
 			{Do: "GET /prefs?prefix={key}:", Status: 200, Raw: `[{"key":"{key}:a","value":{"Z":"NULL","a":[1]}},{"key":"{key}:b","value":{}}]`},
 			{Do: "GET /text?prefix={key}:&limit=1", Status: 200, Raw: `[{"key":"{key}:a","text":"hello World\n"}],"version`},
 		}},
-		{"a page ends after 1 MiB", []parseAmount{
+		{"a page ends after 1 MiB", []step{
 			puts(large(), strings.Fields(":a :b :c :d :e :f :g :h :i :j :k :l :m :n :o :p :q :r :s")...),
 			{Do: "GET /profile?prefix={key}:", Status: 200, Response: `{"next":"{key}:r"}`},
 			{Do: "GET /profile?prefix={key}:&after={key}:r", Status: 200, Response: `{"next":null}`, Raw: `[{"key":"{key}:s"`},
@@ -85,11 +85,11 @@ func readCases() []contractCase {
 		return `{"class":"` + class + `","key":"{key}` + suffix + `"}` + "\n"
 	}
 	ahead := map[string]string{"X-Min-Version-Vector": "eu=1000000", "Prefer": "wait=0"}
-	reads := func(body, want string) parseAmount {
-		return parseAmount{Do: "POST /read", Body: body, Status: 200, Raw: want}
+	reads := func(body, want string) step {
+		return step{Do: "POST /read", Body: body, Status: 200, Raw: want}
 	}
 	return []contractCase{
-		{"records are read together", []parseAmount{
+		{"records are read together", []step{
 			{Do: "POST /batch", Body: eachClass, Status: 200},
 			reads(ref("tags", ":a")+"\r\n"+ref("prefs", ":b"), "}\n"+`{"status":200,"class":"prefs","key":"{key}:b","value":{},"version_vector":"`),
 			reads(ref("counter", ":none"), `"value":0,`),
@@ -99,18 +99,18 @@ func readCases() []contractCase {
 			reads(ref("prefs", ":none"), `{"status":404,"type":"/problems/absent"`),
 			reads(ref("handle", ":none"), `{"status":404,"type":"/problems/absent"`),
 		}},
-		{"a bad line of a read is refused by itself", []parseAmount{
+		{"a bad line of a read is refused by itself", []step{
 			puts("7", ""),
 			reads(ref("cart", "")+ref("profile", ""), "}\n"+`{"status":200,"class":"profile","key":"{key}","value":7,`),
 			reads(`{"class":"tags"}`, `"/problems/bad-key"`),
 			reads(`{"class":"tags","key":"a"}{"class":"tags","key":"b"}`, "--data-binary"),
 			{Do: "POST /read", Body: " \n", Status: 400, Problem: "malformed"},
 		}},
-		{"a read and a list wait for the client's vector", []parseAmount{
+		{"a read and a list wait for the client's vector", []step{
 			{Do: "POST /read", Header: ahead, Body: ref("tags", ""), Status: 503, Problem: "not-caught-up"},
 			{Do: "GET /handle", Header: ahead, Status: 503, Problem: "not-caught-up"},
 		}},
-		{"a read is bounded", []parseAmount{
+		{"a read is bounded", []step{
 			puts(large(), ""),
 			reads(strings.Repeat(ref("counter", ""), 1000), `"value":0,`),
 			{Do: "POST /read", Body: strings.Repeat(ref("counter", ""), 1001), Status: 413, Problem: "too-large"},

@@ -5,13 +5,13 @@ func routeCases() (cases []contractCase) {
 		"/", "//", "/profiles", "/nothing", "/nothing/a", "/counter/a/reset", "/counter/a/incr/", "/counter/a/incr/b", "/profile/a/", "//profile/a",
 		"/Profile/a", "/batch/", "/handle/a/b", "/../profile/a", "/console",
 	} {
-		cases = append(cases, contractCase{"routes: none at " + path, []parseAmount{
+		cases = append(cases, contractCase{"routes: none at " + path, []step{
 			{Do: "GET " + path, Status: 404, Problem: "no-route"},
 			{Do: "POST " + path, Status: 404, Problem: "no-route"},
 		}})
 	}
 	allow := func(methods string) map[string]string { return map[string]string{"Allow": methods} }
-	return append(cases, contractCase{"routes: wrong methods", []parseAmount{
+	return append(cases, contractCase{"routes: wrong methods", []step{
 		{Do: "POST /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
 		{Do: "PATCH /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
 		{Do: "GET /counter/{key}/incr", Status: 405, Problem: "wrong-method", Headers: allow("POST")},
@@ -36,15 +36,15 @@ func with(pairs ...string) map[string]string {
 }
 
 func headerCases() []contractCase {
-	incr := func(status int, problem string, pairs ...string) parseAmount {
-		return parseAmount{Do: "POST /counter/{key}/incr", Header: with(pairs...), Status: status, Problem: problem}
+	incr := func(status int, problem string, pairs ...string) step {
+		return step{Do: "POST /counter/{key}/incr", Header: with(pairs...), Status: status, Problem: problem}
 	}
 	const unchanged, once = `{"value":0}`, `{"value":1}`
-	after := func(response string) parseAmount {
-		return parseAmount{Do: "GET /counter/{key}", Status: 200, Response: response}
+	after := func(response string) step {
+		return step{Do: "GET /counter/{key}", Status: 200, Response: response}
 	}
 	return []contractCase{
-		{"content types", []parseAmount{
+		{"content types", []step{
 			incr(200, "", "Content-Type", "application/json; charset=utf-8"),
 			incr(200, "", "Content-Type", "application/x-www-form-urlencoded"),
 			incr(200, "", "Content-Type", "text/plain;charset=UTF-8"), // fetch says that of a string
@@ -53,13 +53,13 @@ func headerCases() []contractCase {
 			incr(415, "wrong-type", "Content-Type", ";;"),
 			after(`{"value":3}`),
 		}},
-		{"browsers of other sites", []parseAmount{
+		{"browsers of other sites", []step{
 			incr(403, "cross-origin", "Sec-Fetch-Site", "cross-site"),
 			incr(403, "cross-origin", "Origin", "https://example.com"),
 			incr(200, "", "Sec-Fetch-Site", "same-origin"),
 			{Do: "GET /counter/{key}", Header: with("Sec-Fetch-Site", "cross-site"), Status: 200, Response: once},
 		}},
-		{"vectors that are no vectors", []parseAmount{
+		{"vectors that are no vectors", []step{
 			incr(400, "malformed", "X-Min-Version-Vector", "us"),
 			incr(400, "malformed", "X-Min-Version-Vector", "us=x"),
 			incr(400, "malformed", "X-Min-Version-Vector", "us=-1"),
@@ -70,7 +70,7 @@ func headerCases() []contractCase {
 			incr(200, "", "X-Min-Version-Vector", "us=0,eu=0"),
 			after(`{"value":2}`),
 		}},
-		{"a vector out of reach", []parseAmount{
+		{"a vector out of reach", []step{
 			incr(503, "not-caught-up", "X-Min-Version-Vector", "us=4000000000000", "Prefer", "wait=0"),
 			incr(503, "not-caught-up", "X-Min-Version-Vector", "us=4000000000000", "Prefer", "respond-async, wait=0; x=y"),
 			{Do: "GET /tags/{key}", Header: with("X-Min-Version-Vector", "us=4000000000000", "Prefer", `WAIT="0"`), Status: 503, Problem: "not-caught-up"},
@@ -78,7 +78,7 @@ func headerCases() []contractCase {
 			{Do: "POST /batch", Header: with("X-Min-Version-Vector", "us=4000000000000", "Prefer", "wait=0"), Body: `{"op":"counter.incr","key":"{key}"}`, Status: 503, Problem: "not-caught-up"},
 			after(unchanged),
 		}},
-		{"preferences and acknowledgements that make no sense", []parseAmount{
+		{"preferences and acknowledgements that make no sense", []step{
 			incr(400, "malformed", "X-Ack", "quorum"),
 			incr(400, "malformed", "X-Ack", ""),
 			after(unchanged),
@@ -87,7 +87,7 @@ func headerCases() []contractCase {
 			incr(200, "", "X-Ack", "local"),
 			after(`{"value":3}`),
 		}},
-		{"writes for one region", []parseAmount{
+		{"writes for one region", []step{
 			incr(412, "other-region", "X-Only-Region", "mars"),
 			{Do: "POST /batch", Header: with("X-Only-Region", "mars"), Body: `{"op":"counter.incr","key":"{key}"}`, Status: 412, Problem: "other-region"},
 			{Do: "PUT /handle/{key}", Header: with("X-Only-Region", "mars"), Body: `{"claimant":"a"}`, Status: 412, Problem: "other-region"},
@@ -100,7 +100,7 @@ func headerCases() []contractCase {
 func onceCases() []contractCase {
 	const once = `{"value":1}`
 	return []contractCase{
-		{"idempotency keys", []parseAmount{
+		{"idempotency keys", []step{
 			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Response: once, Headers: with("Idempotency-Replayed", "")},
 			{Do: "POST /counter/{key}/incr", Header: with("Idempotency-Key", "{key}-1"), Status: 200, Response: once, Headers: with("Idempotency-Replayed", "true")},
 			{Do: "POST /counter/{key}/decr", Header: with("Idempotency-Key", "{key}-1"), Status: 422, Problem: "idempotency-key-reused"},
@@ -118,7 +118,7 @@ func onceCases() []contractCase {
 
 func accountCases() []contractCase {
 	return []contractCase{
-		{"digest", []parseAmount{
+		{"digest", []step{
 			{Do: "GET /digest", Status: 200, Raw: `"counter":{"rows":`},
 			{Do: "GET /digest?class=tags", Status: 200, Raw: `"buckets":["`},
 			{Do: "GET /digest?class=tags&bucket=255", Status: 200, Raw: `"keys":{`},
@@ -127,7 +127,7 @@ func accountCases() []contractCase {
 			{Do: "GET /digest?class=tags&bucket=256", Status: 400, Problem: "malformed"},
 			{Do: "GET /digest?class=tags&bucket=-1", Status: 400, Problem: "malformed"},
 		}},
-		{"conflicts and ledger", []parseAmount{
+		{"conflicts and ledger", []step{
 			{Do: "GET /conflicts", Status: 200, Raw: `"conflicts":[`},
 			{Do: "GET /conflicts?limit=1", Status: 200},
 			{Do: "GET /conflicts?limit=0", Status: 400, Problem: "malformed"},
@@ -145,7 +145,7 @@ func accountCases() []contractCase {
 			{Do: "GET /conflicts/us-1/restore", Status: 405, Problem: "wrong-method"},
 			{Do: "GET /ledger", Status: 200, Raw: `"ledger":[`},
 		}},
-		{"logs", []parseAmount{
+		{"logs", []step{
 			{Do: "GET /log/us?from=7.1", Status: 200, Headers: map[string]string{"X-Log-Origin": "us.7", "Content-Type": "application/octet-stream"}},
 			{Do: "GET /log/us", Status: 400, Problem: "malformed"},
 			{Do: "GET /log/us?from=17", Status: 400, Problem: "malformed"},
@@ -154,7 +154,7 @@ func accountCases() []contractCase {
 			{Do: "GET /log/us?from=1.x", Status: 400, Problem: "malformed"},
 			{Do: "GET /log/mars?from=1.1", Status: 404, Problem: "no-route"},
 		}},
-		{"snapshots", []parseAmount{
+		{"snapshots", []step{
 			{Do: "GET /snapshot?for=eu", Status: 200, Raw: "pangea snapshot", Headers: with("Content-Type", "application/octet-stream")},
 			{Do: "HEAD /snapshot?for=eu", Status: 200},
 			{Do: "GET /snapshot", Status: 400, Problem: "malformed"},
@@ -164,7 +164,7 @@ func accountCases() []contractCase {
 			{Do: "GET /snapshot/eu", Status: 404, Problem: "no-route"},
 			{Do: "POST /snapshot?for=eu", Status: 405, Problem: "wrong-method", Headers: with("Allow", "GET, HEAD")},
 		}},
-		{"health, readiness, status, metrics", []parseAmount{
+		{"health, readiness, status, metrics", []step{
 			{Do: "GET /healthz", Status: 200, Raw: `"alive":true`},
 			{Do: "HEAD /healthz", Status: 200},
 			{Do: "GET /readyz", Status: 200, Raw: `"ready":true`},

@@ -32,12 +32,12 @@ func TestContract_RealRegion(t *testing.T) {
 // contractCase is a few requests about one fresh key.
 type contractCase struct {
 	Name  string
-	Steps []parseAmount
+	Steps []step
 }
 
-// parseAmount is one request and what must come of it. In Do, Body and Response, {key} stands
+// step is one request and what must come of it. In Do, Body and Response, {key} stands
 // for the case's key.
-type parseAmount struct {
+type step struct {
 	Do     string // method and path
 	Header map[string]string
 	Body   string
@@ -66,7 +66,7 @@ func keepsContract(t *testing.T, base string) {
 	}
 }
 
-func (s parseAmount) run(t *testing.T, base string, fill *strings.Replacer) (*http.Response, []byte) {
+func (s step) run(t *testing.T, base string, fill *strings.Replacer) (*http.Response, []byte) {
 	t.Helper()
 	var headers []string
 	for name, value := range s.Header {
@@ -85,7 +85,7 @@ func (s parseAmount) run(t *testing.T, base string, fill *strings.Replacer) (*ht
 	return resp, body
 }
 
-func (s parseAmount) checkHeaders(t *testing.T, resp *http.Response) {
+func (s step) checkHeaders(t *testing.T, resp *http.Response) {
 	t.Helper()
 	if resp.Header.Get("X-Served-By") == "" {
 		t.Errorf("%s: no X-Served-By", s.Do)
@@ -100,7 +100,7 @@ func (s parseAmount) checkHeaders(t *testing.T, resp *http.Response) {
 	}
 }
 
-func (s parseAmount) checkBody(t *testing.T, resp *http.Response, body []byte, fill *strings.Replacer) {
+func (s step) checkBody(t *testing.T, resp *http.Response, body []byte, fill *strings.Replacer) {
 	t.Helper()
 	if s.Raw != "" && !bytes.Contains(body, []byte(fill.Replace(s.Raw))) {
 		t.Errorf("%s: got %.300s, want %q in it", s.Do, body, s.Raw)
@@ -123,7 +123,7 @@ func (s parseAmount) checkBody(t *testing.T, resp *http.Response, body []byte, f
 	}
 }
 
-func (s parseAmount) checkProblem(t *testing.T, resp *http.Response, got map[string]any) {
+func (s step) checkProblem(t *testing.T, resp *http.Response, got map[string]any) {
 	t.Helper()
 	if ct := resp.Header.Get("Content-Type"); ct != "application/problem+json" {
 		t.Errorf("%s: got Content-Type %q of a problem", s.Do, ct)

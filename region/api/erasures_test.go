@@ -22,10 +22,10 @@ func manyKeys(n int) string {
 
 // erasureCases are orders that are refused. The last step shows that none of them has begun to erase.
 func erasureCases() []contractCase {
-	var steps []parseAmount
+	var steps []step
 	refuse := func(status int, problem string, bodies ...string) {
 		for _, body := range bodies {
-			steps = append(steps, parseAmount{Do: order, Body: body, Status: status, Problem: problem})
+			steps = append(steps, step{Do: order, Body: body, Status: status, Problem: problem})
 		}
 	}
 	refuse(400, "malformed", ``, `{`, `{"keys":["{key}"]} {}`, `{"keys":["{key}"],"keys":["b"]}`, "{\"keys\":[\"{key}\",\"\xff\"]}", `{"keys":["{key}","\ud800"]}`)
@@ -40,18 +40,18 @@ func erasureCases() []contractCase {
 	refuse(413, "too-large", `{"keys":["{key}"`+strings.Repeat(`,"`+strings.Repeat("a", 256)+`"`, 256)+`]}`)
 	const good = `{"keys":["{key}"]}`
 	return []contractCase{{Name: "orders to erase that are refused", Steps: append(steps,
-		parseAmount{Do: order, Body: good, Header: map[string]string{"X-Expires": "never"}, Vain: "X-Expires", Status: 422, Problem: "impossible"},
-		parseAmount{Do: order, Body: good, Header: map[string]string{"If-Match": "*"}, Vain: "If-Match", Status: 422, Problem: "impossible"},
-		parseAmount{Do: order, Body: good, Header: map[string]string{"X-Ack": "most"}, Status: 400, Problem: "malformed"},
-		parseAmount{Do: order, Body: good, Header: map[string]string{"X-Only-Region": "eu"}, Status: 412, Problem: "other-region"},
-		parseAmount{Do: order, Body: good, Header: map[string]string{"Content-Type": "text/xml"}, Status: 415, Problem: "wrong-type"},
-		parseAmount{Do: order, Body: good, Header: map[string]string{"Origin": "https://other.example"}, Status: 403, Problem: "cross-origin"},
-		parseAmount{Do: "DELETE /erasures", Status: 405, Problem: "wrong-method"},
-		parseAmount{Do: "DELETE /erasures/{key}", Status: 405, Problem: "wrong-method"},
-		parseAmount{Do: "GET /erasures/{key}", Status: 404, Problem: "absent"},
-		parseAmount{Do: "GET /erasures/", Status: 400, Problem: "bad-key"},
-		parseAmount{Do: "GET /erasures/a%00", Status: 400, Problem: "bad-key"},
-		parseAmount{Do: "PUT /profile/{key}", Body: "1", Status: 200},
+		step{Do: order, Body: good, Header: map[string]string{"X-Expires": "never"}, Vain: "X-Expires", Status: 422, Problem: "impossible"},
+		step{Do: order, Body: good, Header: map[string]string{"If-Match": "*"}, Vain: "If-Match", Status: 422, Problem: "impossible"},
+		step{Do: order, Body: good, Header: map[string]string{"X-Ack": "most"}, Status: 400, Problem: "malformed"},
+		step{Do: order, Body: good, Header: map[string]string{"X-Only-Region": "eu"}, Status: 412, Problem: "other-region"},
+		step{Do: order, Body: good, Header: map[string]string{"Content-Type": "text/xml"}, Status: 415, Problem: "wrong-type"},
+		step{Do: order, Body: good, Header: map[string]string{"Origin": "https://other.example"}, Status: 403, Problem: "cross-origin"},
+		step{Do: "DELETE /erasures", Status: 405, Problem: "wrong-method"},
+		step{Do: "DELETE /erasures/{key}", Status: 405, Problem: "wrong-method"},
+		step{Do: "GET /erasures/{key}", Status: 404, Problem: "absent"},
+		step{Do: "GET /erasures/", Status: 400, Problem: "bad-key"},
+		step{Do: "GET /erasures/a%00", Status: 400, Problem: "bad-key"},
+		step{Do: "PUT /profile/{key}", Body: "1", Status: 200},
 	)}}
 }
 

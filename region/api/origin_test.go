@@ -14,8 +14,8 @@ import (
 
 const site = "https://app.example.com"
 
-// sharedDeadline is a region that pages of site may use from the start, and later those of which the topology says so.
-func sharedDeadline(t *testing.T) (base string, change func(origins ...string)) {
+// shared is a region that pages of site may use from the start, and later those of which the topology says so.
+func shared(t *testing.T) (base string, change func(origins ...string)) {
 	t.Helper()
 	var now atomic.Pointer[topology.Topology]
 	change = func(origins ...string) {
@@ -36,7 +36,7 @@ func sharing(resp *http.Response) []string {
 var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
 
 func TestOrigins_PagesMayWriteAndReadResponses(t *testing.T) {
-	base, _ := sharedDeadline(t)
+	base, _ := shared(t)
 	for _, c := range []struct {
 		do, body string
 		status   int
@@ -58,7 +58,7 @@ func TestOrigins_PagesMayWriteAndReadResponses(t *testing.T) {
 }
 
 func TestOrigins_OtherPagesMayNot(t *testing.T) {
-	base, change := sharedDeadline(t)
+	base, change := shared(t)
 	for _, origin := range []string{"https://evil.example", "http://app.example.com", "https://app.example.com.evil.example", "null"} {
 		resp, body := ask(t, base, "POST /counter/a/incr", "", "Origin", origin)
 		want(t, resp, body, 403, "cross-origin")
@@ -78,7 +78,7 @@ func TestOrigins_OtherPagesMayNot(t *testing.T) {
 }
 
 func TestOrigins_Preflight(t *testing.T) {
-	base, _ := sharedDeadline(t)
+	base, _ := shared(t)
 	for path, methods := range map[string]string{
 		"/profile/a": "GET, HEAD, PUT, DELETE", "/counter/a/incr": "POST", "/batch": "POST", "/handle/a": "GET, HEAD, PUT, DELETE",
 		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then reports why not
@@ -111,7 +111,7 @@ func TestOrigins_Preflight(t *testing.T) {
 
 // A client that has not encoded a / as %2F gets a hint.
 func TestRoute_HintsAtASlashInAKey(t *testing.T) {
-	base, _ := sharedDeadline(t)
+	base, _ := shared(t)
 	for do, want := range map[string]bool{"PUT /profile/a/b": true, "GET /tags/a/b/c": true, "POST /counter/a/b/incr": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /log": false} {
 		resp, body := ask(t, base, do, "")
 		if resp.StatusCode != 404 || strings.Contains(body, "write a / within a key as %2F") != want {

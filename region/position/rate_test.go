@@ -9,15 +9,15 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// catchUp is us applying the log of eu, which grows meanwhile; in entries of 10 events.
-type catchUp struct {
+// encounter is us applying the log of eu, which grows meanwhile; in entries of 10 events.
+type encounter struct {
 	tracker          *position.Tracker
 	head, applied    uint64
 	writing, merging uint64 // entries a second
 }
 
 // run goes on for d, with a merge each 100 ms and a report each second.
-func (c *catchUp) run(d time.Duration) {
+func (c *encounter) run(d time.Duration) {
 	for range d / time.Second {
 		for range 10 {
 			time.Sleep(100 * time.Millisecond)
@@ -29,17 +29,17 @@ func (c *catchUp) run(d time.Duration) {
 	}
 }
 
-func (c *catchUp) left() time.Duration { return c.tracker.View().Lag()[eu].TimeToCatchUp }
+func (c *encounter) left() time.Duration { return c.tracker.View().Lag()[eu].TimeToCatchUp }
 
 // want is that the estimate is right by a tenth, or a second.
-func (c *catchUp) want(t *testing.T, when string, want time.Duration) {
+func (c *encounter) want(t *testing.T, when string, want time.Duration) {
 	t.Helper()
 	if got := c.left(); (got-want).Abs() > max(want/10, time.Second) || got < 0 {
 		t.Errorf("%s: %s left, want %s", when, got, want)
 	}
 }
 
-func (c *catchUp) wantUnknown(t *testing.T, when string) {
+func (c *encounter) wantUnknown(t *testing.T, when string) {
 	t.Helper()
 	if got := c.left(); got >= 0 {
 		t.Errorf("%s: %s left, want no estimate", when, got)
@@ -49,7 +49,7 @@ func (c *catchUp) wantUnknown(t *testing.T, when string) {
 // A region that starts after an hour's absence.
 func TestLeft_AfterAStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &catchUp{tracker: track("us", 0, "eu"), head: 100_000, writing: 300, merging: 2300}
+		c := &encounter{tracker: track("us", 0, "eu"), head: 100_000, writing: 300, merging: 2300}
 		c.tracker.Advance(has(us, 0, nil))
 		c.tracker.Observe(report(eu, c.head, nil))
 		c.wantUnknown(t, "at first")
@@ -74,7 +74,7 @@ func TestLeft_AfterAStart(t *testing.T) {
 // applied meanwhile. The growth rate of that hour soon stops affecting the estimate.
 func TestLeft_AfterACut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &catchUp{tracker: track("us", 0, "eu"), writing: 300, merging: 2300}
+		c := &encounter{tracker: track("us", 0, "eu"), writing: 300, merging: 2300}
 		c.run(20 * time.Second)
 		time.Sleep(time.Hour)
 		c.head += 3600 * 1500
@@ -90,7 +90,7 @@ func TestLeft_AfterACut(t *testing.T) {
 // What stands still, or falls back, will never be done at this rate.
 func TestLeft_IsUnknownWhenTheLagDoesNotShrink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &catchUp{tracker: track("us", 0, "eu"), head: 10_000, writing: 300, merging: 500}
+		c := &encounter{tracker: track("us", 0, "eu"), head: 10_000, writing: 300, merging: 500}
 		c.run(10 * time.Second)
 		c.want(t, "while it shrinks", 40*time.Second)
 		c.writing = 1000
@@ -109,7 +109,7 @@ func TestLeft_IsUnknownWhenTheLagDoesNotShrink(t *testing.T) {
 // In a steady state something is always under way, and does not become less.
 func TestLeft_OfWhatIsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &catchUp{tracker: track("us", 0, "eu"), writing: 300, merging: 300}
+		c := &encounter{tracker: track("us", 0, "eu"), writing: 300, merging: 300}
 		c.run(time.Minute)
 		if lag := c.tracker.View().Lag()[eu]; lag.Entries == 0 {
 			t.Fatalf("nothing is under way: %+v", lag)
@@ -121,7 +121,7 @@ func TestLeft_OfWhatIsUnderWay(t *testing.T) {
 // How fast a snapshot is joined says nothing of how fast a log is applied.
 func TestLeft_IgnoresASnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &catchUp{tracker: track("us", 0, "eu"), head: 1_000_000, writing: 300, merging: 300}
+		c := &encounter{tracker: track("us", 0, "eu"), head: 1_000_000, writing: 300, merging: 300}
 		c.run(2 * time.Second)
 		c.applied = 900_000
 		c.run(time.Second)

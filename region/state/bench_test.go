@@ -27,7 +27,7 @@ func BenchmarkRows_Want(b *testing.B) {
 	writes := bench.NewWrites(1)
 	eachSize(b, "write", func(b *testing.B, n int) {
 		for b.Loop() {
-			addToReadSet(writes.Group(n))
+			want(writes.Group(n))
 		}
 	})
 }
@@ -39,7 +39,7 @@ func BenchmarkPlan_Do(b *testing.B) {
 	eachSize(b, "write", func(b *testing.B, n int) {
 		origin, now := crdt.Origin{Region: "us", Epoch: 1}, time.UnixMicro(1_767_323_045_123_456)
 		group := writes.Group(n)
-		rows := addToReadSet(group)
+		rows := want(group)
 		deps := crdt.Vector{origin: 0, {Region: "eu", Epoch: 1}: 2_345_678, {Region: "ap", Epoch: 1}: 1_234_567}
 		for seq := uint64(1); b.Loop(); seq++ {
 			deps[origin] = seq - 1
@@ -96,7 +96,7 @@ func again(e *region.Entry) {
 	}
 }
 
-func addToReadSet(writes []region.Write) *state.Rows {
+func want(writes []region.Write) *state.Rows {
 	rows := state.NewRows()
 	for i := range writes {
 		rows.AddWriteReads(&writes[i])

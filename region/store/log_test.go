@@ -22,8 +22,8 @@ var (
 	ap  = crdt.Origin{Region: "ap", Epoch: 1}
 )
 
-// whereCollectable makes a database for us and a session on it.
-func whereCollectable(t *testing.T, partition uint64) (*store.Store, *store.Session) {
+// open makes a database for us and a session on it.
+func open(t *testing.T, partition uint64) (*store.Store, *store.Session) {
 	t.Helper()
 	return openAt(t, database(t), partition)
 }
@@ -114,7 +114,7 @@ func commitOf(log []*region.Entry) *store.Commit {
 
 // A page costs the same however long the log is, also before Postgres has analyzed it.
 func TestLog_ReadsNoMoreThanAPage(t *testing.T) {
-	_, session := whereCollectable(t, 0)
+	_, session := open(t, 0)
 	save(t, session, entries(eu, make([]int, 40_000)...))
 	plan, err := session.PlanOfPage(t.Context(), eu)
 	if err != nil || !strings.Contains(plan, "Index Scan using entry_eu") || strings.Contains(plan, "Bitmap") || strings.Contains(plan, "Sort") {
