@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/gen/measure"
 )
 
 // Lag is how far each region was behind each log while a load ran.
@@ -65,18 +65,9 @@ func newSampler(regions []Endpoint) (*sampler, error) {
 
 // run samples until ctx is done.
 func (s *sampler) run(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			for _, c := range s.regions {
-				c.Close()
-			}
-			return
-		case <-tick.C:
-			s.sample()
-		}
+	Every(ctx, time.Second, s.sample)
+	for _, c := range s.regions {
+		c.Close()
 	}
 }
 
@@ -135,10 +126,7 @@ func (l *Lag) Print(out io.Writer) {
 	if len(l.Links) == 0 {
 		return
 	}
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.Style().Format.Header = text.FormatDefault
-	t.AppendHeader(table.Row{"lag", "samples", "first third", "last third", "most", "verdict"})
+	t := measure.NewTable("lag", "samples", "first third", "last third", "most", "verdict")
 	for _, link := range l.Links {
 		verdict := "flat"
 		if link.Rising {

@@ -27,3 +27,17 @@ func Pace(ctx context.Context, start time.Time, rate float64, n uint64, send fun
 		send(i, due)
 	}
 }
+
+// Every calls do after each interval until ctx ends.
+func Every(ctx context.Context, interval time.Duration, do func()) {
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			do()
+		}
+	}
+}

@@ -12,16 +12,9 @@ import (
 func (l *Load) showProgress(ctx context.Context, start time.Time) {
 	bar := progress.Start(l.cfg.Progress, "operations", int(l.cfg.operations()))
 	defer bar.End()
-	tick := time.NewTicker(500 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			p := l.recorder.Progress()
-			bar.Update(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
-				float64(p.Done)/time.Since(start).Seconds(), p.Errors, p.P99.Seconds()*1000))
-		}
-	}
+	Every(ctx, 500*time.Millisecond, func() {
+		p := l.recorder.Progress()
+		bar.Update(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
+			float64(p.Done)/time.Since(start).Seconds(), p.Errors, p.P99.Seconds()*1000))
+	})
 }

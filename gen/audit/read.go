@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
@@ -23,10 +24,8 @@ import (
 // read returns the final state. If a late write changes the regions while they are read, it retries until Wait has
 // passed.
 func (a *stateReader) read(ctx context.Context) (*State, error) {
-	select {
-	case <-ctx.Done():
+	if !poll.Sleep(ctx, a.untilQuiet()) {
 		return nil, ctx.Err()
-	case <-time.After(a.untilQuiet()):
 	}
 	reserved, err := a.reservedHandles(ctx)
 	if err != nil {
@@ -102,10 +101,8 @@ func (a *stateReader) awaitConvergence(ctx context.Context, begun time.Time) (cr
 		if err == nil || time.Since(begun) >= a.Wait {
 			return v, err
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, pollInterval) {
 			return nil, ctx.Err()
-		case <-time.After(pollInterval):
 		}
 	}
 }

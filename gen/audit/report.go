@@ -13,6 +13,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/pangea-db/pangea/gen/history"
+	"github.com/pangea-db/pangea/gen/measure"
 )
 
 // Report is the result of checking a history.
@@ -100,10 +101,7 @@ func (r *Report) Err() error {
 
 // Print writes a table with one row per property to out, followed by the violations.
 func (r *Report) Print(out io.Writer) {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.Style().Format.Header = text.FormatDefault
-	t.AppendHeader(table.Row{"property", "promise", "checked", "no response", "inconclusive", "violated"})
+	t := measure.NewTable("property", "promise", "checked", "no response", "inconclusive", "violated")
 	for _, p := range r.Properties {
 		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated})
 	}

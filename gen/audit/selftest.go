@@ -9,6 +9,8 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
+
+	"github.com/pangea-db/pangea/gen/measure"
 )
 
 // shuffles is the number of random orders in which SelfTest checks the records of each example history.
@@ -110,10 +112,7 @@ func (r *SelfTestReport) Err() error {
 
 // Print writes the report to out as a table.
 func (r *SelfTestReport) Print(out io.Writer) {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.Style().Format.Header = text.FormatDefault
-	t.AppendHeader(table.Row{"planted fault", "property", "histories", "found", "false alarms"})
+	t := measure.NewTable("planted fault", "property", "histories", "found", "false alarms")
 	t.SetColumnConfigs([]table.ColumnConfig{{Number: 4, Align: text.AlignRight}})
 	for _, f := range r.Findings {
 		found := fmt.Sprint(f.Found)

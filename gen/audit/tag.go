@@ -84,10 +84,7 @@ func (c *cell) removedBy(add *write, v cellView) *write {
 
 // mayBeRemoved reports whether a removal may have seen the add.
 func (c *cell) mayBeRemoved(add *write, v cellView) bool {
-	for _, r := range c.writes {
-		if !r.sets && r.Start < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add)) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.writes, func(r *write) bool {
+		return !r.sets && r.Start < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))
+	})
 }

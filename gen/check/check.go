@@ -25,6 +25,7 @@ import (
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -77,10 +78,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		if report.Elapsed = time.Since(start); len(report.Wrong) == 0 || report.Elapsed >= cfg.Wait {
 			return report, nil
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pollInterval):
-		}
+		poll.Sleep(ctx, pollInterval)
 	}
 }
 

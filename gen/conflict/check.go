@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -50,10 +51,8 @@ func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
 		if len(pending) == 0 || time.Since(begun) >= c.cfg.Wait {
 			return c.report(verdicts), nil
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, pollInterval) {
 			return nil, ctx.Err()
-		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/poll"
 )
 
 // selfTestTimeout limits the wait for the self-test's write to reach every region.
@@ -28,10 +29,8 @@ func (c *Runner) SelfTest(ctx context.Context) (found bool, err error) {
 		if v.Problem == "" || time.Since(begun) > selfTestTimeout {
 			return v.Problem == "" && v.Lost(), nil
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, pollInterval) {
 			return false, ctx.Err()
-		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -60,9 +60,7 @@ func (c *Runner) sendPair(s *SentPair) {
 	}
 	var second sync.WaitGroup
 	second.Go(func() {
-		if c.cfg.Gap > 0 {
-			<-time.After(c.cfg.Gap)
-		}
+		time.Sleep(c.cfg.Gap)
 		c.write(s, 1, "")
 	})
 	c.write(s, 0, "")

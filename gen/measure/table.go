@@ -33,12 +33,8 @@ func (r *Report) Print(out io.Writer) {
 }
 
 func (r *Report) latencyTable() string {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.Style().Format.Header = text.FormatDefault
-	t.Style().Format.Footer = text.FormatDefault
 	header := table.Row{"class", "count", "ok/s", "ok", "refused", "unavailable", "unknown", "p50", "p95", "p99", "p99.9", "max"}
-	t.AppendHeader(header)
+	t := NewTable(header...)
 	for _, row := range r.Rows {
 		t.AppendRow(row.cells())
 	}
@@ -94,3 +90,13 @@ func (p TargetStats) formatServedBy() string {
 func millis(d time.Duration) string { return fmt.Sprintf("%.1f", d.Seconds()*1000) }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.2f", d.Seconds()) }
+
+// NewTable returns a table in the style of all reports. Its header and footer are not converted to upper case.
+func NewTable(header ...any) table.Writer {
+	t := table.NewWriter()
+	t.SetStyle(table.StyleLight)
+	t.Style().Format.Header = text.FormatDefault
+	t.Style().Format.Footer = text.FormatDefault
+	t.AppendHeader(header)
+	return t
+}

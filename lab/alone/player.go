@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 )
@@ -28,10 +29,8 @@ type player struct {
 func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
 	shift := time.Since(t.started)
 	for _, e := range t.entries {
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, time.Until(e.CommittedAt.Add(shift))) {
 			return nil, ctx.Err()
-		case <-time.After(time.Until(e.CommittedAt.Add(shift))):
 		}
 		if err := p.append(e, shift); err != nil {
 			return nil, err

@@ -35,7 +35,7 @@ func Experiment() experiment.Experiment {
 		Usage: "erase people while regions fail, and search every region for what is left of them",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: validatePeople},
+			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: experiment.Between(20, people.MaxPeople)},
 			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: validateAge},
 			&cli.FloatFlag{Name: "rate", Value: 100, Usage: "other operations per second on all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
@@ -45,13 +45,6 @@ func Experiment() experiment.Experiment {
 		Duration:   12 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: run,
 	}
-}
-
-func validatePeople(n int) error {
-	if n < 20 || n > people.MaxPeople {
-		return errors.New("want 20 to 5000")
-	}
-	return nil
 }
 
 func validateAge(age time.Duration) error {

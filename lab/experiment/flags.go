@@ -14,3 +14,13 @@ func AtLeast[T cmp.Ordered](least T) func(T) error {
 		return nil
 	}
 }
+
+// Between returns a flag validator that accepts the values from low to high, inclusive.
+func Between(low, high int) func(int) error {
+	return func(value int) error {
+		if value < low || value > high {
+			return fmt.Errorf("want %d to %d", low, high)
+		}
+		return nil
+	}
+}

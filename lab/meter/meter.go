@@ -24,6 +24,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -95,22 +97,15 @@ func (m *Meter) Run(ctx context.Context) error {
 		defer sender.close()
 		probes.Go(func() { probePeriodically(ctx, sender.send) })
 	}
-	tick := time.NewTicker(m.interval)
-	defer tick.Stop()
-	for {
-		one := s.takeSample(ctx, m.watched())
-		if ctx.Err() != nil {
-			return nil
+	_ = poll.Until(ctx, m.interval, func() (bool, error) { // ends only with ctx
+		if sample := s.takeSample(ctx, m.watched()); ctx.Err() == nil {
+			m.mu.Lock()
+			m.samples = append(m.samples, sample)
+			m.mu.Unlock()
 		}
-		m.mu.Lock()
-		m.samples = append(m.samples, one)
-		m.mu.Unlock()
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-	}
+		return false, ctx.Err()
+	})
+	return nil
 }
 
 func (m *Meter) watched() map[int32]string {
@@ -122,16 +117,9 @@ func (m *Meter) watched() map[int32]string {
 // probePeriodically starts probe in a new goroutine at each tick until ctx is done, and then waits for the running
 // probes.
 func probePeriodically(ctx context.Context, probe func(context.Context)) {
-	var underWay sync.WaitGroup
-	defer underWay.Wait()
-	tick := time.NewTicker(probeEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			underWay.Go(func() { probe(ctx) })
-		}
-	}
+	var inFlight sync.WaitGroup
+	defer inFlight.Wait()
+	gen.Every(ctx, probeEvery, func() {
+		inFlight.Go(func() { probe(ctx) })
+	})
 }

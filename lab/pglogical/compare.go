@@ -62,18 +62,11 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "search", Value: 10 * time.Second, Usage: "how long each client count is tried, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "clients", Usage: "the count in each region, for both", DefaultText: "the best of each, looked for first", Validator: experiment.AtLeast(0)},
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
-			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: validateBatchSize},
+			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: experiment.Between(2, maxRows)},
 		},
 		ShortFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
 		Run:        run,
 	}
-}
-
-func validateBatchSize(rows int) error {
-	if rows < 2 || rows > maxRows {
-		return fmt.Errorf("want 2 to %d", maxRows)
-	}
-	return nil
 }
 
 // system is a system under comparison: Pangea or pglogical.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/report"
@@ -94,10 +95,8 @@ func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts t
 	begun := time.Now()
 	for i := range took {
 		due := begun.Add(time.Duration(float64(i) / rate * float64(time.Second)))
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, time.Until(due)) {
 			return nil, ctx.Err()
-		case <-time.After(time.Until(due)):
 		}
 		region, key := regions[i%len(regions)], strconv.FormatUint(keys.Uint64()+1, 10)
 		sending.Go(func() {

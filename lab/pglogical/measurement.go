@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/report"
@@ -75,18 +76,11 @@ func sampleLag(ctx context.Context, r instance, regions []string) (lag []trend.P
 	watching, ctx := errgroup.WithContext(ctx)
 	often := func(do func() error) {
 		watching.Go(func() error {
-			tick := time.NewTicker(100 * time.Millisecond)
-			defer tick.Stop()
-			for {
-				if err := do(); err != nil && ctx.Err() == nil {
-					return err
-				}
-				select {
-				case <-ctx.Done():
-					return nil
-				case <-tick.C:
-				}
+			err := poll.Until(ctx, 100*time.Millisecond, func() (bool, error) { return false, do() })
+			if ctx.Err() != nil {
+				return nil
 			}
+			return err
 		})
 	}
 	for _, region := range regions {

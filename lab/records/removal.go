@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -52,10 +53,7 @@ func (t *trial) expireSessions(ctx context.Context) error {
 		return err
 	}
 	return t.measureRemoval(ctx, fmt.Sprintf("%d sessions have expired", t.Int("sessions")), "ended", func() error {
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Until(end)):
-		}
+		poll.Sleep(ctx, time.Until(end))
 		return nil
 	})
 }

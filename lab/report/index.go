@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // WriteIndex writes README.md, which lists the records in dir. It creates dir if necessary.
@@ -34,7 +36,7 @@ func renderIndex(records []*Record) []byte {
 			fmt.Sprintf("[%s](%s.md)", r.Title, r.Name),
 			r.Started.UTC().Format("2006-01-02 15:04"),
 			r.Elapsed.Round(time.Second).String(),
-			withCommas(r.Writes),
+			humanize.Comma(int64(r.Writes)),
 			r.Score(),
 			r.Commit(),
 			r.Machine.Hardware(),
@@ -43,7 +45,7 @@ func renderIndex(records []*Record) []byte {
 	}
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "# Results\n\nGenerated from the JSON files here; each run replaces the one of its name. Its series are left in the folder figures, which is not committed.\n\n")
-	fmt.Fprintf(&out, "%s\n\nIn all %s writes were acknowledged in %d recorded runs.\n", t.Markdown(), withCommas(writes), len(records))
+	fmt.Fprintf(&out, "%s\n\nIn all %s writes were acknowledged in %d recorded runs.\n", t.Markdown(), humanize.Comma(int64(writes)), len(records))
 	return out.Bytes()
 }
 

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // renderMarkdown returns the record as a Markdown page.
@@ -63,15 +65,6 @@ func (r *Record) runConditions() []string {
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
 		r.Machine.Hardware() + ", " + r.Machine.Go,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
-		fmt.Sprintf("%s writes acknowledged", withCommas(r.Writes)),
+		fmt.Sprintf("%s writes acknowledged", humanize.Comma(int64(r.Writes))),
 	}
-}
-
-// withCommas formats n with commas as thousands separators.
-func withCommas(n uint64) string {
-	s := fmt.Sprint(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }

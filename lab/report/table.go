@@ -8,6 +8,8 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
+
+	"github.com/pangea-db/pangea/gen/measure"
 )
 
 // Table is a table of results, with cells that are already formatted.
@@ -45,10 +47,7 @@ func (t Table) Markdown() string { return t.writer().RenderMarkdown() }
 
 // writer returns a table writer that aligns numeric columns to the right and text to the left.
 func (t Table) writer() table.Writer {
-	w := table.NewWriter()
-	w.SetStyle(table.StyleLight)
-	w.Style().Format.Header = text.FormatDefault
-	w.AppendHeader(row(t.Header))
+	w := measure.NewTable(row(t.Header)...)
 	figure := regexp.MustCompile(`^[-+]?\d\S*( [a-zA-Z%µ]{1,2})?( \(.*\))?$`)
 	var columns []table.ColumnConfig
 	for i := 1; i < len(t.Header); i++ { // the first column names the row

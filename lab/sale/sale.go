@@ -31,8 +31,8 @@ func Experiment() experiment.Experiment {
 		Usage: "sell a stock while a region is cut off, beside a counter and a handle for each unit",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "units in the stock, and in the counter", Validator: validateUnits},
-			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "units that are sold by a handle each", Validator: validateUnits},
+			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "units in the stock, and in the counter", Validator: experiment.Between(10, 1_000_000)},
+			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "units that are sold by a handle each", Validator: experiment.Between(10, 1_000_000)},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "buyers per second in all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
@@ -41,13 +41,6 @@ func Experiment() experiment.Experiment {
 		Duration:   10 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: run,
 	}
-}
-
-func validateUnits(n int) error {
-	if n < 10 || n > 1_000_000 {
-		return errors.New("want 10 to 1000000")
-	}
-	return nil
 }
 
 // The regions, in descending order of demand.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -60,19 +61,11 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 	r.mu.Lock()
 	r.waits++
 	r.mu.Unlock()
-	for {
+	return poll.Until(ctx, time.Millisecond, func() (bool, error) {
 		r.mu.Lock()
-		done := until()
-		r.mu.Unlock()
-		if done {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Millisecond):
-		}
-	}
+		defer r.mu.Unlock()
+		return until(), nil
+	})
 }
 
 // PeersWithout returns the region ap if Faults.OlderPeer is set, and nil otherwise.
