@@ -19,11 +19,3 @@ func (w *World) FillDisk(words []string) (Fault, error) {
 		HealWaitsForReady: true,
 	}, err
 }
-
-// freeDisk undoes FillDisk. It does nothing for a stack in containers.
-func (w *World) freeDisk(region string) error {
-	if m, err := w.localProcesses(); err == nil {
-		return m.FreeDisk(region)
-	}
-	return nil
-}

@@ -54,5 +54,8 @@ func (w *World) healAll(ctx context.Context) error {
 
 // healRegion removes a region's non-network faults: a full disk, stalled commits and clock skew.
 func (w *World) healRegion(ctx context.Context, region string) error {
-	return errors.Join(w.freeDisk(region), w.unstall(ctx, region), w.unskew(ctx, region))
+	if m, ok := w.Processes.(LocalProcesses); ok { // containers have no faults of disks or commits
+		return errors.Join(m.FreeDisk(region), m.Unstall(ctx, region), w.unskew(ctx, region))
+	}
+	return w.unskew(ctx, region)
 }

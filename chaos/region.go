@@ -3,7 +3,6 @@ package chaos
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -47,7 +46,7 @@ func (w *World) fetchStatus(ctx context.Context, r topology.Region) (response re
 func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) RegionStatus {
 	response, err := w.fetchStatus(ctx, r)
 	if err != nil {
-		return RegionStatus{Name: r.Name, Error: rootCause(err).Error()}
+		return RegionStatus{Name: r.Name, Error: request.RootCause(err).Error()}
 	}
 	s := RegionStatus{
 		Name: r.Name, Ready: response.Ready, Reason: notReadyReason(response), Isolated: response.Isolated,
@@ -59,14 +58,6 @@ func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) Region
 	}
 	s.Vector = s.applied.String()
 	return s
-}
-
-// rootCause returns the innermost wrapped error, which omits the URL and address that the user already knows.
-func rootCause(err error) error {
-	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(inner) {
-		err = inner
-	}
-	return err
 }
 
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * float64(time.Second))) }

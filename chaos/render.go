@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -56,10 +57,7 @@ func (r RegionStatus) lag() string {
 	for _, o := range r.MissingEntries.Origins() {
 		parts = append(parts, fmt.Sprintf("%d of %s", r.MissingEntries[o], o))
 	}
-	if len(parts) == 0 {
-		return "none"
-	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
 func (s Status) drawLinks() string {

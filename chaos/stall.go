@@ -34,11 +34,3 @@ func (w *World) Stall(words []string, mode string) (Fault, error) {
 		HealCommand: "heal " + region,
 	}, err
 }
-
-// unstall undoes Stall. It does nothing for a stack in containers.
-func (w *World) unstall(ctx context.Context, region string) error {
-	if m, err := w.localProcesses(); err == nil {
-		return m.Unstall(ctx, region)
-	}
-	return nil
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -42,12 +43,6 @@ type Processes interface {
 
 // Sleep waits for d. It returns ctx.Err() if ctx is done first.
 func Sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	poll.Sleep(ctx, d)
+	return ctx.Err()
 }

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -182,9 +181,7 @@ func (s *Session) parseResult(text []byte) (r Result, err error) {
 	if err := json.Unmarshal(text, &line); err != nil {
 		return r, &unknownOutcomeError{fmt.Errorf("read the response: %w", err)}
 	}
-	if shown, err := crdt.ParseVector(line.Vector); err == nil {
-		s.mergeVector(shown)
-	}
+	s.mergeVector(line.Vector)
 	if line.Status >= 400 {
 		return Result{Err: &line.Problem}, nil
 	}

@@ -160,9 +160,7 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 // bindTo records that the write may have taken effect at dest. Unless retryAnywhere is set, all retries then go to
 // dest, the only region that knows the idempotency key.
 func (t *call) bindTo(dest destination, why error) {
-	if t.unknownOutcome == nil {
-		t.unknownOutcome = why
-	}
+	t.unknownOutcome = cmp.Or(t.unknownOutcome, why)
 	if !t.retryAnywhere {
 		t.endpoints, t.region = []*endpoint{dest.endpoint}, dest.region
 	}

@@ -10,7 +10,6 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -120,9 +119,7 @@ func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, e
 	if p.Claimant != claim.claimant {
 		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", err)}
 	}
-	if shown, err := crdt.ParseVector(p.Vector); err == nil {
-		s.mergeVector(shown)
-	}
+	s.mergeVector(p.Vector)
 	if Ack(t.request.Ack) == All {
 		return nil, fmt.Errorf("%w: the batch was committed, but its response was lost, so it is unknown whether all regions have stored it", ErrNotAcknowledged)
 	}

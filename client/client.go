@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -98,10 +99,8 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 		if t.retryAfter > maxBackoff {
 			wait += t.retryAfter
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, wait) {
 			return request.Response{}, t.timeoutError(ctx.Err())
-		case <-time.After(wait):
 		}
 	}
 }

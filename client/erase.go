@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -128,10 +129,8 @@ func (c *Client) AwaitErasure(ctx context.Context, id string, changed func(Erasu
 		if last = now; now.Done {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, time.Second) {
 			return ctx.Err()
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -59,9 +59,7 @@ func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Resp
 	}
 	r.MinVector = s.Seen()
 	response, err := s.client.do(ctx, t)
-	if shown, failed := crdt.ParseVector(cmp.Or(response.HeaderVector, response.Vector)); failed == nil {
-		s.mergeVector(shown)
-	}
+	s.mergeVector(cmp.Or(response.HeaderVector, response.Vector))
 	return response, err
 }
 
@@ -72,7 +70,12 @@ func (s *Session) write(ctx context.Context, r request.Request, opts ...Option) 
 	return err
 }
 
-func (s *Session) mergeVector(shown crdt.Vector) {
+// mergeVector joins the version vector of a response into the session's vector. It ignores a malformed vector.
+func (s *Session) mergeVector(vector string) {
+	shown, err := crdt.ParseVector(vector)
+	if err != nil {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = s.seen.Clone()

@@ -9,7 +9,7 @@ import (
 	mathrand "math/rand/v2"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -79,10 +79,8 @@ func (w *watchState) run(ctx context.Context) error {
 				pause = minBackoff
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, pause/2+mathrand.N(pause/2)) {
 			return ctx.Err()
-		case <-time.After(pause/2 + mathrand.N(pause/2)):
 		}
 	}
 }
@@ -118,8 +116,6 @@ func (w *watchState) follow(f *feedConn) error {
 
 // emit merges vector into the session and yields c. It reports whether the caller wants more changes.
 func (w *watchState) emit(c Change, vector string) bool {
-	if shown, err := crdt.ParseVector(vector); err == nil {
-		w.session.mergeVector(shown)
-	}
+	w.session.mergeVector(vector)
 	return w.yield(c, nil)
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os/exec"
 	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
 )
 
 // dockerTimeout bounds a docker command that queries or kills a container.
@@ -86,9 +88,7 @@ func (s *Stack) waitHealthy(ctx context.Context, part string) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-time.After(time.Second / 2):
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, time.Second/2) {
 			return fmt.Errorf("%s does not serve: %w", part, err)
 		}
 	}

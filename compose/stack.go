@@ -29,9 +29,6 @@ func Open(root string) (*Stack, error) {
 	return &Stack{root: root, topo: topo}, nil
 }
 
-// Topology returns the parsed topology.yaml, whose addresses are those published on the host.
-func (s *Stack) Topology() *topology.Topology { return s.topo }
-
 // Up builds Pangea's image, starts the containers that are not running, and waits until all are healthy.
 func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
 	if s.topo.Trust != "" {

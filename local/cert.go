@@ -99,10 +99,7 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 		return err
 	}
 	return program.PrintResult(c, list, func(out io.Writer) {
-		t := table.NewWriter()
-		t.SetOutputMirror(out)
-		t.SetStyle(table.StyleLight)
-		t.AppendHeader(table.Row{"holder", "serial", "hosts", "expires", "state"})
+		t := newTable(out, "holder", "serial", "hosts", "expires", "state")
 		for _, one := range list {
 			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.StateWithReason()})
 		}

@@ -70,11 +70,8 @@ func countInStates(parts []stack.PartStatus, states ...stack.State) (n int) {
 }
 
 func printStatusTable(out io.Writer, parts []stack.PartStatus) {
-	t := table.NewWriter()
-	t.SetOutputMirror(out)
-	t.SetStyle(table.StyleLight)
+	t := newTable(out, "part", "address", "pid", "state", "why")
 	t.SetColumnConfigs([]table.ColumnConfig{{Name: "why", WidthMax: 60, WidthMaxEnforcer: text.WrapSoft}})
-	t.AppendHeader(table.Row{"part", "address", "pid", "state", "why"})
 	for _, p := range parts {
 		pid := ""
 		if p.Pid != 0 {

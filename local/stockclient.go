@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -144,13 +145,11 @@ func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error)
 }
 
 func writeStocks(w io.Writer, rows []stockRow) {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"key", "left", "on sale", "frozen", "as known to"})
+	t := newTable(w, "key", "left", "on sale", "frozen", "as known to")
 	for _, r := range rows {
 		t.AppendRow(table.Row{r.Key, r.Remaining, formatByRegion(r.Shares), formatByRegion(r.FrozenByRegion), r.Region})
 	}
-	fmt.Fprintln(w, t.Render())
+	t.Render()
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.Frozen > 0 }) {
 		fmt.Fprintln(w, "Count how many of the frozen units are really there, and then: pangea stock release KEY N")
 	}
@@ -158,12 +157,9 @@ func writeStocks(w io.Writer, rows []stockRow) {
 
 // formatByRegion formats unit counts per region, as in "eu 2, us 3".
 func formatByRegion(units map[string]int64) string {
-	if len(units) == 0 {
-		return "-"
-	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		parts = append(parts, fmt.Sprint(name, " ", units[name]))
 	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "-")
 }

@@ -18,9 +18,7 @@ import (
 
 // addressTable renders a table of the addresses that clients and operators use.
 func addressTable(topo *topology.Topology) string {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"", "router", "region", "nats", "nats monitor", "postgres"})
+	t := newTable(nil, "", "router", "region", "nats", "nats monitor", "postgres")
 	for _, r := range topo.Regions {
 		monitor := "http://" + r.Monitor
 		if topo.Trust != "" && !topo.Insecure {
@@ -84,4 +82,14 @@ func shellPath(path string) string {
 		return path
 	}
 	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}
+
+// newTable returns a table in the style of all commands. Its Render method also prints the table to out, unless out is
+// nil.
+func newTable(out io.Writer, header ...any) table.Writer {
+	t := table.NewWriter()
+	t.SetOutputMirror(out)
+	t.SetStyle(table.StyleLight)
+	t.AppendHeader(header)
+	return t
 }

@@ -96,10 +96,7 @@ func printWorld(out io.Writer, responses []region.WorldStatus) {
 	} else {
 		fmt.Fprintln(out, "as in topology.yaml: regions agree once there are three, and all have started")
 	}
-	t := table.NewWriter()
-	t.SetOutputMirror(out)
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"handles of", "shards", "owner", "since version"})
+	t := newTable(out, "handles of", "shards", "owner", "since version")
 	for _, home := range w.Homes {
 		t.AppendRow(table.Row{home.Home, home.Shards, home.Owner, home.Term})
 	}

@@ -3,8 +3,10 @@ package router
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -77,12 +79,7 @@ func (f *proxyRequest) isGuardedByClaim() bool {
 		}
 		return false
 	})
-	for _, only := range claimed {
-		if only {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(slices.Collect(maps.Values(claimed)), true)
 }
 
 // isConclusive reports whether the response to a retry may be forwarded: it is a success, or names the holder of a

@@ -38,9 +38,8 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 
 // refusalForReadError returns the error response for a request that could not be read completely.
 func refusalForReadError(err error) refusal {
-	small := (*fasthttp.ErrSmallBuffer)(nil)
 	switch {
-	case errors.As(err, &small):
+	case errors.As(err, new(*fasthttp.ErrSmallBuffer)):
 		return refusal{431, "head-too-large", fmt.Sprintf("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)}
 	case errors.Is(err, httpserver.ErrTooManyConns):
 		return refusal{503, "busy", "Nothing was done: the router has too many connections. Try again in a second, or another router."}

@@ -3,7 +3,6 @@ package router
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"time"
@@ -13,9 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-const (
-	drainTimeout = 10 * time.Second // the time allowed for requests in progress at shutdown
-)
+// drainTimeout is the time allowed for requests in progress at shutdown.
+const drainTimeout = 10 * time.Second
 
 // Config configures a Router. Only Region is required.
 type Config struct {
@@ -52,11 +50,4 @@ func (c Config) withDefaults() Config {
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, httpserver.BodyTimeout)
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	return c
-}
-
-func (c Config) validate() error {
-	if c.Policy != Static && c.Policy != Measured {
-		return fmt.Errorf("router: unknown policy %q: use %s or %s", c.Policy, Static, Measured)
-	}
-	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/trust"
@@ -157,10 +158,8 @@ func (p *feedBody) resume() bool {
 	}
 	p.source.releaseConn(false)
 	for until := time.Now().Add(p.cfg.Timeout); time.Now().Before(until); {
-		select {
-		case <-p.streamsCtx.Done():
+		if !poll.Sleep(p.streamsCtx, time.Until(p.startedAt.Add(minResumeInterval))) {
 			return false
-		case <-time.After(time.Until(p.startedAt.Add(minResumeInterval))):
 		}
 		p.tried, p.errorResponses, p.startedAt, p.deadline = nil, 0, time.Now(), until
 		if next := p.tryRegions(); next != nil {

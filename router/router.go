@@ -47,8 +47,8 @@ type Router struct {
 // metrics go to reg, labelled with the region, and /metrics shows all of reg.
 func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router, error) {
 	cfg = cfg.withDefaults()
-	if err := cfg.validate(); err != nil {
-		return nil, err
+	if cfg.Policy != Static && cfg.Policy != Measured {
+		return nil, fmt.Errorf("router: unknown policy %q: use %s or %s", cfg.Policy, Static, Measured)
 	}
 	if _, err := top.Region(cfg.Region); err != nil {
 		return nil, err

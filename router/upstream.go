@@ -41,11 +41,6 @@ var errOverloaded = fmt.Errorf("too many requests are in flight: %w", os.ErrDead
 // errConnClosed means that the region closed a connection before a request was written to it.
 var errConnClosed = io.EOF
 
-// formatChecker checks that the region behind a connection supports a request, before the request is written.
-type formatChecker interface {
-	checkFormat(*upstream, *conn) error
-}
-
 // upstream is a pool of connections to one region. A request is written at most once.
 type upstream struct {
 	addr          string
@@ -75,15 +70,15 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 }
 
 // sendRequest sends request, and returns the connection from which to read the response. The round trip is aborted at
-// deadline, or earlier by markUnreachable. If g is nil, no format is checked.
-func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, g formatChecker) (*conn, error) {
+// deadline, or earlier by markUnreachable. It first checks that the region supports the format of f, unless f is nil.
+func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f *proxyRequest) (*conn, error) {
 	if err := u.acquireSlot(deadline); err != nil {
 		return nil, notSentError{err}
 	}
 	for {
 		c, err := u.acquireConn(deadline, safe)
 		if err == nil {
-			if err = u.send(c, request, g); err == nil {
+			if err = u.send(c, request, f); err == nil {
 				return c, nil
 			}
 			u.endRoundTrip(c, errors.Is(err, errOlderBuild))
@@ -97,9 +92,9 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, g 
 }
 
 // send writes a request to c. After an error, nothing of it was written.
-func (u *upstream) send(c *conn, request []byte, g formatChecker) error {
-	if g != nil {
-		if err := g.checkFormat(u, c); err != nil {
+func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
+	if f != nil {
+		if err := f.checkFormat(u, c); err != nil {
 			return err
 		}
 	}
@@ -116,12 +111,10 @@ func (u *upstream) acquireSlot(deadline time.Time) error {
 		return nil
 	default:
 	}
-	late := time.NewTimer(min(queueTimeout, time.Until(deadline)))
-	defer late.Stop()
 	select {
 	case u.slots <- struct{}{}:
 		return nil
-	case <-late.C:
+	case <-time.After(min(queueTimeout, time.Until(deadline))):
 		return errOverloaded
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -71,26 +72,19 @@ func (n *Network) Remove(ctx context.Context, names []string) error {
 
 // MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
 func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
-	tick := time.NewTicker(maintainInterval)
-	defer tick.Stop()
-	for said := "nothing yet"; ; {
-		now := "every link is laid"
+	printed := ""
+	_ = poll.Until(ctx, maintainInterval, func() (bool, error) { // ends only with ctx
+		state := "every link is laid"
 		if err := n.EnsureLinks(ctx); err != nil {
-			now = err.Error()
+			state = err.Error()
 		}
-		if ctx.Err() != nil {
-			return nil
+		if state != printed && ctx.Err() == nil {
+			fmt.Fprintln(out, state)
+			printed = state
 		}
-		if now != said {
-			fmt.Fprintln(out, now)
-			said = now
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-	}
+		return false, ctx.Err()
+	})
+	return nil
 }
 
 // create adds the proxy for l, and enables it only after its latency is set.

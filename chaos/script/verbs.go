@@ -51,18 +51,19 @@ func verbs() []verb {
 	}
 }
 
+// injectAction converts the result of parsing a fault into the action that injects the fault.
+func injectAction(f chaos.Fault, err error) (chaos.Action, error) { return f.InjectAction(), err }
+
 func faultParser(read func(*chaos.World, []string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) {
-		f, err := read(w, words)
-		return f.InjectAction(), err
+		return injectAction(read(w, words))
 	}
 }
 
 // faultParserWithMode is like faultParser, for faults that take the -mode flag.
 func faultParserWithMode(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-		f, err := read(w, words, c.String("mode"))
-		return f.InjectAction(), err
+		return injectAction(read(w, words, c.String("mode")))
 	}
 }
 
@@ -74,13 +75,11 @@ func parseLatency(w *chaos.World, words []string, c *cli.Command) (chaos.Action,
 	if len(words) == 1 && words[0] == "reset" {
 		return chaos.Action{Do: w.Network.ResetLatency, Effect: "every link has the round trip of the topology"}, nil
 	}
-	f, err := w.Latency(words, c.String("jitter"))
-	return f.InjectAction(), err
+	return injectAction(w.Latency(words, c.String("jitter")))
 }
 
 func parseRestore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-	f, err := w.Restore(words, c.Bool("machine"))
-	return f.InjectAction(), err
+	return injectAction(w.Restore(words, c.Bool("machine")))
 }
 
 func parseAwait(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {

@@ -41,9 +41,8 @@ func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.
 	defer cancel()
 	begun := time.Now()
 	resp, body, err := r.Send(ctx, c.client, "http://"+to.HTTP)
-	tooLarge := (*http.MaxBytesError)(nil)
 	switch {
-	case errors.As(err, &tooLarge):
+	case errors.As(err, new(*http.MaxBytesError)):
 		return errorReply(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReplyBytes>>20)
 	case err != nil && r.IsRead():
 		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, shortReason(err))

@@ -3,12 +3,10 @@ package console
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"log/slog"
 	"net"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/loopback"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -37,8 +35,7 @@ type Config struct {
 	Listener     net.Addr      // the address on which the console is served; required with Chaos and Load
 
 	// Load generates load on the stack until its context ends. If it is nil, the page cannot start load.
-	Load         func(context.Context) error
-	LoadDuration time.Duration // how long generated load runs; defaults to 5 min
+	Load func(context.Context) error
 	// Pins returns the pins that the router knows. Defaults to those of the topology.
 	Pins func() region.Pins
 }
@@ -61,15 +58,7 @@ func (c Config) withDefaults() Config {
 	c.DigestInterval = cmp.Or(c.DigestInterval, 3*time.Second)
 	c.MaxDigestInterval = cmp.Or(c.MaxDigestInterval, 5*time.Minute)
 	c.FaultTimeout = cmp.Or(c.FaultTimeout, 10*time.Minute)
-	c.LoadDuration = cmp.Or(c.LoadDuration, 5*time.Minute)
 	return c
-}
-
-func (c Config) validate() error {
-	if (c.Chaos != "" || c.Load != nil) && !loopback.IsAddress(c.Listener) {
-		return fmt.Errorf("console: faults are for a stack on this machine, and %v can be reached from elsewhere: serve on 127.0.0.1, or without them", c.Listener)
-	}
-	return nil
 }
 
 // dialer returns the dial function for connections to the regions of top.

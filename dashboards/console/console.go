@@ -3,10 +3,12 @@ package console
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/loopback"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -27,15 +29,15 @@ type Console struct {
 // New validates cfg and returns a console for the regions of top.
 func New(cfg Config, top *topology.Topology) (*Console, error) {
 	cfg = cfg.withDefaults()
-	if err := cfg.validate(); err != nil {
-		return nil, err
+	if (cfg.Chaos != "" || cfg.Load != nil) && !loopback.IsAddress(cfg.Listener) {
+		return nil, fmt.Errorf("console: faults are for a stack on this machine, and %v can be reached from elsewhere: serve on 127.0.0.1, or without them", cfg.Listener)
 	}
 	if cfg.Pins == nil {
 		cfg.Pins = func() region.Pins { return top.Pins }
 	}
 	c := &Console{cfg: cfg, top: top, hub: newHub(), faultSlots: make(chan struct{}, maxFaults), requestSlots: make(chan struct{}, maxRegionRequests)}
 	c.client = &http.Client{Transport: limitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
-	c.load = &loadRunner{generate: cfg.Load, duration: cfg.LoadDuration}
+	c.load = &loadRunner{generate: cfg.Load, duration: loadDuration}
 	c.routes = c.mux()
 	return c, nil
 }

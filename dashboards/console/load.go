@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// loadDuration is how long generated load runs unless the user stops it.
+const loadDuration = 5 * time.Minute
+
 // Load is the state of the load generator that the page controls.
 type Load struct {
 	SecondsLeft float64 `json:"seconds_left"`    // 0 if no load is running

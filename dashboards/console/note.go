@@ -5,17 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"time"
 
 	"github.com/pangea-db/pangea/internal/problem"
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
 )
 
-const (
-	noteKey     = "console:note"
-	noteTimeout = 10 * time.Second
-)
+const noteKey = "console:note"
 
 // readNote responds with one region's copy of the console's shared demo text.
 func (c *Console) readNote(w http.ResponseWriter, r *http.Request) {
@@ -42,7 +38,7 @@ func (c *Console) forwardNoteRequest(w http.ResponseWriter, r *http.Request, ask
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), noteTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), replyTimeout)
 	defer cancel()
 	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {

@@ -40,32 +40,28 @@ type pollResult struct {
 // omitted if they take too long.
 func (s *regionPoller) poll(ctx context.Context) pollResult {
 	a := pollResult{router: Router{Region: s.region.Name}}
-	var statusErr, metricsErr error
 	var wg sync.WaitGroup
-	wg.Go(func() { statusErr = s.get(ctx, s.region.HTTP, "/status", &a.status) })
-	wg.Go(func() { metricsErr = s.scrape(ctx) })
+	wg.Go(func() { a.err = s.get(ctx, s.region.HTTP, "/status", &a.status) })
+	wg.Go(func() { a.hasMetrics = s.scrape(ctx) == nil })
 	wg.Go(func() {
 		if err := s.get(ctx, s.region.Router, "/router/status", &a.router); err != nil {
 			a.router.Error = shortReason(err)
 		}
 	})
 	wg.Wait()
-	if a.err = statusErr; a.err == nil {
+	if a.err == nil {
 		a.vector, a.err = crdt.ParseVector(a.status.Vector)
 	}
-	if a.hasMetrics = metricsErr == nil; a.hasMetrics {
+	if a.hasMetrics {
 		a.conflicts = s.newConflicts(ctx)
 	}
 	return a
 }
 
 func (s *regionPoller) scrape(ctx context.Context) error {
-	resp, text, err := request.Request{Method: http.MethodGet, Path: samplePath}.Send(ctx, s.client, "http://"+s.region.HTTP)
+	text, err := request.Fetch(ctx, s.client, http.MethodGet, "http://"+s.region.HTTP, samplePath)
 	if err != nil {
 		return err
-	}
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("/metrics responded with %s", resp.Status)
 	}
 	now, err := readSample(time.Now(), bytes.NewReader(text))
 	if err != nil {
@@ -128,8 +124,5 @@ func shortReason(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}
-	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(inner) {
-		err = inner
-	}
-	return err.Error()
+	return request.RootCause(err).Error()
 }

@@ -69,12 +69,9 @@ func (s *regionPoller) readEntries(ctx context.Context, log crdt.Origin, after, 
 		return nil, fmt.Errorf("regions differ by %d entries of %s", last-after, log)
 	}
 	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, after+1)
-	resp, body, err := request.Request{Method: http.MethodGet, Path: path}.Send(ctx, s.client, "http://"+s.region.HTTP)
+	body, err := request.Fetch(ctx, s.client, http.MethodGet, "http://"+s.region.HTTP, path)
 	if err != nil {
 		return nil, err
-	}
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s responded with %s", path, resp.Status)
 	}
 	for page := bufio.NewReader(bytes.NewReader(body)); after < last; after++ {
 		payload, err := region.ReadFrame(page)

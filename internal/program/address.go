@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -29,9 +30,7 @@ func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) e
 					"address", address, "err", err)
 				NotifySystemd(log)
 			}
-			select {
-			case <-time.After(time.Second):
-			case <-ctx.Done():
+			if !poll.Sleep(ctx, time.Second) {
 				return ctx.Err()
 			}
 		}

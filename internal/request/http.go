@@ -74,19 +74,32 @@ func GetJSON(ctx context.Context, via *http.Client, base, path string, into any)
 
 // CallJSON is like GetJSON, but uses the given method. It is for routes that change a router's state.
 func CallJSON(ctx context.Context, via *http.Client, method, base, path string, into any) error {
-	r := Request{Method: method, Path: path}
-	resp, body, err := r.Send(ctx, via, base)
+	body, err := Fetch(ctx, via, method, base, path)
 	if err != nil {
-		return withoutScheme(err)
-	}
-	if resp.StatusCode != http.StatusOK {
-		_, err := r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
 		return err
 	}
 	if err := json.Unmarshal(body, into); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
 	return nil
+}
+
+// Fetch sends a request without a body, and returns the body of the response. Any status but 200 yields a *Problem.
+func Fetch(ctx context.Context, via *http.Client, method, base, path string) ([]byte, error) {
+	r := Request{Method: method, Path: path}
+	resp, body, err := r.Send(ctx, via, base)
+	if err == nil && resp.StatusCode != http.StatusOK {
+		_, err = r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
+	}
+	return body, withoutScheme(err)
+}
+
+// RootCause returns the innermost error that err wraps, such as "connection refused" for a failed request.
+func RootCause(err error) error {
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return err
 }
 
 // withoutScheme removes "http://" from the URL in err. The scheme would mislead: command-line tools always use http

@@ -3,7 +3,6 @@ package postgres
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -170,11 +169,6 @@ func (c *Cluster) socketDir() string {
 	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && shellSafePath.MatchString(dir) {
 		return dir
 	}
-	return "/tmp/pangea-" + pathHash(c.dir)
-}
-
-// pathHash returns a hash of path as 12 hexadecimal digits.
-func pathHash(path string) string {
-	sum := sha256.Sum256([]byte(path))
-	return hex.EncodeToString(sum[:6])
+	sum := sha256.Sum256([]byte(c.dir))
+	return fmt.Sprintf("/tmp/pangea-%x", sum[:6])
 }

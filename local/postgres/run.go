@@ -73,10 +73,7 @@ func (c *Cluster) Remove() error {
 // removeSharedMemory deletes the System V segment of a killed postmaster, because the system allows only a few thousand
 // segments. The segment's key is on the seventh line of postmaster.pid, a file that a clean shutdown removes.
 func (c *Cluster) removeSharedMemory() {
-	note, err := os.ReadFile(filepath.Join(c.dir, "postmaster.pid"))
-	if err != nil {
-		return
-	}
+	note, _ := os.ReadFile(filepath.Join(c.dir, "postmaster.pid")) // a clean shutdown removes the file and the segment
 	const line = 6
 	if lines := strings.Split(string(note), "\n"); len(lines) > line {
 		if segment := strings.Fields(lines[line]); len(segment) == 2 {

@@ -27,24 +27,18 @@ const decommissionMarker = "leaving\n" + settingsSeparator
 // decommissioning.
 func (s *Stack) removedParts(pids map[string]int) []string {
 	names := slices.Collect(maps.Keys(pids))
-	for _, part := range s.partsWithSettings() {
-		if text, err := os.ReadFile(s.settingsFile(part)); err == nil && strings.HasPrefix(string(text), decommissionMarker) && pids[part] == 0 {
+	files, _ := os.ReadDir(s.statePath("run")) // the directory does not exist before the first start
+	for _, file := range files {
+		part, isSettings := strings.CutSuffix(file.Name(), settingsSuffix)
+		if !isSettings || pids[part] != 0 {
+			continue
+		}
+		if text, err := os.ReadFile(s.settingsFile(part)); err == nil && strings.HasPrefix(string(text), decommissionMarker) {
 			names = append(names, part)
 		}
 	}
 	slices.Sort(names)
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.PartNames(), name) })
-}
-
-// partsWithSettings returns the names of the processes that have a settings file.
-func (s *Stack) partsWithSettings() (parts []string) {
-	files, _ := os.ReadDir(s.statePath("run")) // the directory does not exist before the first start
-	for _, file := range files {
-		if part, is := strings.CutSuffix(file.Name(), settingsSuffix); is {
-			parts = append(parts, part)
-		}
-	}
-	return parts
 }
 
 // stopRemoved stops the named processes, which are no longer in topology.yaml: first routers, then regions once their

@@ -110,7 +110,7 @@ func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *stat
 	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.systemdUnit}
 	read, err := p.fetchStatus(ctx, via)
 	if err == nil && p.statusPath != regionStatusPath {
-		err = checkReadyz(ctx, via, "http://"+p.address)
+		_, err = request.Fetch(ctx, via, http.MethodGet, "http://"+p.address, "/readyz")
 	}
 	switch {
 	case err != nil:
@@ -132,13 +132,4 @@ func classifyError(err error) (State, string) {
 		err = transport.Err
 	}
 	return StateDown, err.Error()
-}
-
-func checkReadyz(ctx context.Context, via *http.Client, base string) error {
-	r := request.Request{Method: http.MethodGet, Path: "/readyz"}
-	resp, body, err := r.Send(ctx, via, base)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		_, err = r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
-	}
-	return err
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/local/process"
 )
 
@@ -25,7 +26,7 @@ func (s *Stack) mountPoint(region string) string {
 // mountDisks mounts a small tmpfs for each region's database. If mounting is not permitted, as in many containers, it
 // succeeds without one, and FillDisk fails later.
 func (s *Stack) mountDisks(ctx context.Context) error {
-	if err := s.prepareDataRoot(ctx, func(string) {}); err != nil {
+	if _, err := postgres.PrepareDataRoot(ctx, s.statePath("postgres"), func(string) {}); err != nil {
 		return err
 	}
 	for _, region := range s.topo.Names() {
@@ -84,12 +85,7 @@ func isMountPoint(dir string) bool {
 }
 
 // FreeDisk releases the disk space taken by FillDisk.
-func (s *Stack) FreeDisk(region string) error {
-	if err := os.Remove(s.ballastFile(region)); !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return nil
-}
+func (s *Stack) FreeDisk(region string) error { return os.RemoveAll(s.ballastFile(region)) }
 
 func (s *Stack) ballastFile(region string) string {
 	return filepath.Join(s.mountPoint(region), "ballast")

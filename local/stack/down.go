@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/local/process"
 )
@@ -54,8 +56,12 @@ func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	if err := s.stopOutdated(ctx, s.removedParts(pids), report); err != nil {
 		return err
 	}
-	for _, row := range slices.Backward(s.startupStages) {
-		if err := forEachConcurrently(ctx, row, func(ctx context.Context, p part) error { return s.stopPart(ctx, p.name, report) }); err != nil {
+	for _, stage := range slices.Backward(s.startupStages) {
+		g, ctx := errgroup.WithContext(ctx)
+		for _, p := range stage {
+			g.Go(func() error { return s.stopPart(ctx, p.name, report) })
+		}
+		if err := g.Wait(); err != nil {
 			return err
 		}
 	}

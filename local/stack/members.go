@@ -18,42 +18,39 @@ func AddRegion(root, name string) error {
 	if name == region.Witness {
 		return errors.New("nothing was written: that is the name of the witness: for one on this machine write witness: {} into topology.yaml, and run `pangea up`")
 	}
-	return changeRegions(root, 1, func(text []byte) ([]byte, string) {
-		next, ok := setRegionRemoved(text, name, false)
-		if !ok {
-			next = appendRegion(text, name)
+	return changeRegions(root, 1, fmt.Sprintf("add %q to regions", name), func(text []byte) []byte {
+		if next, ok := setRegionRemoved(text, name, false); ok {
+			return next
 		}
-		return next, fmt.Sprintf("add %q to regions", name)
+		return appendRegion(text, name)
 	})
 }
 
 // RemoveRegion marks a region as removed in the topology.yaml in root, with the same checks as AddRegion. The entry
 // remains in the file, so that the other regions keep their default ports.
 func RemoveRegion(root, name string) error {
-	return changeRegions(root, -1, func(text []byte) ([]byte, string) {
+	return changeRegions(root, -1, fmt.Sprintf("write removed: true below the name of %q", name), func(text []byte) []byte {
 		next, _ := setRegionRemoved(text, name, true)
-		return next, fmt.Sprintf("write removed: true below the name of %q", name)
+		return next
 	})
 }
 
 // ForceRemoveRegions marks the lost regions as removed in topology.yaml and increments its generation, so that the
 // remaining regions form a quorum without them.
 func ForceRemoveRegions(root string, lost []string) error {
-	return changeRegions(root, -len(lost), func(text []byte) ([]byte, string) {
+	return changeRegions(root, -len(lost), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost), func(text []byte) []byte {
 		for _, name := range lost {
 			text, _ = setRegionRemoved(text, name, true)
 		}
-		return incrementGeneration(text), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost)
+		return incrementGeneration(text)
 	})
 }
 
-// changeRegions applies change to topology.yaml, provided that the result has n more regions and leaves the remaining
-// regions unchanged. change also returns todo, the manual edit to suggest if the automatic edit fails.
-func changeRegions(root string, n int, change func(text []byte) (next []byte, todo string)) error {
-	var todo string
+// changeRegions applies change to topology.yaml. It writes nothing unless the number of regions changes by n and the
+// remaining regions keep their addresses. For the error message, todo describes how to make the change by hand.
+func changeRegions(root string, n int, todo string, change func(text []byte) []byte) error {
 	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
-		text, todo = change(text)
-		return text
+		return change(text)
 	}, func(before, after *topology.Topology) error {
 		if len(after.Regions) != len(before.Regions)+n {
 			return fmt.Errorf("nothing was written: %s in %s by hand, and run `pangea up`", todo, filepath.Join(root, "topology.yaml"))

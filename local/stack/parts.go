@@ -73,7 +73,7 @@ func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report
 	s.installMu.Lock()
 	bin, err := postgres.Ensure(ctx, report)
 	if err == nil {
-		err = s.prepareDataRoot(ctx, report)
+		_, err = postgres.PrepareDataRoot(ctx, s.statePath("postgres"), report)
 	}
 	s.installMu.Unlock()
 	if err != nil {
@@ -85,11 +85,6 @@ func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report
 		return nil, err
 	}
 	return cluster.Command(), nil
-}
-
-func (s *Stack) prepareDataRoot(ctx context.Context, report func(string)) error {
-	_, err := postgres.PrepareDataRoot(ctx, s.statePath("postgres"), report)
-	return err
 }
 
 // cluster returns the Postgres cluster of region r, which may not exist yet. bin may be zero unless the cluster is to

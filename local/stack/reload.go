@@ -51,12 +51,9 @@ func (s *Stack) voterReloader(part, address string) func(context.Context, map[st
 }
 
 func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[string]string) error {
-	type status struct {
-		Regions []struct{ Region string }
-	}
-	return sighupReloader(s, "router-"+r.Name, r.Router, "/router/status", func(st status) bool {
+	return sighupReloader(s, "router-"+r.Name, r.Router, "/router/status", func(status statusResponse) bool {
 		var names []string
-		for _, r := range st.Regions {
+		for _, r := range status.Upstreams {
 			names = append(names, r.Region)
 		}
 		return slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(slices.Values(s.topo.Names())))

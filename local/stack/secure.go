@@ -100,10 +100,6 @@ type tlsSettings struct {
 	Insecure bool   `yaml:"insecure"`
 }
 
-func tlsSettingsOf(world *topology.Topology) tlsSettings {
-	return tlsSettings{world.Trust, world.Insecure}
-}
-
 // rejects reports whether a process with settings a refuses connections from one with settings b, because a requires
 // TLS and b has none.
 func (a tlsSettings) rejects(b tlsSettings) bool {

@@ -33,8 +33,8 @@ func (s settings) text() (string, error) {
 	if err != nil || s.reloadable == nil {
 		return fixed, err
 	}
-	follows, err := yaml.Marshal(s.reloadable)
-	return fixed + settingsSeparator + string(follows), err
+	reloadable, err := yaml.Marshal(s.reloadable)
+	return fixed + settingsSeparator + string(reloadable), err
 }
 
 // regionSettings returns the settings that the process of region r depends on.
@@ -91,15 +91,15 @@ func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	if err != nil || now == string(then) {
 		return c, err
 	}
-	fixed, follows, canReload := strings.Cut(string(then), settingsSeparator)
+	fixed, reloadable, canReload := strings.Cut(string(then), settingsSeparator)
 	if same, _ := p.settings.staticText(); !canReload || fixed != same {
 		var previous tlsSettings
 		_ = yaml.Unmarshal([]byte(fixed), &previous) // settings that are not a YAML mapping have no TLS keys
-		now := tlsSettingsOf(s.topo)
+		now := tlsSettings{Trust: s.topo.Trust, Insecure: s.topo.Insecure}
 		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejects(now) || now.rejects(previous))}, nil
 	}
 	c.needsReload = true
-	return c, yaml.Unmarshal([]byte(follows), &c.previous)
+	return c, yaml.Unmarshal([]byte(reloadable), &c.previous)
 }
 
 func isNewerFile(a, b string) bool {

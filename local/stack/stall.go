@@ -107,6 +107,6 @@ func (s *Stack) Stalled(region string) bool {
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
 func (s *Stack) hasPausedBackend(region string) bool {
-	lamed, err := process.HasPausedChild(context.Background(), s.pidFile("postgres-"+region))
-	return err == nil && lamed
+	paused, err := process.HasPausedChild(context.Background(), s.pidFile("postgres-"+region))
+	return err == nil && paused
 }

@@ -180,15 +180,6 @@ func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack,
 	return do(s, p)
 }
 
-// forEachConcurrently calls do for all processes in row concurrently. The first error cancels the other calls.
-func forEachConcurrently(ctx context.Context, row []part, do func(context.Context, part) error) error {
-	g, ctx := errgroup.WithContext(ctx)
-	for _, p := range row {
-		g.Go(func() error { return do(ctx, p) })
-	}
-	return g.Wait()
-}
-
 // ensureReady starts or resumes p if necessary, waits until it is ready, and runs its postStart hook.
 func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) error {
 	note := func(text string) { report(p.name, text) }

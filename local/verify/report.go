@@ -45,14 +45,13 @@ type Difference struct {
 }
 
 func summarise(names []string, digests []region.Digest) []Class {
-	all := map[string]bool{}
+	var all []string
 	for _, d := range digests {
-		for class := range d.Classes {
-			all[class] = true
-		}
+		all = slices.AppendSeq(all, maps.Keys(d.Classes))
 	}
+	slices.Sort(all)
 	var classes []Class
-	for _, name := range slices.Sorted(maps.Keys(all)) {
+	for _, name := range slices.Compact(all) {
 		c := Class{Name: name}
 		for i, d := range digests {
 			c.Regions = append(c.Regions, RegionDigest{Region: names[i], Rows: d.Classes[name].Rows, Digest: d.Classes[name].Digest})

@@ -76,7 +76,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 		return err
 	}
 	if len(regions) == 0 {
-		top, err := loadTopology(cmd)
+		top, err := program.LoadTopology(cmd)
 		if err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/internal/program"
 )
 
 const conflictHelp = `Each pair has its own key, and is sent directly to two regions. Both writes are sent at
@@ -79,7 +80,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 }
 
 func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
-	top, err := loadTopology(cmd)
+	top, err := program.LoadTopology(cmd)
 	if err != nil {
 		return cfg, err
 	}

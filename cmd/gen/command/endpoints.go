@@ -12,7 +12,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/gen"
-	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -22,11 +22,6 @@ func topologyFlag() cli.Flag {
 
 func outFlag() cli.Flag {
 	return &cli.StringFlag{Name: "out", Value: ".pangea/gen", Usage: "folder of the results of runs"}
-}
-
-// loadTopology loads the file given by -topology.
-func loadTopology(cmd *cli.Command) (*topology.Topology, error) {
-	return topology.Load(cmd.String("topology"))
 }
 
 func caFlag() cli.Flag {
@@ -54,7 +49,7 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 // sent only to servers certified by that world's CA.
 func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
-	if top, err := loadTopology(cmd); file == "" && err == nil && top.Trust != "" {
+	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.Trust != "" {
 		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
 	}
 	config := &tls.Config{}

@@ -196,7 +196,7 @@ func setEndpoints(cfg *gen.Config, cmd *cli.Command) error {
 		cfg.Targets = named
 		return err
 	}
-	top, err := loadTopology(cmd)
+	top, err := program.LoadTopology(cmd)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/probe"
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/internal/request"
@@ -67,9 +68,7 @@ func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 		if !waits {
 			reportDatabaseWait(cfg.Logger, err)
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, time.Second) {
 			return false, ctx.Err()
 		}
 	}
