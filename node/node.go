@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/pangea-db/pangea/applier"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/election"
@@ -141,7 +142,7 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 			break
 		}
 		n.cfg.Logger.Warn("the table peer cannot be read; nothing is shipped or cleaned up until it can", "err", err)
-		if !sleep(ctx, n.cfg.MonitorInterval) {
+		if !poll.Sleep(ctx, n.cfg.MonitorInterval) {
 			return false
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/writer"
@@ -45,7 +46,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 		if s.numRecovered > found {
 			wait = replayMinBackoff
 		}
-		sleep(ctx, wait)
+		poll.Sleep(ctx, wait)
 		wait = min(2*wait, replayMaxBackoff)
 	}
 	if s.numRecovered > 0 {
@@ -131,14 +132,4 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	after, _ := s.node.writer.Stored(log)
 	s.numRecovered += int(after - before) //nolint:gosec // a run's length
 	return nil
-}
-
-// sleep waits for d. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/stream"
@@ -23,7 +24,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
 		if !local.Log.Permits(recovery.Ship) { // wait for the rollback check: a stream rebuilt from the database would always match it (I18)
-			sleep(ctx, streamCheckPollInterval)
+			poll.Sleep(ctx, streamCheckPollInterval)
 			continue
 		}
 		if local.Head.Seq == 0 {
@@ -32,7 +33,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		tail, err := n.streamTail(ctx, local.Origin)
 		if err != nil {
 			n.serveIfReplayBlocked(local.Origin, since, err)
-			sleep(ctx, replayMinBackoff)
+			poll.Sleep(ctx, replayMinBackoff)
 			continue
 		}
 		if why := detectRollback(tail, local.Origin, local.Head); why != "" {
@@ -106,7 +107,7 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}
-		if !sleep(ctx, replayMinBackoff) {
+		if !poll.Sleep(ctx, replayMinBackoff) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",
 				region.EntryAttr(origin, head.Seq), "err", err)
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trace"
 )
@@ -82,10 +83,7 @@ func (s *Shipper) backOff(ctx context.Context, err error) {
 	if s.failures++; s.failures == failuresBeforeWarning {
 		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.LogAttr(s.log.Origin), "err", err)
 	}
-	select {
-	case <-time.After(s.backoff):
-	case <-ctx.Done():
-	}
+	poll.Sleep(ctx, s.backoff)
 	s.backoff = min(2*s.backoff, s.cfg.RetryMax)
 }
 

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/snapshot"
@@ -68,10 +69,8 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 			pause = min(2*pause, s.cfg.RetryMax)
 			s.tryDonors(ctx, donors, wait)
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.Sleep(ctx, wait) {
 			return nil
-		case <-time.After(wait):
 		}
 	}
 }

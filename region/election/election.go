@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 )
@@ -114,10 +115,7 @@ func (c *Election) Run(ctx context.Context) error {
 		case <-time.After(wait):
 		}
 		if early := minStepInterval - time.Since(begun); early > 0 {
-			select {
-			case <-ctx.Done():
-			case <-time.After(early):
-			}
+			poll.Sleep(ctx, early)
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -104,7 +105,7 @@ func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 		} else if p.More {
 			pause = min(took-p.throttledTime, maxPause)
 		}
-		sleep(ctx, pause)
+		poll.Sleep(ctx, pause)
 	}
 }
 
@@ -170,11 +171,4 @@ func (s *scheduler) problems() []region.Problem {
 		Detail: "garbage collection of " + strings.Join(stalled, ", ") + " keeps failing, and waits for " + s.last[stalled[0]].WaitsFor,
 		Remedy: "Remove the cause of the error in the region's database. Garbage collection then resumes by itself.",
 	}}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -46,7 +47,7 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	sleep(ctx, time.Until(w.budget.freeAt))
+	poll.Sleep(ctx, time.Until(w.budget.freeAt))
 	changes := 0
 	took, err := w.Writer.Transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, commit bool) {
 		floor, changes = change(tx)

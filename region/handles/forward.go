@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
@@ -118,10 +119,7 @@ func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait tim
 		go func() {
 			defer cancel()
 			h.parts.Election.WaitLeaderChange(ctx, name, owner)
-			select {
-			case <-time.After(handoverGrace):
-			case <-ctx.Done():
-			}
+			poll.Sleep(ctx, handoverGrace)
 		}()
 	}
 	return ctx, cancel

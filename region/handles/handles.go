@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/topology"
@@ -223,12 +224,7 @@ func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) b
 		!errors.Is(err, ErrOwnerUnavailable) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}
-	select {
-	case <-time.After(retryDelay):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return poll.Sleep(ctx, retryDelay)
 }
 
 const retryDelay = 50 * time.Millisecond

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
@@ -118,10 +119,7 @@ func (w *Writer) Run(ctx context.Context) error {
 			pause = minPause
 		}
 		w.refuseDeliveries()
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		poll.Sleep(ctx, pause)
 		pause = min(2*pause, maxPause)
 	}
 }
