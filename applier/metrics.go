@@ -48,7 +48,7 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 		return 0
 	})
 	for _, cause := range []string{
-		causeLinkLost, causeNoHeartbeat, causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeStalled, causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther,
+		causeLinkLost, causeNoHeartbeat, causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeStalled, causeOvertaken, causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther,
 	} {
 		m.resets.WithLabelValues(cause)
 	}

@@ -97,8 +97,11 @@ func (h *Handles) reserveAtOwner(ctx context.Context, owner string, request Rese
 	}
 	ctx, cancel := h.ownerContext(ctx, request.Intents[0].Name, owner, wait)
 	defer cancel()
-	if err := h.Call(ctx, owner, "/reserve", wait, request, &response); err != nil || len(response.Results) != len(request.Intents) {
-		return response, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerUnavailable, owner, len(response.Results), err)
+	if err := h.Call(ctx, owner, "/reserve", wait, request, &response); err != nil {
+		return response, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, owner, err)
+	}
+	if len(response.Results) != len(request.Intents) {
+		return response, fmt.Errorf("%w: ask %s: %d results for %d handles", ErrOwnerUnavailable, owner, len(response.Results), len(request.Intents))
 	}
 	return response, nil
 }
