@@ -5,6 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 type metrics struct {
@@ -17,36 +18,24 @@ type metrics struct {
 }
 
 func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
-	f := promauto.With(prometheus.WrapRegistererWith(prometheus.Labels{"peer": peer}, reg))
-	counter := func(name, help string) prometheus.Counter {
-		return f.NewCounter(prometheus.CounterOpts{Name: "pangea_applier_" + name, Help: help})
-	}
+	reg = prometheus.WrapRegistererWith(prometheus.Labels{"peer": peer}, reg)
 	m := &metrics{
-		entries:     counter("entries_total", "Entries stored."),
-		events:      counter("events_total", "Events of the entries stored."),
-		duplicates:  counter("duplicates_total", "Entries dropped because they were stored already."),
-		gaps:        counter("gaps_total", "Times the stream left out entries."),
-		forks:       counter("forks_total", "Times the stream had an entry of another history."),
-		undecodable: counter("undecodable_total", "Times the stream had an entry that cannot be read."),
-		resets: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_applier_resets_total", Help: "Times reading started over from the stored position, by cause.",
-		}, []string{"cause"}),
-		logReads: counter("log_read_entries_total", "Entries read from the peer's /log, because its stream did not have them."),
-		stopped: f.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "pangea_applier_stopped", Help: "1 while the log has stopped and a person has to act.",
-		}, []string{"cause"}),
-		pending: f.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_applier_consumer_pending", Help: "Entries in the peer's stream that are not acknowledged, as JetStream last reported.",
-		}),
+		entries:     metric.Counter(reg, "pangea_applier_entries_total", "Entries stored."),
+		events:      metric.Counter(reg, "pangea_applier_events_total", "Events of the entries stored."),
+		duplicates:  metric.Counter(reg, "pangea_applier_duplicates_total", "Entries dropped because they were stored already."),
+		gaps:        metric.Counter(reg, "pangea_applier_gaps_total", "Times the stream left out entries."),
+		forks:       metric.Counter(reg, "pangea_applier_forks_total", "Times the stream had an entry of another history."),
+		undecodable: metric.Counter(reg, "pangea_applier_undecodable_total", "Times the stream had an entry that cannot be read."),
+		resets: metric.CounterVec(reg, "pangea_applier_resets_total",
+			"Times reading started over from the stored position, by cause.", "cause"),
+		logReads: metric.Counter(reg, "pangea_applier_log_read_entries_total", "Entries read from the peer's /log, because its stream did not have them."),
+		stopped:  metric.GaugeVec(reg, "pangea_applier_stopped", "1 while the log has stopped and a person has to act.", "cause"),
+		pending: metric.Gauge(reg, "pangea_applier_consumer_pending",
+			"Entries in the peer's stream that are not acknowledged, as JetStream last reported."),
 	}
-	f.NewGaugeFunc(prometheus.GaugeOpts{
+	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_applier_link_up", Help: "1 while there is a connection to the peer's stream.",
-	}, func() float64 {
-		if link.Connected() {
-			return 1
-		}
-		return 0
-	})
+	}, func() float64 { return metric.Bool(link.Connected()) })
 	for _, cause := range []string{
 		causeLinkLost, causeNoHeartbeat, causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeStalled, causeOvertaken, causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther,
 	} {
@@ -75,17 +64,12 @@ type relayMetrics struct {
 }
 
 func newRelayMetrics(reg prometheus.Registerer, peers []string) *relayMetrics {
-	f := promauto.With(reg)
 	m := &relayMetrics{
-		entries: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_relay_entries_total", Help: "Entries of logs that no stream brings, stored by the relay, by the region that they were read from.",
-		}, []string{"holder"}),
-		failures: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_relay_failures_total", Help: "Pages that the relay could not read, by cause.",
-		}, []string{"cause"}),
-		stopped: f.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "pangea_relay_stopped", Help: "1 while the relay has stopped reading a log and a person has to act.",
-		}, []string{"origin", "cause"}),
+		entries: metric.CounterVec(reg, "pangea_relay_entries_total",
+			"Entries of logs that no stream brings, stored by the relay, by the region that they were read from.", "holder"),
+		failures: metric.CounterVec(reg, "pangea_relay_failures_total", "Pages that the relay could not read, by cause.", "cause"),
+		stopped: metric.GaugeVec(reg, "pangea_relay_stopped",
+			"1 while the relay has stopped reading a log and a person has to act.", "origin", "cause"),
 	}
 	for _, peer := range peers {
 		m.entries.WithLabelValues(peer)

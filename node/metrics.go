@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 // metricsCollector exports the state of the tracker, the monitor and the garbage collector to Prometheus.
@@ -26,7 +28,7 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
-		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", boolToFloat(job.WaitsFor != ""), task)
+		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", metric.Bool(job.WaitsFor != ""), task)
 	}
 	if written := c.node.monitor.space.Load().walBytesWritten; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",
@@ -39,20 +41,20 @@ type gaugeFunc func(name, help string, value float64, labels prometheus.Labels)
 func (c metricsCollector) collectRegion(gauge gaugeFunc) {
 	n := c.node
 	ready, _ := n.tracker.Ready()
-	gauge("ready", "1 if the region serves clients.", boolToFloat(ready), nil)
+	gauge("ready", "1 if the region serves clients.", metric.Bool(ready), nil)
 	view := n.tracker.View()
-	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", boolToFloat(view.WhyStalled() != ""), nil)
-	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", boolToFloat(view.TopologyMismatch() != ""), nil)
+	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", metric.Bool(view.WhyStalled() != ""), nil)
+	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", metric.Bool(view.TopologyMismatch() != ""), nil)
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
-	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", boolToFloat(n.whyHandlesUnavailable() == ""), nil)
+	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", metric.Bool(n.whyHandlesUnavailable() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 
 func (c metricsCollector) collectPeers(gauge gaugeFunc) {
 	for _, p := range c.node.tracker.View().Peers() {
 		peer := prometheus.Labels{"peer": p.Region}
-		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", boolToFloat(p.Registered), peer)
-		gauge("peer_reachable", "1 if the peer has reported within 5 s.", boolToFloat(p.Reachable), peer)
+		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", metric.Bool(p.Registered), peer)
+		gauge("peer_reachable", "1 if the peer has reported within 5 s.", metric.Bool(p.Reachable), peer)
 		gauge("peer_silent_seconds", "Time since the peer's last report.", p.SinceReport.Seconds(), peer)
 		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.View().ClockOffset(p.Region).Seconds(), peer)
 	}
@@ -101,7 +103,7 @@ func (c metricsCollector) collectSpace(gauge gaugeFunc) {
 			gauge("space_bytes", "Size of a store in bytes.", float64(s.Size), store)
 		}
 		for peer := range space.heldBytes {
-			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", boolToFloat(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
+			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", metric.Bool(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
 		}
 		left := s.RunsOutSeconds
 		if left < 0 {
@@ -109,11 +111,4 @@ func (c metricsCollector) collectSpace(gauge gaugeFunc) {
 		}
 		gauge("space_runs_out_seconds", "Time until a store reaches its limit, at the growth of the last five minutes; +Inf if it does not.", left, store)
 	}
-}
-
-func boolToFloat(b bool) float64 {
-	if b {
-		return 1
-	}
-	return 0
 }

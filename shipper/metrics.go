@@ -2,7 +2,8 @@ package shipper
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 type metrics struct {
@@ -23,21 +24,14 @@ const (
 )
 
 func newMetrics(reg prometheus.Registerer) *metrics {
-	f := promauto.With(reg)
-	counter := func(name, help string) prometheus.Counter {
-		return f.NewCounter(prometheus.CounterOpts{Name: "pangea_shipper_" + name, Help: help})
-	}
 	m := &metrics{
-		entries:     counter("entries_total", "Entries published to the stream."),
-		bytes:       counter("published_bytes_total", "Bytes of entries published to the stream."),
-		outboxReads: counter("read_back_entries_total", "Entries that had to be read from the outbox; in steady state the writer hands them over."),
-		errors:      counter("errors_total", "Times the outbox or the stream failed and the shipper started over from the stream's end."),
-		nextSeq: f.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_shipper_next_seq", Help: "Seq of the entry that the stream waits for.",
-		}),
-		rebuilds: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_shipper_rebuilds_total", Help: "Times the stream was made anew from the outbox, by cause.",
-		}, []string{"cause"}),
+		entries:     metric.Counter(reg, "pangea_shipper_entries_total", "Entries published to the stream."),
+		bytes:       metric.Counter(reg, "pangea_shipper_published_bytes_total", "Bytes of entries published to the stream."),
+		outboxReads: metric.Counter(reg, "pangea_shipper_read_back_entries_total", "Entries that had to be read from the outbox; in steady state the writer hands them over."),
+		errors:      metric.Counter(reg, "pangea_shipper_errors_total", "Times the outbox or the stream failed and the shipper started over from the stream's end."),
+		nextSeq:     metric.Gauge(reg, "pangea_shipper_next_seq", "Seq of the entry that the stream waits for."),
+		rebuilds: metric.CounterVec(reg, "pangea_shipper_rebuilds_total",
+			"Times the stream was made anew from the outbox, by cause.", "cause"),
 	}
 	for _, cause := range []string{causeAbsent, causeEmptied, causeRolledBack, causeDamaged, causeDiverged, causeStuck} {
 		m.rebuilds.WithLabelValues(cause)

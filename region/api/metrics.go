@@ -5,6 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 type metrics struct {
@@ -20,10 +22,8 @@ type metrics struct {
 
 func newMetrics(reg prometheus.Registerer) *metrics {
 	with := promauto.With(reg)
-	snapshots := with.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_snapshots_total",
-		Help: "Snapshots that peers asked for, by what became of them: sent, broken off, or refused.",
-	}, []string{"result"})
+	snapshots := metric.CounterVec(reg, "pangea_snapshots_total",
+		"Snapshots that peers asked for, by what became of them: sent, broken off, or refused.", "result")
 	m := &metrics{
 		latency: with.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "pangea_request_seconds",
@@ -33,25 +33,14 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 				.1, .15, .2, .3, .5, 1, 2, 5,
 			},
 		}, []string{"class", "kind"}),
-		requests: with.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_requests_total",
-			Help: "Requests served, by route and class of status.",
-		}, []string{"route", "status"}),
+		requests:         metric.CounterVec(reg, "pangea_requests_total", "Requests served, by route and class of status.", "route", "status"),
 		snapshotsSent:    snapshots.WithLabelValues("sent"),
 		snapshotsAborted: snapshots.WithLabelValues("broken"),
 		snapshotsRefused: snapshots.WithLabelValues("refused"),
-		snapshotBytes: with.NewCounter(prometheus.CounterOpts{
-			Name: "pangea_snapshot_bytes_total",
-			Help: "Bytes of snapshots sent to peers.",
-		}),
-		snapshotsActive: with.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_snapshots_in_flight",
-			Help: "Snapshots being sent.",
-		}),
-		problems: with.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_problems_total",
-			Help: "Error responses, by problem type. After status 503 nothing was written; after 504 the outcome is unknown.",
-		}, []string{"problem"}),
+		snapshotBytes:    metric.Counter(reg, "pangea_snapshot_bytes_total", "Bytes of snapshots sent to peers."),
+		snapshotsActive:  metric.Gauge(reg, "pangea_snapshots_in_flight", "Snapshots being sent."),
+		problems: metric.CounterVec(reg, "pangea_problems_total",
+			"Error responses, by problem type. After status 503 nothing was written; after 504 the outcome is unknown.", "problem"),
 		digests: newDigestCollector(),
 	}
 	if reg != nil {

@@ -3,16 +3,16 @@ package bootstrap
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 type metrics struct{ installed, failed prometheus.Counter }
 
 func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	with := promauto.With(reg)
-	joins := with.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_seed_joins_total",
-		Help: "Attempts to install a peer's snapshot, by how they ended: joined or failed.",
-	}, []string{"result"})
+	joins := metric.CounterVec(reg, "pangea_seed_joins_total",
+		"Attempts to install a peer's snapshot, by how they ended: joined or failed.", "result")
 	with.NewCounterFunc(prometheus.CounterOpts{
 		Name: "pangea_seed_rows_total",
 		Help: "Rows read from peers' snapshots, including failed attempts.",
@@ -24,11 +24,11 @@ func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_needed",
 		Help: "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
-	}, s.withLock(func() float64 { return boolToFloat(s.needReason != "") }))
+	}, s.withLock(func() float64 { return metric.Bool(s.needReason != "") }))
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_active",
 		Help: "1 while a peer's snapshot is being installed.",
-	}, s.withLock(func() float64 { return boolToFloat(s.current != nil) }))
+	}, s.withLock(func() float64 { return metric.Bool(s.current != nil) }))
 	return &metrics{installed: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
 }
 
@@ -39,11 +39,4 @@ func (s *Bootstrapper) withLock(value func() float64) func() float64 {
 		defer s.mu.Unlock()
 		return value()
 	}
-}
-
-func boolToFloat(b bool) float64 {
-	if b {
-		return 1
-	}
-	return 0
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -54,9 +55,8 @@ func New(parts Parts, metrics prometheus.Registerer) *Manager {
 			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for transfers of stock from other regions. Those that did not wait are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.025, 2, 9),
 		}),
-		requestsTotal: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_stock_requests_total", Help: "Requests for transfers of stock, by the region that was asked, and by outcome: given, empty or failed.",
-		}, []string{"peer", "outcome"}),
+		requestsTotal: metric.CounterVec(metrics, "pangea_stock_requests_total",
+			"Requests for transfers of stock, by the region that was asked, and by outcome: given, empty or failed.", "peer", "outcome"),
 	}
 }
 

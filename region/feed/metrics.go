@@ -2,7 +2,8 @@ package feed
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 type metrics struct {
@@ -12,20 +13,11 @@ type metrics struct {
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
-	with := promauto.With(reg)
 	m := &metrics{
-		watchers: with.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_feed_watchers",
-			Help: "Clients that are connected to GET /changes.",
-		}),
-		changesSent: with.NewCounter(prometheus.CounterOpts{
-			Name: "pangea_feed_changes_total",
-			Help: "Changes sent to watchers.",
-		}),
-		ended: with.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_feed_ended_total",
-			Help: "Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.",
-		}, []string{"reason"}),
+		watchers:    metric.Gauge(reg, "pangea_feed_watchers", "Clients that are connected to GET /changes."),
+		changesSent: metric.Counter(reg, "pangea_feed_changes_total", "Changes sent to watchers."),
+		ended: metric.CounterVec(reg, "pangea_feed_ended_total",
+			"Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.", "reason"),
 	}
 	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endRefused} {
 		m.ended.WithLabelValues(string(why))

@@ -2,7 +2,8 @@ package handles
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 // Outcomes of a forwarded request.
@@ -13,10 +14,8 @@ const (
 )
 
 func newForwardCounter(cfg Config) *prometheus.CounterVec {
-	forwards := promauto.With(cfg.Registerer).NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_handle_forwards_total",
-		Help: "Requests for handles that another region owns, by how they ended.",
-	}, []string{"owner", "outcome"})
+	forwards := metric.CounterVec(cfg.Registerer, "pangea_handle_forwards_total",
+		"Requests for handles that another region owns, by how they ended.", "owner", "outcome")
 	for _, peer := range cfg.Topology().Peers(cfg.Region) {
 		for _, outcome := range []string{outcomeRelayed, outcomeUnavailable, outcomeUnknown} {
 			forwards.WithLabelValues(peer, outcome)

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
@@ -129,9 +130,8 @@ func (t *Trust) logProblems() {
 
 func (t *Trust) registerMetrics() {
 	with := promauto.With(t.cfg.Registerer)
-	t.refusals = with.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_refusals_total", Help: "Requests and connections that were refused for their credentials, by reason.",
-	}, []string{"reason"})
+	t.refusals = metric.CounterVec(t.cfg.Registerer, "pangea_refusals_total",
+		"Requests and connections that were refused for their credentials, by reason.", "reason")
 	for _, why := range []refusalReason{plaintextRefused, noCredentials, badToken, badCertificate, insufficientRole, badHandshake, notAPeer} {
 		t.refusals.WithLabelValues(string(why))
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -37,36 +38,23 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		Buckets: prometheus.ExponentialBuckets(1, 2, 12),
 	}, []string{"kind"})
 	m := &metrics{
-		local: txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
-		merge: txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
-		duplicates: f.NewCounter(prometheus.CounterOpts{
-			Name: "pangea_writer_duplicates_total", Help: "Entries delivered again and dropped.",
-		}),
-		stampsAhead: f.NewCounter(prometheus.CounterOpts{
-			Name: "pangea_writer_stamps_ahead_total", Help: "Writes of other regions with a stamp more than a second ahead of this region's clock.",
-		}),
-		stopped: f.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "pangea_writer_stopped", Help: "1 while an origin's log is stopped because an entry of it in the inbox cannot be read.",
-		}, []string{"origin"}),
-		diskFull: f.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_writer_disk_full", Help: "1 while the database's disk is full and writes are refused.",
-		}),
-		entries: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_applied_entries_total", Help: "Entries of other regions applied, by origin region.",
-		}, []string{"origin"}),
-		events: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_applied_events_total", Help: "Events of other regions applied, by origin region.",
-		}, []string{"origin"}),
+		local:      txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
+		merge:      txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
+		duplicates: metric.Counter(reg, "pangea_writer_duplicates_total", "Entries delivered again and dropped."),
+		stampsAhead: metric.Counter(reg, "pangea_writer_stamps_ahead_total",
+			"Writes of other regions with a stamp more than a second ahead of this region's clock."),
+		stopped: metric.GaugeVec(reg, "pangea_writer_stopped",
+			"1 while an origin's log is stopped because an entry of it in the inbox cannot be read.", "origin"),
+		diskFull: metric.Gauge(reg, "pangea_writer_disk_full", "1 while the database's disk is full and writes are refused."),
+		entries:  metric.CounterVec(reg, "pangea_applied_entries_total", "Entries of other regions applied, by origin region.", "origin"),
+		events:   metric.CounterVec(reg, "pangea_applied_events_total", "Events of other regions applied, by origin region.", "origin"),
 		visibility: f.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "pangea_visibility_lag_seconds", Help: "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
 			Buckets: prometheus.ExponentialBuckets(0.02, 1.2, 46), // The buckets span 20 ms to 73 s, since a link takes at least 40 ms.
 		}, []string{"origin"}),
-		verdicts: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_verdicts_total", Help: "Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.",
-		}, []string{"class", "verdict"}),
-		committed: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_committed_events_total", Help: "Events committed by clients of this region, by class.",
-		}, []string{"class"}),
+		verdicts: metric.CounterVec(reg, "pangea_verdicts_total",
+			"Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.", "class", "verdict"),
+		committed: metric.CounterVec(reg, "pangea_committed_events_total", "Events committed by clients of this region, by class.", "class"),
 	}
 	for _, c := range region.Classes() {
 		m.committed.WithLabelValues(c.String())
