@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -12,11 +13,7 @@ import (
 )
 
 // getDigest serves GET /digest: the digests of all classes, of one class by bucket, or of one bucket by key.
-func (c *call) getDigest() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) getDigest(query url.Values) error {
 	class, bucket, err := parseDigestScope(query)
 	if err != nil {
 		return err
@@ -100,15 +97,10 @@ func (c *call) getDescription() error {
 // getReady serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *call) getReady() error {
 	c.setFormatHeader()
-	silent := []string{}
-	for _, peer := range c.api.peers() {
-		if !c.api.Positions.Reachable(peer) {
-			silent = append(silent, peer)
-		}
-	}
+	unreachable := slices.DeleteFunc(c.api.peers(), c.api.Positions.Reachable)
 	ok, reason := c.api.Positions.Ready()
 	if !ok {
-		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, silent)
+		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, unreachable)
 	}
 	c.setPinsHeader()
 	stalled := ""
@@ -116,10 +108,10 @@ func (c *call) getReady() error {
 		stalled = c.api.StallReason()
 	}
 	return c.respondJSON(struct {
-		Region   string   `json:"region"`
-		Ready    bool     `json:"ready"`
-		Isolated bool     `json:"isolated"` // whether all peers are unreachable
-		Silent   []string `json:"silent"`
-		Stalled  string   `json:"stalled,omitempty"`
-	}{c.api.cfg.Region, true, len(silent) > 0 && len(silent) == len(c.api.peers()), silent, stalled})
+		Region      string   `json:"region"`
+		Ready       bool     `json:"ready"`
+		Isolated    bool     `json:"isolated"` // whether all peers are unreachable
+		Unreachable []string `json:"silent"`
+		Stalled     string   `json:"stalled,omitempty"`
+	}{c.api.cfg.Region, true, len(unreachable) > 0 && len(unreachable) == len(c.api.peers()), unreachable, stalled})
 }

@@ -80,3 +80,16 @@ func (c *call) waitStored(v crdt.Vector) error {
 	}
 	return nil
 }
+
+// commitAndRespond commits w and calls respond with the result. If the client prefers a minimal response, it sends
+// that instead.
+func (c *call) commitAndRespond(w region.Write, respond func(region.Result) error) error {
+	result, err := c.commit(w)
+	if err != nil {
+		return err
+	}
+	if c.options.minimal {
+		return c.respondMinimal()
+	}
+	return respond(result)
+}

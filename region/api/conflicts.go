@@ -15,11 +15,7 @@ const (
 )
 
 // getConflicts lists lost writes, newest first. A client gets the next page by passing the last ID as ?before=.
-func (c *call) getConflicts() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) getConflicts(query url.Values) error {
 	before, limit, err := c.parseConflictsPage(query)
 	if err != nil {
 		return err

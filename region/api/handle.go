@@ -12,11 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-func (c *call) getHandle() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) getHandle(query url.Values) error {
 	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
 		if err := c.waitForMinVector(); err != nil {
@@ -42,11 +38,7 @@ func (c *call) putHandle() error {
 	return c.claimOrRelease(region.ClaimHandle, claimant)
 }
 
-func (c *call) deleteHandle() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) deleteHandle(query url.Values) error {
 	if !query.Has("claimant") {
 		return problemMalformed.withDetail("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
 	}

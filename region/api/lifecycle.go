@@ -28,14 +28,10 @@ func (c *call) deleteRecord(class region.Class) error {
 	if query, err := c.query(); err != nil || len(query) > 0 {
 		return problemMalformed.withDetail("Send no query: DELETE deletes the whole record. Write a ? within a key as %%3F.")
 	}
-	if _, err := c.commit(region.Write{Op: region.DeleteRecord, RecordClass: class}); err != nil {
-		return err
-	}
-	if c.options.minimal {
-		return c.respondMinimal()
-	}
-	c.out = appendString(append(c.out[:0], `{"key":`...), c.key)
-	return c.finishObject(http.StatusOK)
+	return c.commitAndRespond(region.Write{Op: region.DeleteRecord, RecordClass: class}, func(region.Result) error {
+		c.out = appendString(append(c.out[:0], `{"key":`...), c.key)
+		return c.finishObject(http.StatusOK)
+	})
 }
 
 // hasBody reports whether the body is more than an empty object.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -19,11 +20,7 @@ const (
 
 // getLog responds with a page of length-prefixed log entries, starting at ?from=epoch.seq. An empty page means that the
 // region has no further entries.
-func (c *call) getLog() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) getLog(query url.Values) error {
 	if !c.api.Positions.RegionExists(c.key) {
 		return problemNoRoute.withDetail("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
 	}

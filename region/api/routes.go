@@ -74,9 +74,9 @@ func (a *API) otherRoutes() []route {
 		{"GET", "/changes", kindFeed, (*call).getChanges},
 		{"GET", "/ticket", kindUnchecked, (*call).getTicket},
 		{"POST", "/batch", kindBatch, (*call).postBatch},
-		{"GET", "/digest", kindAudit, (*call).getDigest},
+		{"GET", "/digest", kindAudit, withQuery((*call).getDigest)},
 		{"GET", "/ledger", kindAudit, (*call).getLedger},
-		{"GET", "/conflicts", kindAudit, (*call).getConflicts},
+		{"GET", "/conflicts", kindAudit, withQuery((*call).getConflicts)},
 		{"POST", "/conflicts/{id}/restore", kindWrite, (*call).restoreConflict},
 		{"POST", "/erasures", kindWrite, (*call).orderErasure},
 		{"POST", "/erasures/preview", kindReadWithBody, (*call).previewErasure},
@@ -84,8 +84,8 @@ func (a *API) otherRoutes() []route {
 		{"GET", "/erasures/{id}", kindRead, (*call).getErasure},
 		{"POST", "/release/{key}", kindWrite, (*call).releaseStock},
 		{"POST", "/freeze", kindWrite, (*call).freeze},
-		{"GET", "/log/{region}", kindUnchecked, (*call).getLog},
-		{"GET", "/snapshot", kindUnchecked, (*call).getSnapshot},
+		{"GET", "/log/{region}", kindUnchecked, withQuery((*call).getLog)},
+		{"GET", "/snapshot", kindUnchecked, withQuery((*call).getSnapshot)},
 		{"POST", "/reserve", kindPeer, (*call).reserve},
 		{"POST", "/settle", kindPeer, (*call).settle},
 		{"POST", "/give", kindPeer, (*call).transferStock},
@@ -215,4 +215,15 @@ func splitPath(path string) (routeKey, string) {
 		return routeKey{root: root, segments: 2}, key
 	}
 	return routeKey{root: root, segments: 3, action: action}, key
+}
+
+// withQuery returns a handler that parses the request's query and passes it to handle.
+func withQuery(handle func(*call, url.Values) error) func(*call) error {
+	return func(c *call) error {
+		query, err := c.query()
+		if err != nil {
+			return err
+		}
+		return handle(c, query)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 )
@@ -16,11 +17,7 @@ const maxSnapshotTransfers = 2
 
 // getSnapshot streams the region's whole state to the peer named by ?for=. It works even if the region is not ready,
 // because two regions that each lack the other's logs need each other's snapshot.
-func (c *call) getSnapshot() error {
-	query, err := c.query()
-	if err != nil {
-		return err
-	}
+func (c *call) getSnapshot(query url.Values) error {
 	peer := query.Get("for")
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {
 		return problemMalformed.withDetail("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)

@@ -27,13 +27,9 @@ func (c *call) putProfile() (err error) {
 }
 
 func (c *call) replaceProfile(value string) error {
-	if _, err := c.commit(region.Write{Op: region.PutProfile, Value: value}); err != nil {
-		return err
-	}
-	if c.options.minimal {
-		return c.respondMinimal()
-	}
-	return c.respondValue(value)
+	return c.commitAndRespond(region.Write{Op: region.PutProfile, Value: value}, func(region.Result) error {
+		return c.respondValue(value)
+	})
 }
 
 func (c *call) getCounter() error {
@@ -57,14 +53,9 @@ func (c *call) addToCounter(sign int64) (err error) {
 	if err != nil {
 		return err
 	}
-	result, err := c.commit(region.Write{Op: region.IncrCounter, By: sign * by})
-	if err != nil {
-		return err
-	}
-	if c.options.minimal {
-		return c.respondMinimal()
-	}
-	return c.respondCount(result.Value)
+	return c.commitAndRespond(region.Write{Op: region.IncrCounter, By: sign * by}, func(result region.Result) error {
+		return c.respondCount(result.Value)
+	})
 }
 
 func (c *call) changeTags(op region.Op) error {
@@ -72,13 +63,9 @@ func (c *call) changeTags(op region.Op) error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.commit(region.Write{Op: op, Member: tag}); err != nil {
-		return err
-	}
-	if c.options.minimal {
-		return c.respondMinimal()
-	}
-	return c.readBackProblem(c.getTags())
+	return c.commitAndRespond(region.Write{Op: op, Member: tag}, func(region.Result) error {
+		return c.readBackProblem(c.getTags())
+	})
 }
 
 // getTags responds with the current tags, which are at least as new as c.version.
@@ -114,13 +101,9 @@ func (c *call) patchPrefs() (err error) {
 }
 
 func (c *call) changePrefs(fields []region.Field) error {
-	if _, err := c.commit(region.Write{Op: region.PatchPrefs, Fields: fields}); err != nil {
-		return err
-	}
-	if c.options.minimal {
-		return c.respondMinimal()
-	}
-	return c.readBackProblem(c.respondPrefs(false))
+	return c.commitAndRespond(region.Write{Op: region.PatchPrefs, Fields: fields}, func(region.Result) error {
+		return c.readBackProblem(c.respondPrefs(false))
+	})
 }
 
 // respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
