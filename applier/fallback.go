@@ -3,6 +3,7 @@ package applier
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -15,12 +16,7 @@ const maxFallbackBackoff = 500 * time.Millisecond
 // link, an entry or this region's database. That includes unknown errors: JetStream has many for a
 // full disk.
 func needsFallback(cause string) bool {
-	switch cause {
-	case causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeOther:
-		return true
-	default:
-		return false
-	}
+	return slices.Contains([]string{causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeOther}, cause)
 }
 
 // readFallback reads the peer's /log up to the head that the peer has reported. This is not left to the relay, which

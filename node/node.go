@@ -138,7 +138,8 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 		for _, p := range peers {
 			n.tracker.RestorePeer(p.Region, p.Registered, p.Reported, p.Stored, p.Applied)
 		}
-		if n.peersLoaded = err == nil; n.peersLoaded {
+		if err == nil {
+			n.peersLoaded = true
 			break
 		}
 		n.cfg.Logger.Warn("the table peer cannot be read; nothing is shipped or cleaned up until it can", "err", err)

@@ -1,10 +1,8 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -50,7 +48,6 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	for _, p := range view.Peers() {
 		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.heldBytes[p.Region]))
 	}
-	slices.SortFunc(s.Peers, func(a, b region.PeerStatus) int { return cmp.Compare(a.Region, b.Region) })
 	for _, p := range n.peerLinks() {
 		s.Links = append(s.Links, region.LinkStatus{Region: p.Name(), Up: p.Connected()})
 	}

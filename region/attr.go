@@ -1,7 +1,6 @@
 package region
 
 import (
-	"context"
 	"log/slog"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -28,7 +27,7 @@ func EntryAttr(o crdt.Origin, seq uint64) slog.Attr {
 	return slog.Group("", LogAttr(o), slog.Uint64("seq", seq))
 }
 
-// The stages of an entry's replication, for LogEntryStage.
+// The stages of an entry's replication, for trace.LogStage.
 const (
 	Committed = "committed" // committed in the region that wrote it (I1)
 	Shipped   = "shipped"   // published to the writing region's stream
@@ -38,14 +37,3 @@ const (
 
 // DecommissionedMessage is logged by a removed region once all other regions have stored its whole log.
 const DecommissionedMessage = "the others have the whole log of this region"
-
-// LogEntryStage writes one debug line for each of the entries first to last of log o, stating that the entry has
-// reached stage.
-func LogEntryStage(l *slog.Logger, stage string, o crdt.Origin, first, last uint64, more ...slog.Attr) {
-	if !l.Enabled(context.Background(), slog.LevelDebug) {
-		return
-	}
-	for seq := first; seq <= last; seq++ {
-		l.LogAttrs(context.Background(), slog.LevelDebug, stage, append([]slog.Attr{EntryAttr(o, seq)}, more...)...)
-	}
-}

@@ -2,6 +2,7 @@ package region
 
 import (
 	"cmp"
+	"math"
 
 	"github.com/pangea-db/pangea/internal/format"
 )
@@ -25,34 +26,23 @@ const Erasures Class = 100
 // Classes lists every class, in the order used wherever they are shown.
 func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, Text, Stock} }
 
-// nameAndFormat returns the name of c and the format that introduced it, or zero values if this build does not know c.
-func (c Class) nameAndFormat() (name string, since format.Version) {
-	switch c {
-	case Profile:
-		return "profile", format.Initial
-	case Counter:
-		return "counter", format.Initial
-	case Tags:
-		return "tags", format.Initial
-	case Prefs:
-		return "prefs", format.Initial
-	case Handle:
-		return "handle", format.Initial
-	case Text:
-		return "text", format.Text
-	case Stock:
-		return "stock", format.Stock
-	case Erasures:
-		return "erasure", format.Erasure
-	}
-	return "", 0
+// classInfo holds the name of each class and the format that introduced it. Both are zero for an unknown class.
+var classInfo = [math.MaxUint8 + 1]struct {
+	name  string
+	since format.Version
+}{
+	Profile:  {"profile", format.Initial},
+	Counter:  {"counter", format.Initial},
+	Tags:     {"tags", format.Initial},
+	Prefs:    {"prefs", format.Initial},
+	Handle:   {"handle", format.Initial},
+	Text:     {"text", format.Text},
+	Stock:    {"stock", format.Stock},
+	Erasures: {"erasure", format.Erasure},
 }
 
 // String returns the name of the class in routes, metrics and tables.
-func (c Class) String() string {
-	name, _ := c.nameAndFormat()
-	return cmp.Or(name, "unknown")
-}
+func (c Class) String() string { return cmp.Or(classInfo[c].name, "unknown") }
 
 // ClassNamed returns the class of that name; 0 if there is none.
 func ClassNamed(name string) Class {
@@ -65,10 +55,7 @@ func ClassNamed(name string) Class {
 }
 
 // Format returns the format that introduced the class, or 0 if the class is unknown.
-func (c Class) Format() format.Version {
-	_, since := c.nameAndFormat()
-	return since
-}
+func (c Class) Format() format.Version { return classInfo[c].since }
 
 // Pinnable reports whether keys of the class can be pinned to one region; see Pins.
 func (c Class) Pinnable() bool { return c != Handle && c != Erasures }

@@ -1,6 +1,7 @@
 package shipper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,9 +46,7 @@ func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect)
 // rebuild replaces the stream with one that begins at first, and returns the next sequence to publish. head is the last
 // entry of the log. f is the defect of the old stream, or nil if that is healthy.
 func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
-	if s.defect == nil { // keep the original defect, not one that a failed rebuild has caused
-		s.defect = f
-	}
+	s.defect = cmp.Or(s.defect, f) // keep the original defect, not one that a failed rebuild has caused
 	if err := s.checkHead(ctx, head); err != nil {
 		return 0, err
 	}

@@ -1,6 +1,7 @@
 package election
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -46,9 +47,7 @@ func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
 		c.ballotNeededSince = time.Time{}
 		return false
 	}
-	if c.ballotNeededSince.IsZero() {
-		c.ballotNeededSince = time.Now()
-	}
+	c.ballotNeededSince = cmp.Or(c.ballotNeededSince, time.Now())
 	before := 0
 	for _, name := range v.World.Regions {
 		if name < v.self && c.isEligible(name) {

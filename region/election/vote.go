@@ -101,10 +101,8 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 	if !v.isQuorum(latest.Assignment, promised) {
 		return next
 	}
-	wanted := c.desiredAssignment(v, latest)
-	if wanted == nil {
-		wanted = latest.Assignment // propose it again, because only some voters may have accepted it
-	}
+	// If no change is desired, propose the latest assignment again, because only some voters may have accepted it.
+	wanted := cmp.Or(c.desiredAssignment(v, latest), latest.Assignment)
 	if wanted == nil {
 		c.abandonBallot()
 		return next

@@ -52,7 +52,7 @@ func (r *deletingJob) newSearch(page []store.Erasure) *search {
 
 // erasableClasses returns the classes from which an erasure deletes data.
 func erasableClasses() []region.Class {
-	return slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock })
+	return slices.DeleteFunc(region.Classes(), func(class region.Class) bool { return class == region.Stock })
 }
 
 // step deletes the next page of records, handles or conflicts. After the last page it updates each erasure's

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -125,15 +126,6 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	return j.blockedProgress(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
 }
 
-func hasPinnedKeys(view position.View, name string) bool {
-	for _, home := range view.Pins() {
-		if home == name {
-			return true
-		}
-	}
-	return false
-}
-
 // selectDue returns the due expiries at the start of page, up to the limits of one step, and the number of items that
 // it consumed.
 func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
@@ -191,4 +183,9 @@ func expiredSince(expiry store.LifecyclePart) time.Time {
 		return set
 	}
 	return at
+}
+
+// hasPinnedKeys reports whether any prefix is pinned to the named region.
+func hasPinnedKeys(view position.View, name string) bool {
+	return slices.Contains(slices.Collect(maps.Values(view.Pins())), name)
 }

@@ -56,7 +56,7 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 // if disk space is short. Entries in a partition that is not full are deleted as rows, when they are half as old as log_age.
 func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.Deletable()
-	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), minVector(view.AppliedByAll(), deletable)
+	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), position.VectorMin(view.AppliedByAll(), deletable)
 	settled := j.history.add(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().DiskFull {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -32,7 +33,7 @@ func TestScheduler_PausesAreBounded(t *testing.T) {
 			var steps atomic.Int64
 			schedule(t, Job{Every: time.Second, Step: func(ctx context.Context) (Progress, error) {
 				steps.Add(1)
-				sleep(ctx, 8*time.Second)
+				poll.Sleep(ctx, 8*time.Second)
 				return Progress{More: end.more}, end.err
 			}})
 			time.Sleep(9*time.Second + time.Millisecond)
@@ -48,7 +49,7 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 		var steps atomic.Int64
 		s := schedule(t,
 			Job{Name: "busy", Every: time.Second, Step: func(ctx context.Context) (Progress, error) {
-				sleep(ctx, 10*time.Millisecond)
+				poll.Sleep(ctx, 10*time.Millisecond)
 				return Progress{More: true, Backlog: 7}, nil
 			}},
 			Job{Name: "fails", Every: time.Minute, Step: func(context.Context) (Progress, error) { return Progress{}, errors.New("no room") }},

@@ -50,7 +50,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if err = errors.Join(j.reclaimExpiries(ctx, page, horizon), j.drop(ctx, due, horizon)); err != nil {
 		horizon.Stable = nil
 	}
-	j.after, j.watermark.upTo = page[len(page)-1].Ref, minVector(j.watermark.upTo, horizon.Stable)
+	j.after, j.watermark.upTo = page[len(page)-1].Ref, position.VectorMin(j.watermark.upTo, horizon.Stable)
 	return j.continueRound(j.backlog, len(due)), err
 }
 
@@ -155,14 +155,5 @@ func (c *Collector) Collected() crdt.Vector {
 	if tombstones == nil || hidden == nil || tombstones.replacements != replaced || hidden.replacements != replaced {
 		return nil
 	}
-	return minVector(tombstones.upTo, hidden.upTo)
-}
-
-// minVector returns the elementwise minimum of a and b, restricted to the logs in a.
-func minVector(a, b crdt.Vector) crdt.Vector {
-	low := make(crdt.Vector, len(a))
-	for log, seq := range a {
-		low[log] = min(seq, b[log])
-	}
-	return low
+	return position.VectorMin(tombstones.upTo, hidden.upTo)
 }

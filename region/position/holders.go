@@ -78,7 +78,7 @@ func (v View) lowerToAvailable(target crdt.Vector) crdt.Vector {
 			}
 		}
 	}
-	return vectorMin(target, can)
+	return VectorMin(target, can)
 }
 
 // needsRelay reports whether the origin's stream will not deliver entry next of log.

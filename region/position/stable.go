@@ -103,7 +103,7 @@ func (v View) minimumWith(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector
 	}
 	low := v.local.Applied
 	for _, p := range peers {
-		low = vectorMin(low, of(p))
+		low = VectorMin(low, of(p))
 	}
 	return low
 }

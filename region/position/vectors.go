@@ -13,8 +13,8 @@ func vectorMax(a, b crdt.Vector) crdt.Vector {
 	return a
 }
 
-// vectorMin returns the elementwise minimum of v and to.
-func vectorMin(v, to crdt.Vector) crdt.Vector {
+// VectorMin returns the elementwise minimum of v and to, restricted to the logs in v.
+func VectorMin(v, to crdt.Vector) crdt.Vector {
 	low := make(crdt.Vector, len(v))
 	for log, seq := range v {
 		low[log] = min(seq, to[log])

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -66,9 +67,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	w.schemaVersion = version
 	w.store.cache.Update(c.Rows, w.appliedAfter(c, next))
 	w.setDurableHead(next)
-	for origin, p := range c.Positions {
-		w.positions[origin] = p
-	}
+	maps.Copy(w.positions, c.Positions)
 	return nil
 }
 

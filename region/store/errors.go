@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -55,11 +56,7 @@ func IsStatementError(err error) bool { return asPgError(err).SeverityUnlocalize
 // isRestricted reports whether a function is unavailable on this server or to this role, as is common on hosted
 // Postgres.
 func isRestricted(err error) bool {
-	switch asPgError(err).Code {
-	case "42501", "55000", "0A000":
-		return true
-	}
-	return false
+	return slices.Contains([]string{"42501", "55000", "0A000"}, asPgError(err).Code)
 }
 
 func lockTimedOut(err error) bool { return asPgError(err).Code == "55P03" }

@@ -86,7 +86,12 @@ func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 	}
 }
 
-func nullIfEmpty(s string) *string { return nullable(crdt.Register{Value: s, Null: s == ""}) }
+func nullIfEmpty(s string) *string {
+	if s == "" {
+		return nil
+	}
+	return new(s)
+}
 
 // Handle reads the claimant and reservation of a handle. It returns the zero value if the handle has no row.
 func (s *Store) Handle(ctx context.Context, name string) (held region.HandleState, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/jackc/pgx/v5"
 
@@ -98,9 +99,7 @@ func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progre
 	}
 	w.head.Commits++
 	w.head.Floor, w.head.Format = floor, max(w.head.Format, j.format)
-	for log, p := range logs {
-		w.positions[log] = p
-	}
+	maps.Copy(w.positions, logs)
 	w.store.partitionChanges.Add(1)
 	w.EnableReads()
 	return nil

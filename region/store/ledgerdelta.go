@@ -57,11 +57,7 @@ func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
 	)
 	for i := range conflicts {
 		c := &conflicts[i]
-		var field *string
-		if c.Name != "" {
-			field = &c.Name
-		}
-		classes, keys, fields = append(classes, c.Class.String()), append(keys, c.Key), append(fields, field)
+		classes, keys, fields = append(classes, c.Class.String()), append(keys, c.Key), append(fields, nullIfEmpty(c.Name))
 		reasons = append(reasons, c.Verdict.String())
 		lost.addValue(c.Loser)
 		won.addValue(c.Winner)

@@ -46,15 +46,6 @@ func (w *Session) ReadInbox(ctx context.Context, log crdt.Origin, from uint64, m
 	return records, wrapUnavailable("read the inbox", err)
 }
 
-// ChecksumAt returns the running checksum of log at entry seq. ok is false if that entry is not stored.
-func (w *Session) ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
-	e, ok, err := w.Entry(ctx, log, seq)
-	if ok {
-		sum = e.Checksum
-	}
-	return sum, ok, err
-}
-
 // Entry reads an entry of any log; ok is false if it is not stored.
 func (w *Session) Entry(ctx context.Context, log crdt.Origin, seq uint64) (e *region.Entry, ok bool, err error) {
 	var payload []byte

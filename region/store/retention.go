@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pangea-db/pangea/crdt"
 )
@@ -26,10 +27,6 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 	if err != nil {
 		return 0, wrapUnavailable("read what is applied of a log", err)
 	}
-	return s.dropBelow(ctx, conn.Conn(), log, keep, ended)
-}
-
-func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	parts, err := listPartitions(ctx, conn, logTable(log))
 	if err != nil {
 		return 0, wrapUnavailable("list the logs' partitions", err)
@@ -57,7 +54,7 @@ func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, 
 }
 
 // dropLog drops the whole table of an ended log, if all its entries are applied and below keep.
-func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
+func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
 	var done bool
 	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
 	if err != nil {
@@ -87,7 +84,7 @@ func (s *Store) DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, fr
 	return tag.RowsAffected(), wrapUnavailable("delete old entries", err)
 }
 
-func dropTable(ctx context.Context, conn *pgx.Conn, table string) error {
+func dropTable(ctx context.Context, conn *pgxpool.Conn, table string) error {
 	// The simple protocol runs both statements in one transaction.
 	if _, err := conn.Exec(ctx, "set local lock_timeout = '50ms'; drop table "+table, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return fmt.Errorf("drop %s: %w", table, err)

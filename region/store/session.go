@@ -241,9 +241,8 @@ func (w *Session) loadHead(ctx context.Context) error {
 	return w.store.checkOwner(h.Origin.Region) // two regions may have found the database empty
 }
 
-func (w *Session) loadPositions(ctx context.Context) error {
+func (w *Session) loadPositions(ctx context.Context) (err error) {
 	rows, _ := w.conn.Query(ctx, "select "+progressColumns+" from positions")
-	var err error
 	w.positions, err = scanProgress(rows)
 	return wrapUnavailable("read positions", err)
 }

@@ -76,12 +76,8 @@ func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
 			if total == cell.Old[line] {
 				continue
 			}
-			other := ""
-			if line.Other != (crdt.Origin{}) {
-				other = line.Other.String()
-			}
 			keys, accounts, moves = append(keys, key), append(accounts, line.Till.String()), append(moves, string(line.Move))
-			others, logs, totals = append(others, other), append(logs, line.Log.String()), append(totals, total)
+			others, logs, totals = append(others, logName(line.Other)), append(logs, line.Log.String()), append(totals, total)
 		}
 	}
 	if len(keys) > 0 {

@@ -94,11 +94,7 @@ func (c *textRows) add(key string, r *text.Run) {
 	c.addID(key, r.ID)
 	c.places, c.values, c.seqs = append(c.places, r.Place), append(c.values, r.Text), append(c.seqs, r.Seq)
 	c.removed, c.seen = append(c.removed, vectorColumn(r.Removed)), append(c.seen, vectorColumn(r.Seen))
-	var after *string
-	if char := formatCharID(r.After); char != "" {
-		after = &char
-	}
-	c.after = append(c.after, after)
+	c.after = append(c.after, nullIfEmpty(formatCharID(r.After)))
 }
 
 // logName returns the name of o, or "" for the zero Origin, which marks the start of a text.
@@ -113,8 +109,7 @@ func vectorColumn(v crdt.Vector) *string {
 	if v == nil {
 		return nil
 	}
-	s := v.String()
-	return &s
+	return new(v.String())
 }
 
 var (

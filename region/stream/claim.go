@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"log/slog"
@@ -54,9 +55,7 @@ type nameClaim struct {
 func (c *nameClaim) markConnected() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.connectedAt.IsZero() {
-		c.connectedAt = time.Now()
-	}
+	c.connectedAt = cmp.Or(c.connectedAt, time.Now())
 }
 
 // acquire claims the names if they are free, and returns the time since which this process has held them. It returns
@@ -68,9 +67,7 @@ func (c *nameClaim) acquire() (since time.Time, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
-	if c.firstAttemptAt.IsZero() {
-		c.firstAttemptAt = now
-	}
+	c.firstAttemptAt = cmp.Or(c.firstAttemptAt, now)
 	switch {
 	case c.lost:
 		return since, ErrNamesInUse
@@ -110,9 +107,7 @@ func (c *nameClaim) observeReport(m *nats.Msg) {
 		c.olderRivalSince = time.Time{}
 	case c.lost || c.heldSince.IsZero():
 	case r.claimedBefore(c.heldSince, c.instance):
-		if c.olderRivalSince.IsZero() {
-			c.olderRivalSince = c.lastRivalReport
-		}
+		c.olderRivalSince = cmp.Or(c.olderRivalSince, c.lastRivalReport)
 		if c.lastRivalReport.Sub(c.olderRivalSince) >= rivalTimeout {
 			c.markLost()
 		}

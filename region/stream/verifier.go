@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -75,9 +76,7 @@ func (v *verifier) checkStream(ctx context.Context) error {
 		return nil
 	}
 	v.mu.Lock()
-	if v.firstCheckAt.IsZero() {
-		v.firstCheckAt = time.Now()
-	}
+	v.firstCheckAt = cmp.Or(v.firstCheckAt, time.Now())
 	timer := time.NewTimer(namesFreeAfter - time.Since(v.firstCheckAt))
 	v.mu.Unlock()
 	defer timer.Stop()

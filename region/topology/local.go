@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,9 +84,7 @@ func (t *Topology) needsDefaultLinks() bool {
 // fillLinks adds the missing proxy addresses. The last two digits of a port are the positions of dialer and target in
 // the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has position 0.
 func (t *Topology) fillLinks() {
-	if t.Links.API == "" {
-		t.Links.API = loopbackAddress(8474)
-	}
+	t.Links.API = cmp.Or(t.Links.API, loopbackAddress(8474))
 	if t.Links.Listeners == nil {
 		t.Links.Listeners = map[string]string{}
 	}

@@ -12,11 +12,13 @@ import (
 // LogStage logs that entry seq of log o has reached stage: at level info if traced is true, and otherwise at level
 // debug.
 func LogStage(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
-	if !traced {
-		region.LogEntryStage(l, stage, o, seq, seq, more...)
-		return
+	ctx, level := context.Background(), slog.LevelDebug
+	if traced {
+		ctx, level = entryLogContext(), slog.LevelInfo
 	}
-	l.LogAttrs(entryLogContext(), slog.LevelInfo, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)
+	if l.Enabled(ctx, level) {
+		l.LogAttrs(ctx, level, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)
+	}
 }
 
 // RecentEntries remembers which recent log entries are traced, because the database does not store that. It is a ring

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"time"
@@ -123,8 +124,5 @@ func RouteAttr(method []byte, pattern string) slog.Attr {
 	case "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS":
 		name = string(method)
 	}
-	if pattern == "" {
-		pattern = "other"
-	}
-	return slog.Group("", slog.String("method", name), slog.String("route", pattern))
+	return slog.Group("", slog.String("method", name), slog.String("route", cmp.Or(pattern, "other")))
 }

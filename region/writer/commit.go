@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 // commit writes c, which applies the entries in merged, in one transaction. Only afterwards does it notify the tracker,
@@ -47,7 +48,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	// like a rollback.
 	if e := c.Entry; e != nil {
 		if !e.Traced { // The group logs a traced entry itself.
-			region.LogEntryStage(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
+			trace.LogStage(w.cfg.Logger, false, region.Committed, e.Origin, e.Seq)
 		}
 		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited, Traced: e.Traced})
 	}

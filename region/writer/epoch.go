@@ -61,7 +61,11 @@ func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (s
 	if head := w.session.Head(); head.Origin == log && head.Seq == seq {
 		return head.Checksum, true, nil
 	}
-	return w.session.ChecksumAt(ctx, log, seq)
+	e, known, err := w.session.Entry(ctx, log, seq)
+	if known {
+		sum = e.Checksum
+	}
+	return sum, known, err
 }
 
 // beginEpoch ends the own log, and begins one whose epoch exceeds every epoch that the region is known to have used.

@@ -48,7 +48,6 @@ type Session interface {
 
 	Fill(ctx context.Context, rows *state.Rows) error
 	ReadInbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (region.Checksum, bool, error)
 	Entry(ctx context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error)
 
 	ConfirmDurable(ctx context.Context) error

@@ -40,8 +40,11 @@ func (w *pair) look(p *party) {
 		from := max(1, floors[log]-uint64(w.chance.IntN(2)))
 		records, err := p.store.Log(ctx, log, from, w.chance.IntN(1000))
 		w.logf("%s from %d: %x, %v", log, from, records, failure(err))
-		sum, known, err := s.ChecksumAt(ctx, log, from)
-		w.logf("its sum there: %s, %t, %v", sum, known, failure(err))
+		e, known, err := s.Entry(ctx, log, from)
+		w.logf("its entry there: %t, %v", known, failure(err))
+		if known {
+			w.logf("its checksum: %s", e.Checksum)
+		}
 	}
 	w.lookAside(p)
 	w.readPages(p)

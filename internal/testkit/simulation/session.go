@@ -143,15 +143,6 @@ func (s *session) ReadInbox(_ context.Context, log crdt.Origin, from uint64, max
 	return page(t.entriesFrom(log, from), maxBytes), nil
 }
 
-// ChecksumAt implements writer.Session.
-func (s *session) ChecksumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
-	e, ok, err := s.Entry(ctx, log, seq)
-	if ok {
-		sum = e.Checksum
-	}
-	return sum, ok, err
-}
-
 // Entry implements writer.Session.
 func (s *session) Entry(_ context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error) {
 	t, err := s.read()
