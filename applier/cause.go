@@ -65,30 +65,33 @@ func isBadEntry(err error) bool {
 }
 
 func causeOf(err error) string {
-	for _, c := range []struct {
-		err   error
-		cause string
-	}{
-		{stream.ErrLinkLost, causeLinkLost},
-		{stream.ErrHeartbeat, causeNoHeartbeat},
-		{stream.ErrConsumerDeleted, causeConsumerDeleted},
-		{stream.ErrNoLog, causeNoLog},
-		{stream.ErrPositionAhead, causePositionAhead},
-		{errStreamBehind, causeStreamBehind},
-		{errStalled, causeStalled},
-		{errOvertaken, causeOvertaken},
-		{errGap, causeGap},
-		{region.ErrFork, causeFork},
-		{region.ErrCorrupt, causeUndecodable},
-		{region.ErrNewerFormat, causeUndecodable},
-		{errWrongLog, causeWrongLog},
-		{errDeliver, causeDeliverFailed},
-		{region.ErrTrimmed, causeTrimmed},
-		{errLogRead, causeLogReadFailed},
-	} {
+	for _, c := range errorCauses {
 		if errors.Is(err, c.err) {
 			return c.cause
 		}
 	}
 	return causeOther
+}
+
+// errorCauses maps errors to causes. If an error matches several rows, the first one applies.
+var errorCauses = []struct {
+	err   error
+	cause string
+}{
+	{stream.ErrLinkLost, causeLinkLost},
+	{stream.ErrHeartbeat, causeNoHeartbeat},
+	{stream.ErrConsumerDeleted, causeConsumerDeleted},
+	{stream.ErrNoLog, causeNoLog},
+	{stream.ErrPositionAhead, causePositionAhead},
+	{errStreamBehind, causeStreamBehind},
+	{errStalled, causeStalled},
+	{errOvertaken, causeOvertaken},
+	{errGap, causeGap},
+	{region.ErrFork, causeFork},
+	{region.ErrCorrupt, causeUndecodable},
+	{region.ErrNewerFormat, causeUndecodable},
+	{errWrongLog, causeWrongLog},
+	{errDeliver, causeDeliverFailed},
+	{region.ErrTrimmed, causeTrimmed},
+	{errLogRead, causeLogReadFailed},
 }

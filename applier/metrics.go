@@ -2,7 +2,6 @@ package applier
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/metric"
@@ -33,14 +32,12 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 		pending: metric.Gauge(reg, "pangea_applier_consumer_pending",
 			"Entries in the peer's stream that are not acknowledged, as JetStream last reported."),
 	}
-	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "pangea_applier_link_up", Help: "1 while there is a connection to the peer's stream.",
-	}, func() float64 { return metric.Bool(link.Connected()) })
-	for _, cause := range []string{
-		causeLinkLost, causeNoHeartbeat, causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeStalled, causeOvertaken, causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther,
-	} {
-		m.resets.WithLabelValues(cause)
+	metric.GaugeFunc(reg, "pangea_applier_link_up", "1 while there is a connection to the peer's stream.",
+		func() float64 { return metric.Bool(link.Connected()) })
+	for _, c := range errorCauses {
+		m.resets.WithLabelValues(c.cause)
 	}
+	m.resets.WithLabelValues(causeOther)
 	m.clearStopped()
 	return m
 }

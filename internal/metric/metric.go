@@ -33,3 +33,18 @@ func Bool(b bool) float64 {
 	}
 	return 0
 }
+
+// CounterFunc registers a counter that calls value at each scrape.
+func CounterFunc(reg prometheus.Registerer, name, help string, value func() float64) {
+	promauto.With(reg).NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, value)
+}
+
+// GaugeFunc registers a gauge that calls value at each scrape.
+func GaugeFunc(reg prometheus.Registerer, name, help string, value func() float64) {
+	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
+}
+
+// HistogramVec registers and returns a histogram with the given upper bounds of buckets and label names.
+func HistogramVec(reg prometheus.Registerer, name, help string, buckets []float64, labels ...string) *prometheus.HistogramVec {
+	return promauto.With(reg).NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets}, labels)
+}

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/internal/metric"
 )
@@ -21,18 +20,15 @@ type metrics struct {
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
-	with := promauto.With(reg)
 	snapshots := metric.CounterVec(reg, "pangea_snapshots_total",
 		"Snapshots that peers asked for, by what became of them: sent, broken off, or refused.", "result")
 	m := &metrics{
-		latency: with.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "pangea_request_seconds",
-			Help: "Time to serve reads and writes, by class of data (or batch, or read) and kind: read, write, or page for several records.",
-			Buckets: []float64{
+		latency: metric.HistogramVec(reg, "pangea_request_seconds",
+			"Time to serve reads and writes, by class of data (or batch, or read) and kind: read, write, or page for several records.",
+			[]float64{
 				.0005, .001, .002, .003, .004, .006, .008, .01, .015, .02, .03, .04, .06, .08,
 				.1, .15, .2, .3, .5, 1, 2, 5,
-			},
-		}, []string{"class", "kind"}),
+			}, "class", "kind"),
 		requests:         metric.CounterVec(reg, "pangea_requests_total", "Requests served, by route and class of status.", "route", "status"),
 		snapshotsSent:    snapshots.WithLabelValues("sent"),
 		snapshotsAborted: snapshots.WithLabelValues("broken"),

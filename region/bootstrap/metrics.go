@@ -2,7 +2,6 @@ package bootstrap
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/internal/metric"
 )
@@ -10,25 +9,16 @@ import (
 type metrics struct{ installed, failed prometheus.Counter }
 
 func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
-	with := promauto.With(reg)
 	joins := metric.CounterVec(reg, "pangea_seed_joins_total",
 		"Attempts to install a peer's snapshot, by how they ended: joined or failed.", "result")
-	with.NewCounterFunc(prometheus.CounterOpts{
-		Name: "pangea_seed_rows_total",
-		Help: "Rows read from peers' snapshots, including failed attempts.",
-	}, s.withLock(func() float64 { return float64(s.totalRead().rows) }))
-	with.NewCounterFunc(prometheus.CounterOpts{
-		Name: "pangea_seed_bytes_total",
-		Help: "Bytes read from peers' snapshots, including failed attempts.",
-	}, s.withLock(func() float64 { return float64(s.totalRead().bytes) }))
-	with.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "pangea_seed_needed",
-		Help: "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
-	}, s.withLock(func() float64 { return metric.Bool(s.needReason != "") }))
-	with.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "pangea_seed_active",
-		Help: "1 while a peer's snapshot is being installed.",
-	}, s.withLock(func() float64 { return metric.Bool(s.current != nil) }))
+	metric.CounterFunc(reg, "pangea_seed_rows_total", "Rows read from peers' snapshots, including failed attempts.",
+		s.withLock(func() float64 { return float64(s.totalRead().rows) }))
+	metric.CounterFunc(reg, "pangea_seed_bytes_total", "Bytes read from peers' snapshots, including failed attempts.",
+		s.withLock(func() float64 { return float64(s.totalRead().bytes) }))
+	metric.GaugeFunc(reg, "pangea_seed_needed", "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
+		s.withLock(func() float64 { return metric.Bool(s.needReason != "") }))
+	metric.GaugeFunc(reg, "pangea_seed_active", "1 while a peer's snapshot is being installed.",
+		s.withLock(func() float64 { return metric.Bool(s.current != nil) }))
 	return &metrics{installed: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
 }
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
@@ -129,14 +128,13 @@ func (t *Trust) logProblems() {
 }
 
 func (t *Trust) registerMetrics() {
-	with := promauto.With(t.cfg.Registerer)
 	t.refusals = metric.CounterVec(t.cfg.Registerer, "pangea_refusals_total",
 		"Requests and connections that were refused for their credentials, by reason.", "reason")
 	for _, why := range []refusalReason{plaintextRefused, noCredentials, badToken, badCertificate, insufficientRole, badHandshake, notAPeer} {
 		t.refusals.WithLabelValues(string(why))
 	}
 	gauge := func(name, help string, value func(*keyPair) int64) {
-		with.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help + "; 0 without TLS."}, func() float64 {
+		metric.GaugeFunc(t.cfg.Registerer, name, help+"; 0 without TLS.", func() float64 {
 			if k := t.keys.Load(); k.Leaf != nil {
 				return float64(value(k))
 			}

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/metric"
@@ -28,15 +27,12 @@ type metrics struct {
 type txMetrics struct{ seconds, size prometheus.Observer }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
-	f := promauto.With(reg)
-	seconds := f.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "pangea_writer_cycle_seconds", Help: "Time of one transaction of the writer: read, merge and commit.",
-		Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14),
-	}, []string{"kind"})
-	size := f.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "pangea_writer_cycle_size", Help: "Writes in a group commit, or entries applied in a merge.",
-		Buckets: prometheus.ExponentialBuckets(1, 2, 12),
-	}, []string{"kind"})
+	seconds := metric.HistogramVec(reg, "pangea_writer_cycle_seconds",
+		"Time of one transaction of the writer: read, merge and commit.",
+		prometheus.ExponentialBuckets(0.0005, 2, 14), "kind")
+	size := metric.HistogramVec(reg, "pangea_writer_cycle_size",
+		"Writes in a group commit, or entries applied in a merge.",
+		prometheus.ExponentialBuckets(1, 2, 12), "kind")
 	m := &metrics{
 		local:      txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
 		merge:      txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
