@@ -48,8 +48,8 @@ type Applier struct {
 // New returns an applier that is not running. The caller closes peer.
 func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier, error) {
 	cfg = cfg.withDefaults()
-	if err := cfg.validate(); err != nil {
-		return nil, err
+	if cfg.Peer == "" || cfg.Address == nil || cfg.Head == nil {
+		return nil, errors.New("applier: Peer, Address and Head must be set")
 	}
 	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), backoff: cfg.RetryMin, loggedLevel: slog.LevelDebug}
 	a.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: cfg.BatchEvents, deliver: a.deliver}

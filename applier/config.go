@@ -2,7 +2,6 @@ package applier
 
 import (
 	"cmp"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -35,13 +34,6 @@ func (c Config) withDefaults() Config {
 	c.RetryMax = cmp.Or(c.RetryMax, 5*time.Second)
 	c.RetryStopped = cmp.Or(c.RetryStopped, 30*time.Second)
 	return c
-}
-
-func (c Config) validate() error {
-	if c.Peer == "" || c.Address == nil || c.Head == nil {
-		return errors.New("applier: Peer, Address and Head must be set")
-	}
-	return nil
 }
 
 // RelayConfig describes a Relay.

@@ -46,24 +46,23 @@ func NewRelay(cfg RelayConfig, sink Sink, tracker *position.Tracker, reg prometh
 func (r *Relay) Run(ctx context.Context) error {
 	defer r.pager.client.CloseIdleConnections()
 	var workers sync.WaitGroup
-	look := time.NewTicker(r.cfg.PollInterval)
-	defer look.Stop()
+	tick := time.Tick(r.cfg.PollInterval)
 	for range relayWorkers {
-		workers.Go(func() { r.runWorker(ctx, look.C) })
+		workers.Go(func() { r.runWorker(ctx, tick) })
 	}
 	workers.Wait()
 	return nil
 }
 
 // runWorker relays pages as long as one is due, and then waits for a tick. Each tick wakes one idle worker.
-func (r *Relay) runWorker(ctx context.Context, look <-chan time.Time) {
+func (r *Relay) runWorker(ctx context.Context, tick <-chan time.Time) {
 	for {
 		for r.sink.WaitAccepting(ctx) == nil && r.relayPage(ctx) {
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-look:
+		case <-tick:
 		}
 	}
 }
@@ -161,8 +160,8 @@ func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
 
 // handleAllFailed handles a log that no holder could serve, and returns the delay before the next attempt.
 func (r *Relay) handleAllFailed(log crdt.Origin, err error) time.Duration {
-	stop := (*stopError)(nil)
-	if !errors.As(err, &stop) {
+	stop, ok := errors.AsType[*stopError](err)
+	if !ok {
 		return r.cfg.PollInterval
 	}
 	r.metrics.setStopped(log, causeOf(err))

@@ -71,11 +71,7 @@ func (n *Node) openWriter() {
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish
-	n.openWriterAndGC(c)
-}
-
-// openWriterAndGC creates the writer, and the garbage collector that runs while the writer has a database session.
-func (n *Node) openWriterAndGC(c writer.Config) {
+	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.Committed(rows) }
 	c.Background = func(ctx context.Context) {
 		if n.waitOpen(ctx) {

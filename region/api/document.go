@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"iter"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -16,15 +17,7 @@ const (
 
 // isValidName reports whether s is 1 to maxNameBytes of UTF-8 without control characters.
 func isValidName(s string) bool {
-	if s == "" || len(s) > maxNameBytes || !utf8.ValidString(s) {
-		return false
-	}
-	for _, r := range s {
-		if unicode.IsControl(r) {
-			return false
-		}
-	}
-	return true
+	return s != "" && len(s) <= maxNameBytes && utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
 // checkKey refuses keys that could not be stored, shown or put into a URL.

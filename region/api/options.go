@@ -25,11 +25,6 @@ type requestOptions struct {
 	vectorWait, ackWait time.Duration
 }
 
-// defaultOptions returns the options of a request without option headers.
-func defaultOptions() requestOptions {
-	return requestOptions{vectorWait: time.Second, ackWait: 2 * time.Second}
-}
-
 // ackLevel is the value of X-Ack: which regions must store a write before it is acknowledged.
 type ackLevel uint8
 
@@ -52,7 +47,7 @@ func (c *requestOptions) maxWait() time.Duration {
 }
 
 func (c *call) parseOptions(write bool) (err error) {
-	c.options = defaultOptions()
+	c.options = requestOptions{vectorWait: time.Second, ackWait: 2 * time.Second}
 	head := &c.req.Request.Header
 	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
 		return problemOtherRegion.withDetail("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)

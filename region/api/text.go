@@ -56,11 +56,7 @@ func (c *call) spliceText() (err error) {
 	if err != nil {
 		return err
 	}
-	w, err := parseSplice(in[0], in[1], in[2], in[3])
-	if err != nil {
-		return err
-	}
-	return c.editText(w)
+	return c.editText(in[0], in[1], in[2], in[3])
 }
 
 // appendText commits an edit that appends chars, a JSON string, to the text.
@@ -68,14 +64,15 @@ func (c *call) appendText(chars []byte) error {
 	if len(chars) > region.MaxEditBytes {
 		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
-	w, err := parseSplice(nil, nil, chars, nil)
+	return c.editText(nil, nil, chars, nil)
+}
+
+// editText commits an edit and sends the response. The arguments are JSON values, or nil if absent; see parseSplice.
+func (c *call) editText(at, remove, insert, seen []byte) error {
+	w, err := parseSplice(at, remove, insert, seen)
 	if err != nil {
 		return err
 	}
-	return c.editText(w)
-}
-
-func (c *call) editText(w region.Write) error {
 	c.options.minVector = w.Seen
 	if err := c.waitForMinVector(); err != nil {
 		return err

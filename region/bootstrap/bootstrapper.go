@@ -2,6 +2,7 @@ package bootstrap
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -40,8 +41,11 @@ type Bootstrapper struct {
 // New returns a Bootstrapper. Call Run to start it.
 func New(cfg Config, tracker *position.Tracker, writer Writer) (*Bootstrapper, error) {
 	cfg = cfg.withDefaults()
-	if err := cfg.validate(); err != nil {
-		return nil, err
+	if cfg.Region == "" || cfg.Address == nil {
+		return nil, errors.New("bootstrap: Region and Address must be set")
+	}
+	if cfg.RetryMin > cfg.RetryMax {
+		return nil, errors.New("bootstrap: RetryMin is longer than RetryMax")
 	}
 	s := &Bootstrapper{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loggedErrors: map[string]string{}}
 	s.metrics = newMetrics(cfg.Registerer, s)

@@ -3,7 +3,6 @@ package bootstrap
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"net"
 	"time"
@@ -49,14 +48,4 @@ func (c Config) withDefaults() Config {
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	return c
-}
-
-func (c Config) validate() error {
-	if c.Region == "" || c.Address == nil {
-		return errors.New("bootstrap: Region and Address must be set")
-	}
-	if c.RetryMin > c.RetryMax {
-		return errors.New("bootstrap: RetryMin is longer than RetryMax")
-	}
-	return nil
 }

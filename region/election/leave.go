@@ -80,12 +80,9 @@ func (v *view) lacksMajority() bool {
 	lacks := func(a *region.Assignment) bool {
 		return a.HasLeaders() && !a.HasQuorum(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
 	}
-	for _, p := range v.Peers {
-		if p.Vote != nil && p.Vote.Accepted.Compare(v.vote.Accepted) > 0 && p.WorldDigest == v.World.Digest && lacks(p.Vote.Assignment) {
-			return true
-		}
-	}
-	return lacks(v.vote.Assignment)
+	return lacks(v.vote.Assignment) || v.anyPeer(func(p position.VoterReport) bool {
+		return p.Vote != nil && p.Vote.Accepted.Compare(v.vote.Accepted) > 0 && p.WorldDigest == v.World.Digest && lacks(p.Vote.Assignment)
+	})
 }
 
 // canLeaveQuorum reports whether assignment a can spare this region: either the members that remain in world include a reachable

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
 )
 
 // loadVote loads the region's vote if necessary, and reports whether the region may vote. Paxos is safe only if
@@ -59,23 +60,13 @@ func (c *Election) discardVote() {
 
 // acknowledgedByPeer reports whether at least one peer has echoed a report of this process, or there are no peers.
 func (v *view) acknowledgedByPeer() bool {
-	for _, p := range v.Peers {
-		if p.Acknowledged {
-			return true
-		}
-	}
-	return len(v.Peers) == 0
+	return len(v.Peers) == 0 || v.anyPeer(func(p position.VoterReport) bool { return p.Acknowledged })
 }
 
 // peerSawLaterPromise reports whether a peer has seen this region promise a higher ballot than vote.Promised, which
 // shows that the stored vote was rolled back.
 func (v *view) peerSawLaterPromise(vote region.Vote) bool {
-	for _, p := range v.Peers {
-		if p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 {
-			return true
-		}
-	}
-	return false
+	return v.anyPeer(func(p position.VoterReport) bool { return p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 })
 }
 
 // recoverVote raises vote to the highest promised and accepted ballots that the peers report, and reports whether the

@@ -37,12 +37,7 @@ func (c *Election) diagnose(v *view) (why string, canElect bool) {
 
 // noPeerTimedOut reports whether every peer has reported within position.FailoverTimeout, or this process is younger than that.
 func (v *view) noPeerTimedOut() bool {
-	for _, p := range v.Peers {
-		if p.SinceReport >= position.FailoverTimeout {
-			return false
-		}
-	}
-	return true
+	return !v.anyPeer(func(p position.VoterReport) bool { return p.SinceReport >= position.FailoverTimeout })
 }
 
 // termIsOpen reports whether this process has opened leader's term for home, and has not ended it.

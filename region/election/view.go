@@ -131,3 +131,13 @@ func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed ti
 	later := p.Vote // a leader that never learned of its election reports no resignation
 	return later != nil && later.Accepted.Compare(v.vote.Accepted) > 0 && later.Assignment.Leader(home) != leader
 }
+
+// anyPeer reports whether the latest report of any peer satisfies match.
+func (v *view) anyPeer(match func(position.VoterReport) bool) bool {
+	for _, p := range v.Peers {
+		if match(p) {
+			return true
+		}
+	}
+	return false
+}

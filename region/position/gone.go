@@ -17,7 +17,8 @@ func (v View) RegionExists(name string) bool {
 }
 
 func (v View) knowsRegion(name string) bool {
-	if name == v.self || v.peer(name) != nil || v.wasPeer(name) || mentions(name, v.local.Stored, v.local.MissingDeps) {
+	_, wasPeer := v.removed[name]
+	if name == v.self || v.peer(name) != nil || wasPeer || mentions(name, v.local.Stored, v.local.MissingDeps) {
 		return true
 	}
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {

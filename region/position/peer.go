@@ -87,11 +87,6 @@ func (f *facts) voters() []*peer {
 	return append(slices.Clone(f.peers), f.witness)
 }
 
-func (f *facts) wasPeer(name string) bool {
-	_, was := f.removed[name]
-	return was
-}
-
 func peerNames(peers []*peer) (names []string) {
 	for _, p := range peers {
 		names = append(names, p.name)

@@ -31,9 +31,15 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 	if err != nil {
 		return fmt.Errorf("send row %d: %w", sent, err)
 	}
-	entries, err := writeUnappliedEntries(out, waiting)
-	if err != nil {
-		return fmt.Errorf("send waiting entry %d: %w", entries, err)
+	var entries uint64
+	for entry, err := range waiting {
+		if err == nil {
+			err = out.send(entryFrame, entry.Payload)
+		}
+		if err != nil {
+			return fmt.Errorf("send waiting entry %d: %w", entries, err)
+		}
+		entries++
 	}
 	counts := binary.AppendUvarint(binary.AppendUvarint(nil, sent), entries)
 	if err := out.send(endFrame, counts); err != nil {
@@ -68,17 +74,4 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 		return n, nil
 	}
 	return n, out.send(rowsFrame, e.body)
-}
-
-func writeUnappliedEntries(out *frameWriter, from iter.Seq2[region.EncodedEntry, error]) (n uint64, err error) {
-	for r, err := range from {
-		if err != nil {
-			return n, err
-		}
-		if err := out.send(entryFrame, r.Payload); err != nil {
-			return n, err
-		}
-		n++
-	}
-	return n, nil
 }

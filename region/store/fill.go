@@ -103,6 +103,8 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	}
 	queueWriteIdempotency(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)
-	s.spellings.addAll(rows.Handle)
+	for name := range rows.Handle {
+		s.spellings.add(name)
+	}
 	return version
 }

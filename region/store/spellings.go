@@ -8,9 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/state"
 )
 
 // legacySpellings indexes the handle names that older builds stored without Unicode normalization (region.Fold). There
@@ -33,12 +31,6 @@ func (s *legacySpellings) add(name string) {
 	}
 	if i, known := slices.BinarySearch(s.names[folded], name); !known {
 		s.names[folded] = slices.Insert(slices.Clone(s.names[folded]), i, name)
-	}
-}
-
-func (s *legacySpellings) addAll(handles map[string]*state.Cell[crdt.Register]) {
-	for name := range handles {
-		s.add(name)
 	}
 }
 

@@ -77,12 +77,11 @@ func (v *verifier) checkStream(ctx context.Context) error {
 	}
 	v.mu.Lock()
 	v.firstCheckAt = cmp.Or(v.firstCheckAt, time.Now())
-	timer := time.NewTimer(namesFreeAfter - time.Since(v.firstCheckAt))
+	timeout := time.After(namesFreeAfter - time.Since(v.firstCheckAt))
 	v.mu.Unlock()
-	defer timer.Stop()
 	select {
 	case <-v.firstReport:
-	case <-timer.C:
+	case <-timeout:
 	case <-ctx.Done():
 		return ctx.Err()
 	}

@@ -55,14 +55,14 @@ func (t *Topology) validateAddresses() error {
 	return nil
 }
 
-// applyPortOffset adds t.Ports to the port of every loopback address, and resets t.Ports to 0.
+// applyPortOffset adds t.Ports to the port of every loopback address, and resets t.Ports to 0. After an error, the
+// caller must discard t.
 func (t *Topology) applyPortOffset() error {
 	if t.Ports == 0 {
 		return nil
 	}
 	const maxPort = 1<<16 - 1
 	low, high := maxPort, 1
-	var moves []func()
 	for _, l := range t.listeners() {
 		if !isLoopback(l.address) {
 			continue
@@ -73,15 +73,11 @@ func (t *Topology) applyPortOffset() error {
 			return fmt.Errorf("ports: cannot be added to %s: write %q as a number", l.name, port)
 		}
 		low, high = min(low, n), max(high, n)
-		moved := net.JoinHostPort(host, strconv.Itoa(n+t.Ports))
-		moves = append(moves, func() { l.set(moved) })
+		l.set(net.JoinHostPort(host, strconv.Itoa(n+t.Ports)))
 	}
 	if low+t.Ports < 1 || high+t.Ports > maxPort {
 		return fmt.Errorf("ports is %d, want %d to %d: it is added to ports from %d to %d, and the sum must be 1 to %d",
 			t.Ports, 1-low, maxPort-high, low, high, maxPort)
-	}
-	for _, move := range moves {
-		move()
 	}
 	t.Ports = 0
 	return nil

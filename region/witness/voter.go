@@ -90,13 +90,12 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 	g.Go(func() error { return v.election.Run(ctx) })
 	g.Go(func() error { return v.tracker.Report(ctx, to) })
 	g.Go(func() error {
-		beat := time.NewTicker(time.Second) // in a region, the writer provides this heartbeat
-		defer beat.Stop()
+		beat := time.Tick(time.Second) // in a region, the writer provides this heartbeat
 		for {
 			select {
 			case <-ctx.Done():
 				return nil
-			case <-beat.C:
+			case <-beat:
 				v.tracker.Heartbeat()
 			case next := <-changes:
 				if err := v.ApplyTopology(next); err != nil {

@@ -74,7 +74,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 		w.noteMerged(g.merged, start)
 	}
 	g.respond()
-	w.metrics.observe(w.metrics.local, len(g.members), time.Since(start))
+	w.metrics.local.observe(len(g.members), time.Since(start))
 	return nil
 }
 

@@ -135,7 +135,7 @@ func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
 		trace.LogStage(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
 		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
-	w.metrics.observe(w.metrics.merge, len(a.toApply), time.Since(start))
+	w.metrics.merge.observe(len(a.toApply), time.Since(start))
 	w.paceMerges(max(countEvents(a.toApply), countEvents(a.toStore)), start)
 	if w.pauseReason != "" && !w.tracker.View().MergeFails() {
 		w.cfg.Logger.Info("merging has resumed")

@@ -44,10 +44,9 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		diskFull: metric.Gauge(reg, "pangea_writer_disk_full", "1 while the database's disk is full and writes are refused."),
 		entries:  metric.CounterVec(reg, "pangea_applied_entries_total", "Entries of other regions applied, by origin region.", "origin"),
 		events:   metric.CounterVec(reg, "pangea_applied_events_total", "Events of other regions applied, by origin region.", "origin"),
-		visibility: f.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "pangea_visibility_lag_seconds", Help: "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
-			Buckets: prometheus.ExponentialBuckets(0.02, 1.2, 46), // The buckets span 20 ms to 73 s, since a link takes at least 40 ms.
-		}, []string{"origin"}),
+		visibility: metric.HistogramVec(reg, "pangea_visibility_lag_seconds", "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
+			prometheus.ExponentialBuckets(0.02, 1.2, 46), // The buckets span 20 ms to 73 s, since a link takes at least 40 ms.
+			"origin"),
 		verdicts: metric.CounterVec(reg, "pangea_verdicts_total",
 			"Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.", "class", "verdict"),
 		committed: metric.CounterVec(reg, "pangea_committed_events_total", "Events committed by clients of this region, by class.", "class"),
@@ -61,7 +60,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-func (m *metrics) observe(c txMetrics, size int, took time.Duration) {
+func (c txMetrics) observe(size int, took time.Duration) {
 	c.seconds.Observe(took.Seconds())
 	c.size.Observe(float64(size))
 }
