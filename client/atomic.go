@@ -28,7 +28,7 @@ func (c *Client) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result
 // refusal of a retry is ErrUnknown, because the earlier attempt may still arrive. The error also matches ErrTaken if
 // another claimant holds the handle.
 func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
-	if b.err != nil || b.count == 0 {
+	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
 	r := request.Atomic(b.lines.Bytes())
@@ -36,14 +36,14 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	t := &call{request: r, keys: b.keys, retryAnywhere: len(claims) > 0}
 	response, err := s.run(ctx, t, opts)
 	if err == nil {
-		return s.atomicResults(response, b.count)
+		return s.atomicResults(response, b.Len())
 	}
 	refusal := (*LineError)(nil)
-	if errors.As(err, &refusal) && refusal.Line <= b.count {
+	if errors.As(err, &refusal) && refusal.Line <= b.Len() {
 		refusal.Key = b.keyAt(refusal.Line - 1)
 	}
 	if t.retryAnywhere && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) {
-		return s.resolveRefusedRetry(t, claims, b.count, err)
+		return s.resolveRefusedRetry(t, claims, b.Len(), err)
 	}
 	return nil, err
 }

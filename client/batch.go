@@ -19,7 +19,6 @@ import (
 // independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
 	lines               bytes.Buffer
-	count               int
 	err                 error   // the first error in validating or encoding a write
 	nextOptions         options // the options for the next write that is added
 	deletionFormatLines []int   // the indexes of the writes that need format.Deletion, ascending
@@ -29,7 +28,7 @@ type Batch struct {
 }
 
 // Len returns the number of writes.
-func (b *Batch) Len() int { return b.count }
+func (b *Batch) Len() int { return len(b.keys) }
 
 // Next sets the options Until, Forever or IfExists for the next write that is added to b, and returns b. Options passed
 // to Do or Atomic apply to each write that has no options of its own.
@@ -51,7 +50,7 @@ func (b *Batch) encode(value any) json.RawMessage {
 // recordError stores err in b.err unless an earlier error is stored.
 func (b *Batch) recordError(err error) {
 	if err != nil && b.err == nil {
-		b.err = fmt.Errorf("client: write %d of the batch: %w", b.count, err)
+		b.err = fmt.Errorf("client: write %d of the batch: %w", b.Len(), err)
 	}
 }
 
@@ -61,12 +60,12 @@ func (b *Batch) appendLine(l batchLine) {
 		l.IfMatch = "*"
 	}
 	if b.nextOptions.hasRecordOptions() || strings.HasSuffix(l.Op, deleteOp) {
-		b.deletionFormatLines = append(b.deletionFormatLines, b.count)
+		b.deletionFormatLines = append(b.deletionFormatLines, b.Len())
 	}
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
-		b.keys[b.count] = ""
+		b.keys[len(b.keys)-1] = ""
 	}
-	b.count, b.nextOptions = b.count+1, options{}
+	b.nextOptions = options{}
 	_ = json.NewEncoder(&b.lines).Encode(l) // only the value can fail to encode, and encode has recorded that error
 }
 
@@ -84,7 +83,7 @@ type Result struct {
 // means that some writes may have taken effect. If an attempt got no response, the error of each write that is refused
 // in the retry also matches ErrUnknown.
 func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
-	if b.err != nil || b.count == 0 {
+	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
 	if len(b.handles) > 0 {
@@ -94,7 +93,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	if len(b.deletionFormatLines) > 0 {
 		r.LineFormat = format.Deletion
 	}
-	results, err := s.send(ctx, r, b.count, opts)
+	results, err := s.send(ctx, r, b.Len(), opts)
 	if err == nil {
 		s.resendPinned(ctx, b, results, opts)
 	}

@@ -27,7 +27,7 @@ func (b *Batch) writeHandle(op, name, claimant string) {
 	if b.nextOptions.hasRecordOptions() {
 		b.recordError(errors.New("the options Until, Forever and IfExists are not for handles"))
 	}
-	b.handles = append(b.handles, handleLine{index: b.count, op: op, name: name, claimant: claimant})
+	b.handles = append(b.handles, handleLine{index: b.Len(), op: op, name: name, claimant: claimant})
 	b.appendLine(batchLine{Op: op, Key: name, Claimant: claimant})
 }
 

@@ -37,7 +37,7 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	}
 	c := &Console{cfg: cfg, top: top, hub: newHub(), faultSlots: make(chan struct{}, maxFaults), requestSlots: make(chan struct{}, maxRegionRequests)}
 	c.client = &http.Client{Transport: limitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
-	c.load = &loadRunner{generate: cfg.Load, duration: loadDuration}
+	c.load = &loadRunner{generate: cfg.Load}
 	c.routes = c.mux()
 	return c, nil
 }

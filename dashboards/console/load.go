@@ -19,7 +19,6 @@ type Load struct {
 // loadRunner runs the load generator for a fixed duration, one run at a time.
 type loadRunner struct {
 	generate func(context.Context) error
-	duration time.Duration
 
 	mu      sync.Mutex
 	current context.Context // the context of the latest run; nil before the first
@@ -36,7 +35,7 @@ func (l *loadRunner) start() {
 	if l.closed || l.remaining() > 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), l.duration)
+	ctx, cancel := context.WithTimeout(context.Background(), loadDuration)
 	l.current, l.cancel, l.err = ctx, cancel, ""
 	l.running.Go(func() {
 		defer cancel()

@@ -83,9 +83,7 @@ func (m *deletableRecord) check(members []*cell, a *responseBody, s observation)
 		if wrong == nil {
 			return nil
 		}
-		if first == nil {
-			first = wrong
-		}
+		first = cmp.Or(first, wrong)
 	}
 	first.text = "(without the writes that its deletions and expiries have removed) " + first.text
 	first.ops = slices.Concat(first.ops, m.latestDeletions(s), m.possiblyExpired(s))

@@ -2,6 +2,7 @@
 package dial
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/netip"
@@ -86,9 +87,7 @@ func (d *Dialer) dialStaggered(ctx context.Context, network string, hosts []stri
 				go closeLosers(attempts, pending)
 				return a.conn, nil
 			}
-			if failed == nil {
-				failed = a.err
-			}
+			failed = cmp.Or(failed, a.err)
 			next.Reset(0)
 		}
 	}

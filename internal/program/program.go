@@ -40,10 +40,7 @@ func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 	if err == nil {
 		return 0
 	}
-	var coded interface {
-		error
-		Code() int
-	}
+	var coded interface{ Code() int }
 	if errors.As(err, &coded) {
 		return coded.Code()
 	}

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -28,9 +29,7 @@ type Bar struct {
 
 // Start returns a progress bar for total steps. If out is nil, the bar prints nothing.
 func Start(out io.Writer, what string, total int) *Bar {
-	if out == nil {
-		out = io.Discard
-	}
+	out = cmp.Or(out, io.Discard)
 	b := &Bar{out: out, description: what, total: total, lastPrinted: time.Now()}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(what),

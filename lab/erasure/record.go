@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/lab/people"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 func (t *trial) record() *report.Record {
@@ -60,13 +61,9 @@ func (t *trial) timesTable() report.Table {
 		Header:  []string{"erasures", "orders", "faults ended after", "aging p50", "longest", "done p50", "longest"},
 	}
 	for _, r := range t.Rounds {
-		table.Add(r.Name, len(r.orders), seconds(r.FaultDuration), seconds(median(r.TimeToAging)), seconds(slices.Max(r.TimeToAging)), seconds(median(r.TimeToDone)), seconds(slices.Max(r.TimeToDone)))
+		table.Add(r.Name, len(r.orders), seconds(r.FaultDuration), seconds(trend.MedianDuration(r.TimeToAging)), seconds(slices.Max(r.TimeToAging)), seconds(trend.MedianDuration(r.TimeToDone)), seconds(slices.Max(r.TimeToDone)))
 	}
 	return table
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f", d.Seconds()) }
-
-func median(times []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(times))[len(times)/2]
-}

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -142,9 +143,7 @@ func loseDisks(g *generator) time.Duration {
 func (g *generator) interruptRecovery(after time.Duration) time.Duration {
 	g.addStep(after, "await %s %s -within 3s", g.victim, pick(g, []string{"joins", "salvages", "behind", "unready"}))
 	other := g.reservePart("", g.regions...)
-	if other == "" {
-		other = g.victim
-	}
+	other = cmp.Or(other, g.victim)
 	for range 1 + g.IntN(2) {
 		g.addStep(after, "%s", pick(g, []string{
 			"kill region-" + other, "kill postgres-" + other, "stall " + other + " -mode write", "stall " + other + " -mode answer",

@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 // listing is the result of paging through all records once.
@@ -75,13 +75,6 @@ func (t *trial) timePages(first, last []string) error {
 			took[end] = append(took[end], time.Since(begun))
 		}
 	}
-	t.Listing.FirstPagesP50, t.Listing.LastPagesP50 = median(took[0]), median(took[1])
+	t.Listing.FirstPagesP50, t.Listing.LastPagesP50 = trend.MedianDuration(took[0]), trend.MedianDuration(took[1])
 	return nil
-}
-
-func median(times []time.Duration) time.Duration {
-	if len(times) == 0 {
-		return 0
-	}
-	return slices.Sorted(slices.Values(times))[len(times)/2]
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 func (t *trial) record() *report.Record {
@@ -53,7 +54,7 @@ func (t *trial) phasesTable() report.Table {
 				rounds += " · " + report.Milliseconds(turn.Writes.P99)
 			}
 		}
-		table.Add(beside, fmt.Sprintf("%.0f", rate/float64(len(p50))), report.Milliseconds(median(p50)), report.Milliseconds(median(p99)), rounds[len(" · "):])
+		table.Add(beside, fmt.Sprintf("%.0f", rate/float64(len(p50))), report.Milliseconds(trend.MedianDuration(p50)), report.Milliseconds(trend.MedianDuration(p99)), rounds[len(" · "):])
 	}
 	return table
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"gonum.org/v1/gonum/stat"
 )
@@ -97,4 +98,13 @@ func NewSeries(points []Point) Series {
 	}
 	warm := After(points, points[len(points)-1].At/3)
 	return Series{Summary: Summarise(Values(warm)), Line: Fit(warm), Curve: Downsample(points, maxCurvePoints)}
+}
+
+// MedianDuration returns the median of times, or 0 if there are none. For an even count, it returns the greater of the
+// two middle values.
+func MedianDuration(times []time.Duration) time.Duration {
+	if len(times) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(times))[len(times)/2]
 }

@@ -15,10 +15,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// aliases returns the names of the symlinks to pangea, which selects its command by the name it is invoked as.
-func aliases() []string {
-	return []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
-}
+// aliases lists the names of the symlinks to pangea, which selects its command by the name it is invoked as.
+var aliases = []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
 
 // installExecutable puts the running executable and its aliases into .pangea/bin, from where the stack's processes are
 // started. It does nothing unless the executable is pangea, because tests put their own build there.
@@ -33,7 +31,7 @@ func (s *Stack) installExecutable() error {
 	if err == nil && !sameExecutable(self, s.Executable()) {
 		err = replaceAtomically(s.Executable(), func(next string) error { return linkOrCopy(self, next) })
 	}
-	for _, name := range aliases() {
+	for _, name := range aliases {
 		if err == nil && !sameExecutable(self, s.statePath("bin", name)) {
 			err = replaceAtomically(s.statePath("bin", name), func(next string) error { return os.Symlink("pangea", next) })
 		}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -96,9 +97,7 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	if only := cmd.String("only"); only != "" {
 		cfg.Writers = strings.Split(only, ",")
 	}
-	if cfg.Prefix == "" {
-		cfg.Prefix = fmt.Sprintf("c%d-", cfg.Seed)
-	}
+	cfg.Prefix = cmp.Or(cfg.Prefix, fmt.Sprintf("c%d-", cfg.Seed))
 	return cfg, nil
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -173,9 +174,7 @@ func config(cmd *cli.Command) (gen.Config, error) {
 		Sessions: cmd.Int("sessions"), HopProbability: cmd.Float("hop"), SendMinVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
 		MaxInFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
 	}
-	if cfg.Workload.Prefix == "" {
-		cfg.Workload.Prefix = defaultPrefix(cfg.Workload.Seed, cmd.String("record") != "")
-	}
+	cfg.Workload.Prefix = cmp.Or(cfg.Workload.Prefix, defaultPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
 	err = setEndpoints(&cfg, cmd)
 	return cfg, err
 }

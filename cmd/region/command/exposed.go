@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -66,7 +65,8 @@ func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 			return used, nil
 		}
 		if !waits {
-			reportDatabaseWait(cfg.Logger, err)
+			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", err)
+			program.NotifySystemd(cfg.Logger) // the wait may outlast the start timeout of systemd
 		}
 		if !poll.Sleep(ctx, time.Second) {
 			return false, ctx.Err()
@@ -90,9 +90,4 @@ func hasInsecurePeer(ctx context.Context, cfg node.Config) (bool, error) {
 		}
 	}
 	return false, nil
-}
-
-func reportDatabaseWait(log *slog.Logger, why error) {
-	log.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", why)
-	program.NotifySystemd(log)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -141,10 +142,7 @@ func checkUndocumentedResponse(out *openapi3filter.ResponseValidationInput) erro
 	if response == nil {
 		return nil // ValidateResponse reports the undocumented status
 	}
-	known := standardHeaders()
-	for name := range response.Value.Headers {
-		known = append(known, name)
-	}
+	known := slices.AppendSeq(standardHeaders(), maps.Keys(response.Value.Headers))
 	return checkKnownNames("header", out.Header, known)
 }
 

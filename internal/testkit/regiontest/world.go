@@ -1,6 +1,7 @@
 package regiontest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"log/slog"
@@ -63,9 +64,7 @@ func New(t testing.TB, opts Options) *World {
 	if len(opts.Regions) == 0 {
 		opts.Regions = []string{"us", "eu", "ap"}
 	}
-	if opts.RTT == 0 {
-		opts.RTT = 20 * time.Millisecond
-	}
+	opts.RTT = cmp.Or(opts.RTT, 20*time.Millisecond)
 	w := &World{opts: opts, dir: t.TempDir(), id: "world_" + strings.ToLower(rand.Text()), running: map[string]*running{}}
 	w.createDatabases(t)
 	server, err := links.Serve(t.Context(), w.newTopology(t))
