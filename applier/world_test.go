@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/testkit/leaktest"
+	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
@@ -82,7 +83,7 @@ func (w *world) lay(t testing.TB, rtt time.Duration) {
 	for _, l := range topo.AllLinks() {
 		topo.Links.Listeners[l.Name()] = "127.0.0.1:0"
 	}
-	s, err := links.Serve(t.Context(), topo)
+	s, err := linktest.Serve(t.Context(), topo)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/region/topology"
 )
@@ -43,7 +44,7 @@ func worldWith(t *testing.T, witness *topology.Witness) *chaos.World {
 			topo.Links.Listeners[name+"_witness_nats"], topo.Links.Listeners["witness_"+name+"_nats"] = porttest.Address(t), porttest.Address(t)
 		}
 	}
-	server, err := links.Serve(t.Context(), topo)
+	server, err := linktest.Serve(t.Context(), topo)
 	if err != nil {
 		t.Fatal(err)
 	}

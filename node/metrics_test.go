@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
-	"github.com/pangea-db/pangea/dashboards"
+	"github.com/pangea-db/pangea/internal/testkit/boardtest"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
@@ -53,10 +53,7 @@ var eventful = []string{"pangea_blocked_seconds", "pangea_relay_stopped", "pange
 
 func checkBoards(t *testing.T, text string) {
 	t.Helper()
-	wanted, err := dashboards.MetricNames()
-	if err != nil {
-		t.Fatal(err)
-	}
+	wanted := boardtest.MetricNames(t, "../dashboards")
 	for _, name := range wanted {
 		there := strings.Contains(text, "\n"+name+"{") || strings.Contains(text, "\n"+name+" ")
 		if !there && !strings.HasPrefix(name, "pangea_router_") && !slices.Contains(eventful, name) {

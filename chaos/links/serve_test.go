@@ -15,6 +15,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/internal/testkit/leaktest"
+	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -34,7 +35,7 @@ func serve(t *testing.T) (*links.Network, *topology.Topology) {
 	for _, l := range topo.AllLinks() {
 		topo.Links.Listeners[l.Name()] = "127.0.0.1:0"
 	}
-	server, err := links.Serve(t.Context(), topo)
+	server, err := linktest.Serve(t.Context(), topo)
 	if err != nil {
 		t.Fatal(err)
 	}

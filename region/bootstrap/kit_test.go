@@ -17,6 +17,7 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/testkit/leaktest"
+	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/bootstrap"
@@ -86,7 +87,7 @@ func (w *world) lay(t *testing.T, donors map[string]give) *topology.Topology {
 	for name, give := range donors {
 		serve(t, listeners[name], topo, name, give)
 	}
-	server, err := links.Serve(t.Context(), topo)
+	server, err := linktest.Serve(t.Context(), topo)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/node"
@@ -67,7 +68,7 @@ func New(t testing.TB, opts Options) *World {
 	opts.RTT = cmp.Or(opts.RTT, 20*time.Millisecond)
 	w := &World{opts: opts, dir: t.TempDir(), id: "world_" + strings.ToLower(rand.Text()), running: map[string]*running{}}
 	w.createDatabases(t)
-	server, err := links.Serve(t.Context(), w.newTopology(t))
+	server, err := linktest.Serve(t.Context(), w.newTopology(t))
 	if err != nil {
 		t.Fatalf("start toxiproxy: %v", err)
 	}

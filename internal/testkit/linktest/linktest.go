@@ -1,4 +1,5 @@
-package links
+// Package linktest runs toxiproxy inside a test process, to simulate the links between regions.
+package linktest
 
 import (
 	"context"
@@ -13,6 +14,7 @@ import (
 	"github.com/Shopify/toxiproxy/v2"
 	"github.com/rs/zerolog"
 
+	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -43,9 +45,9 @@ func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 // createLinks creates the links of topo in the toxiproxy at api, and returns a copy of topo with the actual listen
 // addresses.
 func createLinks(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
-	laid := *topo
-	laid.Links = topology.Links{API: api, Listeners: maps.Clone(topo.Links.Listeners)}
-	n := Open(&laid)
+	actual := *topo
+	actual.Links = topology.Links{API: api, Listeners: maps.Clone(topo.Links.Listeners)}
+	n := links.Open(&actual)
 	if err := n.EnsureLinks(ctx); err != nil {
 		return nil, err
 	}
@@ -54,9 +56,9 @@ func createLinks(ctx context.Context, topo *topology.Topology, api string) (*top
 		return nil, err
 	}
 	for _, l := range states {
-		laid.Links.Listeners[l.Name()] = l.Listen
+		actual.Links.Listeners[l.Name()] = l.Listen
 	}
-	return &laid, nil
+	return &actual, nil
 }
 
 // Topology returns the topology with the addresses that the server actually listens on.
