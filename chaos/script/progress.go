@@ -48,11 +48,7 @@ func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
 	if left := time.Until(due); sh.bar == nil && left > time.Second {
 		fmt.Fprintf(sh.out, "%6.1fs  next in %.0fs: %s\n", time.Since(sh.startedAt).Seconds(), left.Seconds(), command)
 	}
-	for {
-		left := time.Until(due)
-		if left <= 0 {
-			return ctx.Err()
-		}
+	for left := time.Until(due); left > 0; left = time.Until(due) {
 		wait := left
 		if sh.bar != nil {
 			sh.bar.Describe(fmt.Sprintf("next in %.0fs: %s", left.Seconds(), command))
@@ -63,6 +59,7 @@ func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
 			return err
 		}
 	}
+	return ctx.Err()
 }
 
 // printStep prints the elapsed time and the effect of step i.

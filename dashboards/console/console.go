@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"time"
 
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -49,23 +49,18 @@ func (c *Console) Run(ctx context.Context) error {
 	defer c.hub.close()
 	g := newGatherer(c.cfg, c.top)
 	defer g.close()
-	tick := time.NewTicker(c.cfg.Interval)
-	defer tick.Stop()
-	for {
+	_ = poll.Until(ctx, c.cfg.Interval, func() (bool, error) { // ends only with ctx
 		for !c.hub.hasWatchers() {
 			select {
 			case <-c.hub.wake:
 			case <-ctx.Done():
-				return nil
+				return false, ctx.Err()
 			}
 		}
 		c.publish(g.gather(ctx))
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return nil
-		}
-	}
+		return false, nil
+	})
+	return nil
 }
 
 func (c *Console) publish(s *Snapshot) {

@@ -90,7 +90,8 @@ func (s *Stack) SelectParts(names []string) ([]string, error) {
 	var parts []string
 	for _, name := range names {
 		if slices.Contains(s.topo.Names(), name) {
-			parts = append(parts, s.partsOf(name)...)
+			ofRegion := slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+name) })
+			parts = append(parts, ofRegion...)
 			continue
 		}
 		if _, err := s.findPart(name); err != nil {
@@ -100,11 +101,6 @@ func (s *Stack) SelectParts(names []string) ([]string, error) {
 	}
 	slices.Sort(parts)
 	return slices.Compact(parts), nil
-}
-
-// partsOf returns the process names of a region: its Postgres (unless external), the region itself and its router.
-func (s *Stack) partsOf(region string) []string {
-	return slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+region) })
 }
 
 func (s *Stack) LogFile(part string) string { return s.statePath("log", part+".log") }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/internal/program"
-	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -28,7 +27,10 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 	if err != nil {
 		return err
 	}
-	own, err := consoleTrust(c, top, log)
+	// The console uses the credentials of a router: that of -region, or else that of the first region.
+	credentials := trust.ConfigFor(top, trust.Identity{Kind: trust.KindRouter, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
+	credentials.Logger = log
+	own, err := trust.Open(credentials)
 	if err != nil {
 		return err
 	}
@@ -55,13 +57,6 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 			defer cancel()
 			return server.Shutdown(closing)
 		})
-}
-
-// consoleTrust loads the credentials of the router named by -region, or else of the first region's router.
-func consoleTrust(c *cli.Command, top *topology.Topology, log *slog.Logger) (*trust.Trust, error) {
-	credentials := trust.ConfigFor(top, trust.Identity{Kind: trust.KindRouter, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
-	credentials.Logger = log
-	return trust.Open(credentials)
 }
 
 // consoleHandler serves page under /console, redirects / to it, and responds to health checks.
