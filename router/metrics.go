@@ -5,6 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/internal/metric"
 )
 
 // Reasons for moving all clients to another region. They are the values of the metric label "kind".
@@ -117,9 +119,9 @@ func (w *regionTable) registerGauges(factory promauto.Factory) {
 			})
 		}
 		gauge("pangea_router_region_ready", "1 while requests may be sent to the region.",
-			prometheus.Labels{}, func() float64 { return boolToFloat(r.ready) })
+			prometheus.Labels{}, func() float64 { return metric.Bool(r.ready) })
 		gauge("pangea_router_region_drained", "1 while the region is drained: others take its clients.",
-			prometheus.Labels{}, func() float64 { return boolToFloat(w.drained[r.name]) })
+			prometheus.Labels{}, func() float64 { return metric.Bool(w.drained[r.name]) })
 		for part, took := range map[string]*float64{
 			"detection": &r.outage.Detection, "reroute": &r.outage.Reroute, "return": &r.outage.Return,
 		} {
@@ -127,13 +129,6 @@ func (w *regionTable) registerGauges(factory promauto.Factory) {
 				prometheus.Labels{"part": part}, func() float64 { return *took })
 		}
 	}
-}
-
-func boolToFloat(on bool) float64 {
-	if on {
-		return 1
-	}
-	return 0
 }
 
 // observeResponse counts a response of the region at index target, or of the router itself if target is -1. Status 0
