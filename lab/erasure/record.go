@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/lab/people"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/lab/trend"
@@ -24,9 +25,9 @@ func (t *trial) record() *report.Record {
 	}
 	f := t.withFaults
 	r.Claim(f.Blocked == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Blocked, len(f.persons))
-	r.Claim(f.LateWrites > 0 && len(f.Leftovers) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.LateWrites)
-	r.Group("").Headline().Claim(len(t.Leftovers) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Leftovers))
-	r.Claim(t.Expected > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
+	r.Claim(f.LateWrites > 0 && audit.Erasure{Traces: f.Leftovers}.Check() == nil, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.LateWrites)
+	r.Group("").Headline().Claim(audit.Erasure{Traces: t.Leftovers}.Check() == nil, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Leftovers))
+	r.Claim(t.Expected > 0 && audit.Erasure{Missing: t.Missing}.Check() == nil, "the tables and the snapshot of every region have all records and names of the others",
 		"%d sought; missing: %s", t.Expected, people.Summarize(t.Missing))
 	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
@@ -40,7 +41,7 @@ func (r *round) claim(of report.ClaimGroup) {
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
 	of.Claim(r.Expected > 0 && len(r.Missing) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Expected, people.Summarize(r.Missing))
 	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
-	of.Claim(len(r.Leftovers) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Leftovers))
+	of.Claim(audit.Erasure{Traces: r.Leftovers}.Check() == nil, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Leftovers))
 }
 
 func (t *trial) placesTable() report.Table {
