@@ -333,12 +333,12 @@ func TestRelay_AHolderThatHangs(t *testing.T) {
 	for _, h := range responses.logs {
 		r.sink.await(t, h)
 	}
-	if took := time.Since(start); took > 4*time.Second { // af is given up after 5 s
+	if took := time.Since(start); took > 4*time.Second { // af is abandoned after 5 s
 		t.Errorf("the others took %s", took)
 	}
 }
 
-// A page that is begun and not finished is given up as soon as one that is not begun.
+// A page that is begun and not finished is abandoned as soon as one that is not begun.
 func TestRelay_APageThatStandsStill(t *testing.T) {
 	log := filled(us, 550)
 	holder := newLogServer(t, log)

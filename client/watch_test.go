@@ -31,9 +31,9 @@ type watcher struct {
 	pull func() (client.Change, error, bool)
 }
 
-func watching(t *testing.T, opts func(context.Context) iter.Seq2[client.Change, error]) watcher {
+func watching(t *testing.T, changes func(context.Context) iter.Seq2[client.Change, error]) watcher {
 	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Timeout)
-	pull, stop := iter.Pull2(opts(ctx))
+	pull, stop := iter.Pull2(changes(ctx))
 	t.Cleanup(func() { stop(); cancel() })
 	return watcher{t, pull}
 }
@@ -56,23 +56,23 @@ func (w watcher) expect(key string) client.Change {
 
 func readReportedChanges(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""))
-	opts := watch(t, s, "", "visits:", "cart:")
-	opts.expect("")
+	changes := watch(t, s, "", "visits:", "cart:")
+	changes.expect("")
 	w.OK(t, "ap", "POST", "/counter/other/incr", "")
 	written, _ := crdt.ParseVector(w.OK(t, "ap", "POST", "/counter/visits:1/incr", "").Field("version_vector"))
-	c := opts.expect("visits:1")
+	c := changes.expect("visits:1")
 	if seen, _ := crdt.ParseVector(s.Seen()); c.Class != client.ClassCounter || !seen.Covers(written) {
 		t.Errorf("after %+v the session has seen %s, want %s", c, seen, written)
 	}
 	w.OK(t, "us", "PUT", "/profile/cart:1", "1")
-	opts.expect("cart:1")
+	changes.expect("cart:1")
 }
 
 func resumeWithinABatch(t *testing.T, w *regiontest.World) {
-	opts := watch(t, session(t, w.URL("us", "")), "", "batch:")
-	opts.expect("")
+	changes := watch(t, session(t, w.URL("us", "")), "", "batch:")
+	changes.expect("")
 	w.OK(t, "us", "POST", "/batch?atomic=true", `{"op":"counter.incr","key":"batch:a"}`+"\n"+`{"op":"counter.incr","key":"batch:b"}`)
-	first, last := opts.expect("batch:a"), opts.expect("batch:b")
+	first, last := changes.expect("batch:a"), changes.expect("batch:b")
 	again := watch(t, session(t, w.URL("ap", "")), first.Version, "batch:")
 	again.expect("batch:a")
 	again.expect("batch:b")
@@ -94,21 +94,21 @@ func endAtARefusal(t *testing.T, w *regiontest.World) {
 
 func watchAtHome(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""), w.URL("eu", ""))
-	opts := watch(t, s, "", "gdpr:1")
-	opts.expect("")
+	changes := watch(t, s, "", "gdpr:1")
+	changes.expect("")
 	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
-	again := watch(t, s, opts.expect("gdpr:1").Version, "gdpr:1")
+	again := watch(t, s, changes.expect("gdpr:1").Version, "gdpr:1")
 	again.expect("") // what came between is in no log
 }
 
 func goOnElsewhere(t *testing.T, w *regiontest.World) {
-	opts := watch(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
-	opts.expect("")
+	changes := watch(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
+	changes.expect("")
 	w.Stop(t, "us")
 	for i := range 3 {
 		w.OK(t, "eu", "POST", fmt.Sprintf("/counter/moved:%d/incr", i), "")
 	}
 	for i := range 3 {
-		opts.expect(fmt.Sprint("moved:", i))
+		changes.expect(fmt.Sprint("moved:", i))
 	}
 }

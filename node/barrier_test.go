@@ -112,7 +112,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 }
 
 // us writes an entry that comes to eu, which cannot store it for now, and to nobody else. Then the
-// machine of us is put back to a copy of before. Nobody stores more of the log of us than the copy has,
+// machine of us is restored to a copy of before. Nobody stores more of the log of us than the copy has,
 // but eu will: us must not give the name to another entry (I14), nor take what eu stores for that.
 func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	t.Parallel()
@@ -142,7 +142,7 @@ func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	w.WaitConverged(t)
 	for _, name := range w.Names() {
 		if old, now := counter(t, w, name, "old"), counter(t, w, name, "new"); old != 7 || now != 2 {
-			t.Errorf("%s has %d of 7 written before and %d of 2 after the machine was put back", name, old, now)
+			t.Errorf("%s has %d of 7 written before and %d of 2 after the machine was restored", name, old, now)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	w.WaitConverged(t)
 	b.check(t, w)
 	if w.QueryInt(t, "us", writerSession) != session {
-		t.Error("the writer has given up its session")
+		t.Error("the writer has abandoned its session")
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		w.OK(t, "us", "POST", "/counter/a/incr", "")
@@ -134,7 +134,7 @@ func TestDisk_AFullStreamHoldsNobodyUp(t *testing.T) {
 	put(1)
 	w.WaitConverged(t)
 	head := float64(w.Status(t, "us").Head.Seq)
-	regiontest.Eventually(t, regiontest.Timeout, func() string { // it is given up after two publishes
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // it is abandoned after two publishes
 		if next := metric(t, w, "us", "pangea_shipper_next_seq"); next <= head {
 			return fmt.Sprintf("the stream waits for entry %v of %v", next, head)
 		}

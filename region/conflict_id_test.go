@@ -38,7 +38,7 @@ func TestConflictID(t *testing.T) {
 	}
 }
 
-// A region of an older build, put back on a newer one's database, wrote numbers only.
+// A region of an older build, started on a newer one's database, wrote numbers only.
 func TestConflictID_ANumberNamesTheSame(t *testing.T) {
 	if id, err := region.ParseConflictID("us-8589934609"); err != nil || id.String() != "us.2-17" {
 		t.Errorf("got %v, %v", id, err)

@@ -36,7 +36,7 @@ func (s *stuckStream) Recreate(ctx context.Context, first uint64) error {
 	return s.Stream.Recreate(ctx, first)
 }
 
-// A stream that was out of reach while peers read on at /log only has to catch up: that it
+// A stream that was unreachable while peers read on at /log only has to catch up: that it
 // ends before what they have stored is no flaw of it.
 func TestShipper_DoesNotRebuildAStreamThatWasOutOfReach(t *testing.T) {
 	l := openLog(t, serve(t, t.TempDir()), us)
@@ -53,7 +53,7 @@ func TestShipper_DoesNotRebuildAStreamThatWasOutOfReach(t *testing.T) {
 	awaitStream(t, l, o, 1, 12)
 	s.stop()
 	if n := value(t, s.reg, "pangea_shipper_errors_total"); n != 1 {
-		t.Errorf("the stream was out of reach %v times, want 1", n)
+		t.Errorf("the stream was unreachable %v times, want 1", n)
 	}
 	if text := s.log.String(); strings.Contains(text, "a peer has stored") {
 		t.Errorf("the stream was rebuilt:\n%s", text)

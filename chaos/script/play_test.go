@@ -124,7 +124,7 @@ func (w *triggerWriter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// Ctrl-C mends what the scenario broke, and it can be played again.
+// Ctrl-C repairs what the scenario broke, and it can be played again.
 func playAndInterrupt(t *testing.T, w *chaos.World) {
 	scenario, err := script.Load(write(t, `
 at 0s partition eu -mode blackhole

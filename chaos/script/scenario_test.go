@@ -60,7 +60,7 @@ func TestLoad_TheScenariosOfTheRepository(t *testing.T) {
 		}
 		last := s.Steps[len(s.Steps)-1]
 		if verb, _, _ := strings.Cut(last.Command, " "); s.Title == "" || len(s.Steps) < 5 || (verb != "heal" && verb != "resume") {
-			t.Errorf("%s: %q, %d steps, ends with %q; want a title, and an end that mends", file, s.Title, len(s.Steps), last.Command)
+			t.Errorf("%s: %q, %d steps, ends with %q; want a title, and an end that repairs", file, s.Title, len(s.Steps), last.Command)
 		}
 	}
 }

@@ -103,7 +103,7 @@ func (w *world) deliver(t *rapid.T) {
 	}
 }
 
-// join joins the state of another replica. Sometimes this one was put back from a backup before; then it may also get
+// join joins the state of another replica. Sometimes this one was restored from a backup before; then it may also get
 // what the other has applied by the logs.
 func (w *world) join(t *rapid.T) {
 	r, from := w.pick(t), w.pick(t)

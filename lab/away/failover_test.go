@@ -20,10 +20,10 @@ func kills() *FailoverResult {
 func TestFailover_Claims(t *testing.T) {
 	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{kills()}, 500))
 	const (
-		half      = "a killed region's clients are served again within 2 s (median)"
-		always    = "and within 5 s, always"
-		counts    = "no acknowledged increment is lost, and none counts twice"
-		recording = "the client history has no violation"
+		half        = "a killed region's clients are served again within 2 s (median)"
+		always      = "and within 5 s, always"
+		counts      = "no acknowledged increment is lost, and none counts twice"
+		noViolation = "the client history has no violation"
 	)
 	for _, test := range []struct {
 		want  string
@@ -31,9 +31,9 @@ func TestFailover_Claims(t *testing.T) {
 	}{
 		{half, func(f *FailoverResult) { f.Rounds[0].Gap = 2 * time.Second; f.Rounds[2].Gap = 3 * time.Second }},
 		{always, func(f *FailoverResult) { f.Rounds[1].Gap = 6 * time.Second }},
-		{recording, func(f *FailoverResult) { f.Check.Properties[1].Violated = 1 }},
-		{recording, func(f *FailoverResult) { f.Check.Properties[1].Checked = 0 }},
-		{recording, func(f *FailoverResult) { f.Check.Properties[1].Inconclusive = []string{"one"} }},
+		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Violated = 1 }},
+		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Checked = 0 }},
+		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Inconclusive = []string{"one"} }},
 		{counts, func(f *FailoverResult) { f.Check.Properties[0].Unknown = 100 }},
 		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Check.SelfTestFailure = "a lost increment" }},
 		{"all regions converge", func(f *FailoverResult) { f.Check.Difference = "they differ" }},
@@ -44,7 +44,7 @@ func TestFailover_Claims(t *testing.T) {
 	}
 	f := kills()
 	f.Check.Properties[0].Violated = 1
-	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+recording)
+	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+noViolation)
 }
 
 // What was not measured holds no claim.

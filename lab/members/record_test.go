@@ -38,15 +38,15 @@ func TestRecord_Claims(t *testing.T) {
 		return buildRecord([]*Round{changing, still}, 200, report.Network{})
 	}
 	reporttest.WantBroken(t, of(func(_, _ *Round) {}))
-	const recording = "the client history has no violation"
+	const noViolation = "the client history has no violation"
 	const slow = "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change"
 	for _, test := range []struct {
 		spoil func(changing, still *Round)
 		want  []string
 	}{
-		{func(c, _ *Round) { c.Check.Properties[1].Violated = 1 }, []string{"round 1: " + recording}},
-		{func(_, s *Round) { s.Check.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + recording}},
-		{func(c, _ *Round) { c.Check.Properties[3].Violated = 1 }, []string{"round 1: " + recording, "round 1: no handle has two claimants"}},
+		{func(c, _ *Round) { c.Check.Properties[1].Violated = 1 }, []string{"round 1: " + noViolation}},
+		{func(_, s *Round) { s.Check.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + noViolation}},
+		{func(c, _ *Round) { c.Check.Properties[3].Violated = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
 		{func(c, _ *Round) { c.Check.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
 		{func(c, _ *Round) { c.Check.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.LostRegionAcks = 0 }, []string{"round 1: the lost region had acknowledged writes"}},

@@ -21,7 +21,7 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// tally summarizes one fault search. It is stored as one line of hunts.jsonl.
+// tally summarizes one fault search. It is stored as one line of "hunts.jsonl".
 type tally struct {
 	Commit     string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
 	Begun      time.Time `json:"begun"`

@@ -73,7 +73,7 @@ func TestFeed_HeartbeatsMoveTheVectorAndCheckTheWatcher(t *testing.T) {
 }
 
 func TestFeed_EndsWhenPositionsChangeWithoutEntries(t *testing.T) {
-	for name, seq := range map[string]uint64{"a snapshot is joined": 9, "an older database is put back": 1} {
+	for name, seq := range map[string]uint64{"a snapshot is installed": 9, "an older database is restored": 1} {
 		t.Run(name, func(t *testing.T) {
 			play(t, func(s *stage) {
 				r := s.watch("", "a", "b")

@@ -49,7 +49,7 @@ type Positions interface {
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitConfirmed returns once a peer that agrees who owns the handle has stored v, or all have.
 	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
-	// WaitAppliedBy returns once those of the regions that are in reach have applied v.
+	// WaitAppliedBy returns once those of the regions that are reachable have applied v.
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
 	// CanSettle reports whether the writer would commit a batch with handles, or abort it.
 	CanSettle() bool

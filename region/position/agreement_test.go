@@ -104,7 +104,7 @@ func TestDisagreement(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7}))
 		if why := tracker.WhyNotLeading(); why != "" {
-			t.Errorf("eu is out of reach, and %s", why)
+			t.Errorf("eu is unreachable, and %s", why)
 		}
 	})
 }

@@ -100,7 +100,7 @@ func TestWanted_TheHolders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap", "af", "sa")
 		tracker.Observe(report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 99}))
-		time.Sleep(position.ReportTimeout) // sa is out of reach
+		time.Sleep(position.ReportTimeout) // sa is unreachable
 		tracker.Observe(report(eu2, 0, nil))
 		tracker.Observe(report(af, 0, crdt.Vector{eu: 3}))
 		trimmed := report(ap, 0, crdt.Vector{eu: 5})

@@ -112,16 +112,16 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 	read := r.fill(b, rows)
 	took.read += read.Sub(begin)
 
-	commits := state.NewTx("us", rows)
+	tx := state.NewTx("us", rows)
 	for _, e := range run {
-		commits.ApplyEntry(e)
+		tx.ApplyEntry(e)
 	}
 	merged := time.Now()
 	took.merge += merged.Sub(read)
 
 	last := run[len(run)-1]
 	r.commit(b, &store.Commit{
-		Inbox: run, Rows: rows, Account: &commits.Ledger,
+		Inbox: run, Rows: rows, Account: &tx.Ledger,
 		Positions: map[crdt.Origin]region.Progress{last.Origin: {
 			Stored: last.Seq, Checksum: last.Checksum, Applied: last.Seq, Ordinal: last.LastOrdinal(),
 		}},

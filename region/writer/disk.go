@@ -32,14 +32,14 @@ func (w *Writer) noteDiskFull(err error) {
 	if w.disk.fullSince.IsZero() {
 		w.disk.fullSince = now
 		w.metrics.diskFull.Set(1)
-		w.cfg.Logger.Error("THE DATABASE'S DISK IS FULL: writes are refused and nothing is applied until there is room", "err", err)
+		w.cfg.Logger.Error("THE DATABASE'S DISK IS FULL: writes are refused and nothing is applied until space is freed", "err", err)
 	}
 }
 
 // noteWriteSucceeded clears the full-disk state once writes have succeeded for diskRecoveredAfter.
 func (w *Writer) noteWriteSucceeded() {
 	if !w.disk.fullSince.IsZero() && time.Since(w.disk.retryAt) > diskRecoveredAfter {
-		w.cfg.Logger.Info("the database's disk has room again", "after", time.Since(w.disk.fullSince).Round(time.Second))
+		w.cfg.Logger.Info("the database's disk has free space again", "after", time.Since(w.disk.fullSince).Round(time.Second))
 		w.disk = diskState{}
 		w.metrics.diskFull.Set(0)
 	}

@@ -135,7 +135,7 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 		}
 		switch {
 		case why == "":
-			w.cfg.Logger.Info("keys with a prefix stay in this region from now on", "prefix", prefix)
+			w.cfg.Logger.Info("keys with a prefix are now pinned to this region", "prefix", prefix)
 		case w.pinFailures[prefix] != why:
 			w.cfg.Logger.Warn("keys cannot be pinned to this region", "prefix", prefix, "why", why)
 		}

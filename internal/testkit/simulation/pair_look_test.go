@@ -63,8 +63,8 @@ func (w *pair) lookAside(p *party) {
 		}
 		w.logf("peer %s %t %d %+v %s %s", peer.Region, peer.Registered, peer.Reported.Unix(), peer.Head, peer.Stored, peer.Applied)
 	}
-	vote, commitCount, errVote := p.store.Vote(context.Background())
-	w.logf("%v, vote %d %+v %+v, %v", failure(err), commitCount, vote.Promised, vote.Assignment, failure(errVote))
+	vote, revision, errVote := p.store.Vote(context.Background())
+	w.logf("%v, vote %d %+v %+v, %v", failure(err), revision, vote.Promised, vote.Assignment, failure(errVote))
 }
 
 // read reads a key as clients do, and its rows as the writer does.

@@ -51,11 +51,11 @@ func (w *pair) merge(p, other *party) {
 		c.Rows.AddEntryReads(e)
 	}
 	must(w.t, p.session.Fill(ctx, c.Rows))
-	commitCount := state.NewTx(p.name, c.Rows)
+	tx := state.NewTx(p.name, c.Rows)
 	for _, e := range run {
-		commitCount.ApplyEntry(e)
+		tx.ApplyEntry(e)
 	}
-	c.Account = &commitCount.Ledger
+	c.Account = &tx.Ledger
 	w.commit(p, c)
 }
 
@@ -131,15 +131,15 @@ func (w *pair) collectFields(p, other *party) {
 	page, err := p.store.FieldTombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
 	w.logf("%+v, %v", page, failure(err))
 	rows, c := state.NewRows(), &store.Commit{}
-	commitCount := state.NewTx(p.name, rows)
+	tx := state.NewTx(p.name, rows)
 	for _, dead := range page {
 		if !dead.MayBeLast && other.applied()[dead.Origin] >= dead.Seq {
 			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Old: dead.Register}
-			commitCount.RecordRemoval(region.Prefs, dead.Register)
+			tx.RecordRemoval(region.Prefs, dead.Register)
 			c.Floor = max(c.Floor, dead.Stamp)
 		}
 	}
-	c.Rows, c.Account = rows, &commitCount.Ledger
+	c.Rows, c.Account = rows, &tx.Ledger
 	w.commit(p, c)
 }
 
@@ -165,14 +165,14 @@ func (w *pair) purgeTombstones(p, other *party) {
 	}
 	rows.AddSweepReads(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
-	commitCount := state.NewTx(p.name, rows)
-	c := &store.Commit{Rows: rows, Account: &commitCount.Ledger}
+	tx := state.NewTx(p.name, rows)
+	c := &store.Commit{Rows: rows, Account: &tx.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, commitCount.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
+			c.Floor = max(c.Floor, tx.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
-	commitCount.Sweep()
+	tx.Sweep()
 	w.commit(p, c)
 }
 
@@ -249,10 +249,10 @@ func (w *pair) keep(p, other *party) {
 		peers[0].Head = region.Position{Origin: other.session.Head().Origin, Seq: 1}
 	}
 	w.logf("peers: %v", failure(p.store.SavePeers(ctx, peers)))
-	_, commitCount, err := p.store.Vote(ctx)
-	w.logf("vote: %d, %v", commitCount, failure(err))
+	_, revision, err := p.store.Vote(ctx)
+	w.logf("vote: %d, %v", revision, failure(err))
 	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), Proposer: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
-	for _, at := range []int64{commitCount + 1, commitCount} {
+	for _, at := range []int64{revision + 1, revision} {
 		w.logf("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
 	}
 }

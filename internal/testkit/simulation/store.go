@@ -184,7 +184,7 @@ func (d *simStore) Vote(context.Context) (region.Vote, int64, error) {
 }
 
 // SaveVote implements election.Store.
-func (d *simStore) SaveVote(ctx context.Context, v region.Vote, commitCount int64) error {
+func (d *simStore) SaveVote(ctx context.Context, v region.Vote, revision int64) error {
 	d.mu.Lock()
 	run := d.restarts
 	d.mu.Unlock()
@@ -195,10 +195,10 @@ func (d *simStore) SaveVote(ctx context.Context, v region.Vote, commitCount int6
 	go func() {
 		time.Sleep(commitTime)
 		done <- d.transact(run, func(t *tables) error {
-			if t.voteVersion != commitCount {
+			if t.voteVersion != revision {
 				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
 			}
-			t.vote, t.voteVersion = v, commitCount+1
+			t.vote, t.voteVersion = v, revision+1
 			return nil
 		})
 	}()
