@@ -20,7 +20,8 @@ type Config struct {
 	History *history.History
 	Regions []gen.Endpoint // the regions to read directly, not through a router
 
-	// Wait is how long the regions may take to converge. With the zero value they are compared only once.
+	// ConvergenceTimeout is how long the regions may take to converge. If it is zero, the regions are compared only
+	// once.
 	Wait time.Duration
 
 	// Concurrency is how many keys are read at once. Defaults to 16.

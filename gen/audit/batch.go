@@ -8,8 +8,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// batchGroup is the set of atomic batches that add their receipts (unique tags) to the same key. No other operation
-// writes the records of a group, except for its handles.
+// batchGroup is a set of atomic batches that write the same records. Each batch also adds a unique tag, its receipt, to
+// the group's tag set, so a reader can see which batches were applied. Other operations may claim and release the
+// group's handles (unique names), but write none of its other records.
 type batchGroup struct {
 	key     string
 	batches []*multiOp
@@ -39,8 +40,9 @@ func newBatchGroups(batches []*multiOp) (all []*batchGroup) {
 	return all
 }
 
-// checkBatches checks atomicity: a read that shows the receipt of a batch must show all of the batch's writes, and any
-// other read none of them. It also records which batches are part of the final state.
+// checkBatches checks that batches are atomic. Each batch adds a unique tag, its receipt. A read that shows the receipt
+// must show all of the batch's writes, and any other read must show none. checkBatches also records which batches are
+// part of the final state.
 func (j *checker) checkBatches() {
 	looks, ends := map[string][]*multiOp{}, j.state.atomicViews()
 	for _, look := range j.multiOps(workload.Read) {
@@ -58,7 +60,7 @@ func (j *checker) checkBatches() {
 	}
 }
 
-// checkGroupRead checks one atomic read of the records of batch group c.
+// checkAtomicRead checks that the multi-record read look shows each batch of the group c entirely or not at all.
 func (j *checker) checkGroupRead(c *batchGroup, look *multiOp) {
 	shown := atomicView{}
 	for _, o := range look.lines {
@@ -71,7 +73,8 @@ func (j *checker) checkGroupRead(c *batchGroup, look *multiOp) {
 	}
 }
 
-// checkFinalGroup checks the final state of batch group c, and that no acknowledged batch with handles is lost.
+// checkFinalBatchState checks that the final state contains each batch of the group c entirely or not at all. It also
+// checks that no acknowledged batch that claimed or released a handle (unique name) is lost.
 func (j *checker) checkFinalGroup(c *batchGroup, ends map[string]atomicView) {
 	for _, region := range j.state.Regions {
 		for b := range c.applied(ends[region]) {
@@ -105,7 +108,8 @@ func (s *State) atomicViews() map[string]atomicView {
 	return all
 }
 
-// applied returns the batches whose receipts are shown; nil if the receipts were not read.
+// appliedBatchesIn returns the batches whose receipt (the unique tag that each batch adds) appears in the snapshot
+// shown. It returns nil if the snapshot does not include the tag set with the receipts.
 func (c *batchGroup) applied(shown atomicView) map[*multiOp]bool {
 	receipts := shown[cellID{workload.Tags, c.key, ""}]
 	if receipts == nil {
@@ -120,8 +124,8 @@ func (c *batchGroup) applied(shown atomicView) map[*multiOp]bool {
 	return applied
 }
 
-// check returns nil if each record in shown reflects exactly the batches whose receipts are in shown. The parameter
-// unowned is State.SkipHandles.
+// checkAtomicity returns nil if each record in the snapshot shown reflects exactly those batches whose receipt tags are
+// in the snapshot. If unowned is true, records that rely on the uniqueness of handles are skipped.
 func (c *batchGroup) check(shown atomicView, unowned bool) *mismatch {
 	applied := c.applied(shown)
 	if applied == nil {

@@ -10,19 +10,20 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// batchWrites holds the batch lines that write one record, and the set of batches that a region has applied.
+// batchWrites holds all writes that atomic batches made to one record, and the set of batches that a region has
+// applied.
 type batchWrites struct {
 	lines   []*operation
 	applied map[*multiOp]bool
 }
 
-// dependsOnHandles reports whether the record is a handle, or a profile whose creations and deletions are serialized by
-// handles.
+// dependsOnHandles reports whether checking the record relies on handles (unique names) being linearizable. That is so
+// for a handle itself, and for a profile that batches create and delete while they claim and release its handles.
 func (s batchWrites) dependsOnHandles() bool {
 	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
 
-// check returns nil if response a reflects the lines of the applied batches and no others.
+// checkResponse returns nil if the response reflects the writes of the applied batches and of no other batch.
 func (s batchWrites) check(a *responseBody) *mismatch {
 	switch s.lines[0].Class {
 	case workload.Counter:
@@ -59,7 +60,8 @@ func (s batchWrites) checkSum(a *responseBody) *mismatch {
 	return nil
 }
 
-// checkMembers checks a set, prefs or a text, to which each batch line adds a unique member.
+// checkAddedMembers checks a record to which each batch adds a unique tag, field or word. The response must show that
+// addition exactly if the batch was applied.
 func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 	views, err := rulesOf(s.lines[0].Class).views(a)
 	if err != nil {
@@ -82,8 +84,9 @@ func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 	return nil
 }
 
-// checkAccount checks that a profile exists exactly if it was created more often than deleted. Handles force creations
-// and deletions to alternate. A put with If-Match is not a creation.
+// checkProfile checks that a profile exists exactly if the applied batches created it more often than they deleted it.
+// Creations and deletions alternate, because the same batches claim and release a handle (unique name). A put with
+// If-Match is not a creation.
 func (s batchWrites) checkAccount(a *responseBody) *mismatch {
 	puts, deletions, changes, written := 0, 0, 0, false
 	for _, o := range s.lines {
@@ -110,8 +113,9 @@ func (s batchWrites) checkAccount(a *responseBody) *mismatch {
 	return nil
 }
 
-// checkHandle checks that the applied batches contain one more claim than releases for the handle's holder, and equally
-// many for every other claimant. Claims outside batches use different claimants.
+// checkHandle checks the holder of a handle (unique name) against the applied batches. The holder must have claimed the
+// handle once more than it released it, and every other claimant equally often. Claims outside batches do not
+// interfere, because they use other claimants.
 func (s batchWrites) checkHandle(a *responseBody) *mismatch {
 	given := map[string]int{}
 	for _, o := range s.lines {

@@ -8,11 +8,11 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// logWrites holds, in log order, the acknowledged writes of one log that certainly produced events. Text edits are
-// excluded, because their responses may show more than their entries depend on.
+// logWrites holds, in log order, the acknowledged writes that are certainly in one region's log. Text edits are
+// excluded: the version vector in their responses may overstate their causal dependencies.
 type logWrites struct {
 	writes []*operation
-	latest []*operation // latest[i] is the write in writes[:i+1] that was sent last
+	latest []*operation // element i is the most recently sent write of writes[:i+1]
 }
 
 // groupByLog groups the acknowledged writes by the log that contains them.
@@ -40,7 +40,8 @@ func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
 	return logs
 }
 
-// upTo considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
+// lastWritesUpTo returns two of the writes in the first seq log entries: the last in log order, and the one that was
+// sent most recently.
 func (l *logWrites) upTo(seq uint64) (last, latest *operation) {
 	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.logHead.seq) - int(seq) })
 	if n == 0 {
@@ -64,7 +65,7 @@ func (j *checker) checkCausality() {
 				continue
 			}
 			last, latest := logs[origin].upTo(seq)
-			if last != nil && !o.seen.Covers(last.seen) && !o.originalSeen.Covers(last.seen) && !o.seen.Covers(j.withoutLost(last.seen.Clone())) { // regions do not wait for lost entries
+			if last != nil && !o.seen.Covers(last.seen) && !o.originalSeen.Covers(last.seen) && !o.seen.Covers(j.withoutLost(last.seen.Clone())) { // dependencies that were lost with a region's disks need not be covered
 				j.causality.addViolation(fmt.Sprintf("%v returns the vector %v, which covers entry %d of %v, but not all of its dependencies: %v",
 					o.recordID(), o.seen, last.logHead.seq, origin, last.seen), last, o)
 			}

@@ -10,16 +10,16 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// cell is the smallest unit of data that is checked: a counter, a profile, one tag of a set, one field of prefs, or one
-// word of a text.
+// valueHistory holds all writes to one value. A value is the smallest unit of data that is checked: a counter, a
+// profile, one tag of a set, one field of a prefs object, or one word of a text.
 type cell struct {
 	cellID
 	writes []*write // ordered by start time
 	logs   map[crdt.Origin][]*write
-	sums   []counterTotals // for counters: sums[i] is the total of writes[:i]
+	sums   []counterTotals // for counters: element i is the total of writes[:i]
 }
 
-// cellID identifies a cell, or a whole record if member is empty.
+// valueID identifies one tag, field or word of a record, or the whole record if member is empty.
 type cellID struct {
 	class       workload.Class
 	key, member string
@@ -36,12 +36,13 @@ func (p cellID) String() string {
 	return fmt.Sprintf("%v %s, %s", p.class, p.key, p.member)
 }
 
-// write is a write to one cell that may have taken effect: it was acknowledged, or its outcome is unknown.
+// valueWrite is a write to one counter, profile, tag, field or word. The write may have taken effect: it was
+// acknowledged, or its outcome is unknown.
 type write struct {
 	*operation
-	maybeDeleted   bool          // whether a deletion may have removed the write, which then counts as of unknown outcome
-	sets           bool          // whether the write sets the cell rather than removes it
-	observedTarget bool          // whether the write is known to have observed what it removes, regardless of its vector
+	maybeDeleted   bool          // whether a deletion may have removed the write; its outcome is then treated as unknown
+	sets           bool          // true if the write sets the value, false if it removes the value
+	observedTarget bool          // whether this removal is known to have seen the value that it removes, whatever its version vector says
 	value          string        // the value written to a register
 	delta          int64         // the amount added to a counter
 	runningTotal   counterTotals // the total of the acknowledged writes in the same log, up to and including this write
@@ -50,14 +51,15 @@ type write struct {
 func (w *write) ok() bool             { return w.operation.ok() && !w.maybeDeleted }
 func (w *write) outcomeUnknown() bool { return w.operation.outcomeUnknown() || w.maybeDeleted }
 
-// cells indexes all cells that the history wrote.
+// writeIndex groups all writes of a history by the counter, profile, tag, field or word that they change.
 type cells struct {
 	byID      map[cellID]*cell
-	members   map[cellID][]*cell          // the cells of each record
+	members   map[cellID][]*cell          // for each record, the histories of its values, such as its tags or fields
 	deletable map[cellID]*deletableRecord // the records that are deleted or expire during the history
 }
 
-// newCells groups the writes in ops by cell. The parameter skew is State.Skew.
+// newWriteIndex groups the writes in ops by the value that they change. The parameter skew is the largest possible
+// clock error.
 func newCells(ops []*operation, skew time.Duration) *cells {
 	all := &cells{byID: map[cellID]*cell{}, members: map[cellID][]*cell{}, deletable: newDeletableRecords(ops, skew)}
 	for _, o := range ops {
@@ -84,7 +86,7 @@ func (all *cells) cellFor(o *operation, member string) *cell {
 
 func (c *cell) append(w *write) { c.writes = append(c.writes, w) }
 
-// afterDeletions returns a copy of the cell without the writes that are deleted in scenario f.
+// withoutDeletedWrites returns a copy of the history that omits the writes that are deleted in the given scenario.
 func (c *cell) afterDeletions(f deletionScenario) *cell {
 	left := &cell{cellID: c.cellID, logs: map[crdt.Origin][]*write{}}
 	for _, w := range c.writes {
@@ -117,11 +119,11 @@ func (c *cell) index() {
 	}
 }
 
-// latest returns the last acknowledged write in log origin that satisfies wanted and that a response with the vector
-// claim must reflect, or nil. That write has observed all earlier writes of its log.
+// lastCoveredWrite returns the last acknowledged write in the log origin that satisfies wanted and is covered by the
+// version vector claim, or nil. That write has observed all earlier writes of its log.
 //
-// The claim must cover the write's whole vector, not only its position: a removal that found nothing produces no entry,
-// and may have observed more than the entry whose position it shares.
+// A write counts as covered only if claim covers the whole version vector of its response. Its log position is not
+// enough: a removal that found nothing adds no log entry, and may have observed more than the preceding entry did.
 func (c *cell) latest(origin crdt.Origin, claim crdt.Vector, wanted func(*write) bool) *write {
 	log := c.logs[origin]
 	for i := countUpTo(log, claim[origin]) - 1; i >= 0; i-- {
@@ -132,23 +134,24 @@ func (c *cell) latest(origin crdt.Origin, claim crdt.Vector, wanted func(*write)
 	return nil
 }
 
-// Predicates for cell.latest.
+// The next three functions are filters for valueHistory.lastCoveredWrite.
 func anyWrite(*write) bool { return true }
 
 func (w *write) isSet() bool     { return w.sets }
 func (w *write) isRemoval() bool { return !w.sets }
 
-// countUpTo returns how many writes of log are in entries up to seq.
+// countWritesUpTo returns how many of the writes in log have a sequence number of at most seq.
 func countUpTo(log []*write, seq uint64) int {
 	n, _ := slices.BinarySearchFunc(log, seq+1, func(w *write, seq uint64) int { return int(w.logHead.seq) - int(seq) })
 	return n
 }
 
-// mustHaveSeen reports whether the region had applied x when it executed w. It is false for two writes in the same
-// entry, whose order is unknown.
+// mustHaveSeen reports whether the region that executed the write w had already applied the write x. It is false for
+// two writes in the same log entry, because their order is unknown.
 func (w *write) mustHaveSeen(x *write) bool { return w.logHead != x.logHead && w.mayHaveSeen(x) }
 
-// mayHaveSeen is like mustHaveSeen, but is also true for two writes in the same entry.
+// mayHaveSeen reports whether the region that executed the write w may have applied the write x before. Unlike
+// mustHaveSeen, it is true for two writes in the same log entry.
 func (w *write) mayHaveSeen(x *write) bool {
 	return w.observedTarget || w.seen[x.logHead.origin] >= x.logHead.seq
 }

@@ -19,16 +19,16 @@ type checker struct {
 	ops            []*operation
 	cells          *cells
 	state          *State
-	searchTimeout  time.Duration // the time limit of checkHandles for each handle
+	searchTimeout  time.Duration // the time limit of the linearizability search for one handle (unique name)
 	lost           crdt.Vector   // the last surviving entry of each log whose region lost its disks
-	lostAtRecovery crdt.Vector   // like lost, but without entries that a restored backup brought back later
+	lostAtRecovery crdt.Vector   // the last entry of each lost log that peers had when its region recovered; a backup may add more later
 	lostWrites     []LostWrite
 	appliedBatches map[*multiOp]bool // the batches that are part of the final state
 
 	bar *progress.Bar
 
-	finalProperties                       []Property // the properties of the final state
-	reads, readYourWrites, monotonicReads Property   // the properties of responses during the run
+	finalProperties                       []Property // the guarantees that are checked against the regions' final state
+	reads, readYourWrites, monotonicReads Property   // the guarantees that are checked against responses during the run
 	causality, handles, ledgers           Property
 	conditions, batches                   Property
 }
@@ -112,7 +112,8 @@ func (j *checker) report() *Report {
 	return &Report{Run: j.header.Run, LostWrites: j.lostWrites, Properties: all}
 }
 
-// finalProperty returns the property of the final state of class, or nil for handles.
+// finalStateProperty returns the Property under which a wrong final value of the data class is reported. It returns nil
+// for handles, which are checked for linearizability instead.
 func (j *checker) finalProperty(class workload.Class) *Property {
 	if class == workload.Handle {
 		return nil
@@ -125,10 +126,10 @@ func (j *checker) finalProperty(class workload.Class) *Property {
 func (j *checker) checkFinalState() {
 	all := j.state.Vector.Clone()
 	for _, o := range j.ops {
-		all.Join(o.seen) // every entry that a response covered must still exist
+		all.Join(o.seen) // every log entry that any client has seen must still exist at the end
 	}
 	last := j.finalObservation(j.withoutLost(all))
-	wrong := map[cellID]bool{} // records that were already reported
+	wrong := map[cellID]bool{} // the records for which a violation was already reported
 	for i := range j.state.FinalReads {
 		a := &j.state.FinalReads[i]
 		p, at := j.finalProperty(a.Class), cellID{a.Class, a.Key, ""}
@@ -148,7 +149,8 @@ func (j *checker) checkFinalState() {
 	}
 }
 
-// finalObservation returns the observation that describes the final reads.
+// finalObservation returns the constraints on the reads of the final state: they must reflect the version vector claim,
+// and may reflect any write of the history.
 func (j *checker) finalObservation(claim crdt.Vector) observation {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
 	return observation{vector: claim, sentBefore: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
@@ -186,7 +188,7 @@ func (j *checker) checkReads() {
 	}
 }
 
-// checkRead checks that read o reflects all writes that the vector claim covers.
+// checkRead checks that the response to the read o reflects every write covered by the given version vector.
 func (j *checker) checkRead(o *operation, claim crdt.Vector) *mismatch {
 	return j.cells.check(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.End, from: o.Start, to: o.End})
 }

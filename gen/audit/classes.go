@@ -10,21 +10,22 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// rules describes how one data class is checked. Handles have no cells; see checkHandles.
+// dataClassRules describes how the records of one data class, such as counters, are checked. Handles (unique names) use
+// only the name and the formatter, because checkHandles checks them for linearizability.
 type rules struct {
 	property string                                           // the name of the Property under which errors in the final state are reported
-	split    func(*cells, *operation)                         // adds a write to the cells that it changes
-	views    func(*responseBody) (map[string]cellView, error) // returns the cells that a response shows, by member
-	check    func(*cell, cellView) *mismatch                  // returns nil if some order of the cell's writes explains the view
-	format   func(*responseBody) string                       // formats a response for a message
+	split    func(*cells, *operation)                         // adds a write to the history of each value that it changes
+	views    func(*responseBody) (map[string]cellView, error) // returns the values in a response, keyed by tag, field or word
+	check    func(*cell, cellView) *mismatch                  // returns nil if some order of the writes explains the observed value
+	format   func(*responseBody) string                       // formats a response for a violation message
 
 	// The remaining fields are optional.
 
-	mayBeNoOp        func(*operation) bool                   // reports whether an acknowledged write may have made no event
-	checkAcrossCells func(j *checker, wrong map[cellID]bool) // checks rules that span cells, skipping the records in wrong
+	mayBeNoOp        func(*operation) bool                   // reports whether an acknowledged write may have changed nothing
+	checkAcrossCells func(j *checker, wrong map[cellID]bool) // checks rules that span a record's values; skips the records in wrong, which were already reported
 	opaqueBody       bool                                    // whether the body of a write is the client's own JSON value rather than arguments
 	deletionWins     bool                                    // whether a deletion also removes concurrent writes, so that only later writes survive
-	mayShowLater     bool                                    // whether the response to a write may show entries later than the write's own
+	mayShowLater     bool                                    // whether the response to a write may also reflect writes that were applied after it
 }
 
 func rulesOf(class workload.Class) rules {
@@ -64,8 +65,8 @@ func finalProperties() []Property {
 	}
 }
 
-// alwaysReported is the number of finalProperties that begin every report. The others are appended only if the run used
-// their class.
+// numAlwaysReportedProperties is how many leading elements of finalStateProperties appear in every report. The
+// remaining properties appear only if the run used their data class.
 const alwaysReported = 3
 
 // argument is the union of the request bodies of all operations.
@@ -81,7 +82,7 @@ type responseBody struct {
 	Value    json.RawMessage
 	Tags     []string
 	Text     string
-	Expires  time.Time // set only in responses of lists and of /read
+	Expires  time.Time // the record's expiry time; only list requests and /read return it
 	Claimant *string
 	Vector   string `json:"version_vector"`
 }

@@ -25,14 +25,14 @@ func splitIncrement(all *cells, o *operation) {
 
 func counterViews(a *responseBody) (map[string]cellView, error) {
 	var n int64
-	if err := json.Unmarshal(a.Value, &n); err != nil && a.Value != nil { // a counter that is not listed is 0
+	if err := json.Unmarshal(a.Value, &n); err != nil && a.Value != nil { // a response without a value means that the counter is 0
 		return nil, fmt.Errorf("shows %s, which is no number", a.Value)
 	}
 	return map[string]cellView{"": {count: n}}, nil
 }
 
-// checkCounter checks the counter's value. Every acknowledged write that the view's vector covers must count exactly
-// once, and any other write that had been sent may count.
+// checkCounter checks the observed value of a counter. Every acknowledged write that the response's version vector
+// covers must count exactly once. Any other write that had been sent may count.
 func (c *cell) checkCounter(v cellView) *mismatch {
 	var must counterTotals
 	for origin, log := range c.logs {

@@ -14,13 +14,13 @@ import (
 // that may have taken effect, ordered by start time.
 type deletableRecord struct {
 	rules          rules
-	skew           int64        // State.Skew in nanoseconds
+	skew           int64        // the largest possible clock error, in nanoseconds
 	writes         []*operation // all writes except deletions
-	expirySetters  []*operation // the writes that have X-Expires
+	expirySetters  []*operation // the writes that set an expiry with the X-Expires header
 	deletions      []*operation
-	removals       []*operation // the deletions, and the removals of tags, which may leave the record absent
-	recreations    []*operation // the writes to a counter or a set with expiries that certainly found it deleted
-	recreatedEarly []*operation // see earlyRecreations
+	removals       []*operation // the operations that may leave the record absent: deletions, and removals of tags
+	recreations    []*operation // the writes that certainly found the record deleted; only for counters and sets that have expiries
+	recreatedEarly []*operation // the writes that may have recreated a deleted counter or set just before its expiry
 	generations
 }
 
@@ -76,7 +76,8 @@ func (m *deletableRecord) add(o *operation) {
 	}
 }
 
-// check returns nil if a single deletion scenario explains everything that response a shows of the record.
+// checkResponse returns nil if at least one possible ordering of the record's deletions and writes explains the whole
+// response.
 func (m *deletableRecord) check(members []*cell, a *responseBody, s observation) (first *mismatch) {
 	for _, f := range m.scenarios(s) {
 		wrong := m.checkScenario(f, members, a, s)
@@ -103,7 +104,8 @@ func (m *deletableRecord) checkScenario(f deletionScenario, members []*cell, a *
 	return cmp.Or(wrong, m.checkExpiry(f, a, s))
 }
 
-// scenarios returns the deletion scenarios that are consistent with observation s. There is at least one.
+// possibleScenarios returns the orderings of the record's deletions and writes that the read described by s may
+// reflect. There is at least one.
 func (m *deletableRecord) scenarios(s observation) []deletionScenario {
 	var fates []deletionScenario
 	if m.rules.deletionWins {
@@ -118,8 +120,8 @@ func (m *deletableRecord) scenarios(s observation) []deletionScenario {
 	return fates
 }
 
-// latestDeletions returns the deletions that may be the latest in observation s. It omits a deletion if s must include
-// a causally later one.
+// latestDeletions returns the candidates for the most recent deletion that the read described by s reflects. A deletion
+// is no candidate if the read must reflect a causally later deletion.
 func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 	var included []*operation
 	overtaken := func(d *operation) bool {
@@ -158,15 +160,17 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 	}
 }
 
-// maxExtraEvents returns how many events the record can have produced beyond one per write, given the number of logs.
+// maxExtraEvents returns an upper bound for the log events that expiries and deletions of the record have caused, in
+// addition to one event per client write. The parameter logs is the number of logs in all regions.
 func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
-	// Count each expiry; a deletion and a cleared expiry for each log, and for each write that finds the record
-	// expired; and the expiries that removals leave behind.
+	// Setting an expiry takes one event. When the expiry passes, each log may get two more: one deletes the record and
+	// one clears the expiry. A write that finds the record expired may add the same two. Each removal may add one event
+	// for the expiry that it leaves behind.
 	if len(m.expirySetters) > 0 {
 		n = int64(len(m.expirySetters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.removals))
 	}
 	for _, w := range m.writes {
-		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
+		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // a write made before its region synced with a peer may be committed again after each deletion
 			n += int64(len(m.deletions) + len(m.expirySetters))
 		}
 	}
@@ -189,7 +193,8 @@ func (j *checker) checkConditions() {
 	}
 }
 
-// mayExistFor reports whether, in scenario f, a write that o may have observed can have survived.
+// mayHaveExistedBefore reports whether the record may have existed when the operation o was executed: o may have
+// observed a write that is not deleted in the given scenario.
 func (m *deletableRecord) mayExistFor(f deletionScenario, o *operation) bool {
 	return slices.ContainsFunc(m.writes, func(w *operation) bool { return w != o && o.mayHaveObserved(w) && f(w) != writeDeleted })
 }

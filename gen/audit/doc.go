@@ -1,17 +1,17 @@
 // Package audit checks the guarantees that clients can observe. Check compares the history of a run with the final
 // state of the regions:
 //
-//	history ─▶ operations ─▶ cells: all writes to one counter, value, tag, field or word
+//	history ─▶ operations ─▶ value histories: all writes to one counter, profile, tag, field or word
 //	                  │         └▶ what a response with a given version vector may show
 //	                  ├─ deletable records: which writes survive deletions and expiries, in each generation
 //	                  ├─ sessions: read-your-writes and monotonic reads
 //	                  ├─ causality: a vector that covers a write covers its dependencies (I6)
 //	                  ├─ batch groups: a response shows all writes of an atomic batch or none
 //	                  └─ handles: linearizability (I10)
-//	final state ─▶ the same cells, for a vector that covers every write; the ledgers (I9)
+//	final state ─▶ the same value histories, for a vector that covers every write; the ledgers (I9)
 //
-// Stock and erasures are not recorded in histories. The types Stock and Erasure hold their rules, and callers supply
-// the observations.
+// Stock and erasures are not recorded in histories. The types StockChecker and Erasure hold their rules, and callers
+// supply the observations.
 //
 // # Guarantees
 //
@@ -20,7 +20,7 @@
 // whatever the regions' clocks did: either of two concurrent writes may win, and a causally later write must win.
 //
 // A deleted record is checked against the writes that survive. If the latest deletion is not known, one of the
-// candidates must explain the whole response. Only the checks of expiry depend on clocks; see State.Skew.
+// candidates must explain the whole response. Only the checks of expiry depend on clocks; see FinalState.MaxClockSkew.
 //
 // Each line of an atomic batch is checked as an operation. Each batch adds a unique tag, its receipt. A batch of
 // unknown outcome has claimed and released its handles exactly if its receipt is in the final state.

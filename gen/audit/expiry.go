@@ -12,8 +12,8 @@ import (
 // noExpiry is the expiry time of a record without a TTL.
 const noExpiry = math.MaxInt64
 
-// nearExpiry is the margin within which the expiry of an absent record already counts as passed (expiry property 4 in
-// docs/guarantees.md).
+// nearExpiryMargin applies to a write that recreates a deleted record. If the record's old expiry is at most this far
+// in the future, the write treats that expiry as passed (expiry property 4 in docs/guarantees.md).
 const nearExpiry = 500 * time.Millisecond
 
 // parseExpiry parses the operation's X-Expires header and converts it to an offset from started, the start of the
@@ -30,8 +30,9 @@ func (o *operation) parseExpiry(started time.Time) error {
 	return nil
 }
 
-// markDelayed marks each write that may have arrived after its own expiry time, at a record for which another write had
-// set the same expiry. Such a write is acknowledged, but expires with that record and produces no event (decision 039).
+// markWritesPastExpiry marks the writes that may have been acknowledged without being logged (decision 039). That
+// happens if a write arrives after the expiry time that it carries, and another write had already given the record the
+// same expiry.
 func markDelayed(ops []*operation, skew time.Duration) {
 	type expiry struct {
 		record cellID
@@ -51,7 +52,8 @@ func markDelayed(ops []*operation, skew time.Duration) {
 	}
 }
 
-// possiblyExpired returns the writes whose expiry may have hidden or deleted the record by the time of observation s.
+// possiblyExpiredWrites returns the writes that set an expiry which may have taken effect by the time of the read
+// described by s.
 func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if setter.Start < s.sentBefore && setter.expiryOffset <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
@@ -61,9 +63,9 @@ func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 	return some
 }
 
-// wasReplacedInTime reports whether the expiry written by setter was replaced before it passed, and no region that
-// lacked the replacement wrote after the expiry time. Regions wait for such a replacement, wherever it was written,
-// before they delete the record.
+// expiryReplacedInTime reports whether the expiry set by the write setter certainly never took effect. Two conditions
+// must hold. Another write replaced the expiry before it passed; regions wait for such replacements before they delete
+// a record. And no region wrote the record after the expiry time without knowing the replacement.
 func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
 	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
@@ -91,13 +93,15 @@ func (m *deletableRecord) recreates(w *operation) bool {
 	})
 }
 
-// mayBeLate reports whether w may have been executed after the expiry written by setter, allowing for clock skew.
+// mayRunAfterExpiry reports whether the write w may have been executed after the expiry time that the write setter set,
+// allowing for clock skew.
 func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
 	return w.outcomeUnknown() || w.End+m.skew >= setter.expiryOffset
 }
 
-// earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
-// begins the next generation, unless it carries that expiry or an earlier one, and so ends the writes that are concurrent with it.
+// findRecreationsNearExpiry returns the writes that may have recreated a deleted counter or set within nearExpiryMargin
+// before its old expiry. Such a write treats the record as expired, so concurrent writes to the old record may be lost.
+// A write that itself sets the old expiry, or an earlier one, has no such effect.
 func (m *deletableRecord) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
@@ -108,14 +112,14 @@ func (m *deletableRecord) earlyRecreations() []*operation {
 	})
 }
 
-// mayBeVoid reports whether w may have found its record expired at a time when w's own expiry had passed too. Such a
-// write sets no expiry.
+// expiryMayBeIgnored reports whether the region may have ignored the expiry that the write w carries. That happens if
+// the record had already expired and the new expiry was in the past too.
 func (m *deletableRecord) mayBeVoid(w *operation) bool {
 	return m.mayBeLate(w, w) && slices.ContainsFunc(m.expirySetters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayHaveObserved(other) })
 }
 
-// mustHaveExpired reports whether, in scenario f, the expiry written by setter is the effective one and passed before
-// observation s.
+// mustHaveExpired reports whether, in the given scenario, the record certainly expired before the read described by s:
+// the expiry set by the write setter had passed, and no other write can have replaced it.
 func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
 	if !s.mustInclude(setter) || setter.expiryOffset >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
 		return false
@@ -125,7 +129,8 @@ func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f de
 	})
 }
 
-// checkExpiry checks the expiry that response a shows: an absent record has none, and a recreated record inherits none.
+// checkExpiry checks the expiry time in a response. An absent record must show no expiry, and a recreated record must
+// not show the expiry of the deleted one.
 func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s observation) *mismatch {
 	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
 		return nil
@@ -145,7 +150,8 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 	return nil
 }
 
-// mayExpireDuring reports whether the record may have expired during observation s. The receiver may be nil.
+// mayExpireDuring reports whether the record may have expired while the read described by s was in progress. The
+// receiver may be nil.
 func (m *deletableRecord) mayExpireDuring(s observation) bool {
 	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.expiryOffset >= s.from-m.skew && setter.expiryOffset <= s.to+m.skew

@@ -10,7 +10,8 @@ import (
 // do not identify generations. The functions here therefore report only what follows from version vectors and times,
 // and are conservative otherwise. A "setter" is a write that sets an expiry.
 
-// maxWrites is the largest number of writes for which a record's generations are checked. The check takes cubic time.
+// maxWritesForExpiryCheck limits the check of which writes survive each expiry of a record. The check takes cubic time,
+// so it is skipped for records with more writes.
 const maxWrites = 300
 
 // relation is a memoized predicate of two operations.
@@ -28,7 +29,8 @@ func memoize(compute relation) relation {
 	}
 }
 
-// generations holds the memoized forms of the methods below.
+// expiryRelations holds memoized predicates that relate a write to another write that set an expiry. Each caches a
+// method of deletableRecord; see memoizeExpiryRelations.
 type generations struct{ foundExpired, beganAfter, mayDelete, inLaterGeneration, expiresWith relation }
 
 func (m *deletableRecord) memoize() {
@@ -37,8 +39,8 @@ func (m *deletableRecord) memoize() {
 	}
 }
 
-// latestExpiry returns the latest time at which the generation of setter may expire, counting extensions by the writes
-// for which visible returns true. A write that found the record already expired does not extend it.
+// latestExpiry returns the latest time to which other writes may have extended the expiry set by the write setter. Only
+// writes for which visible returns true count. A write that found the record already expired extends nothing.
 func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
 	horizon := setter.expiryOffset
 	for grown := true; grown && horizon != noExpiry; {
@@ -53,38 +55,42 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 	return horizon
 }
 
-// didFindExpired reports whether w certainly found the generation of setter expired: w's region had applied setter, and
-// every expiry of that generation that the region could have known had passed.
+// writeFoundRecordExpired reports whether the write w certainly found the record expired. That is so if its region had
+// applied the write setter, and both the expiry set there and every extension that the region could have known had
+// passed.
 func (m *deletableRecord) didFindExpired(w, setter *operation) bool {
 	return w.Start-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
 		w.Start-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
-// didBeginAfter reports whether w is in a later generation than setter as the result of an expiry, not of a deletion.
+// writeFollowsExpiry reports whether the write w certainly belongs to a new generation (lifetime) of the record that
+// began because the expiry set by the write setter had passed. It is false if a client's deletion may have intervened.
 func (m *deletableRecord) didBeginAfter(w, setter *operation) bool {
 	return m.foundExpired(w, setter) && m.followsOnlySynced(w) &&
 		!slices.ContainsFunc(m.removals, func(d *operation) bool { return !setter.observed(d) && !d.happenedAfter(w) })
 }
 
-// followsOnlySynced reports whether every write that may precede w, or be concurrent with w, is from a synced epoch.
-// Deletions in an unsynced epoch begin no generation.
+// priorWritesAllSynced reports whether every write before, or concurrent with, the write w came from a region that had
+// synced with a peer. Only then does a deletion reliably begin a new generation (lifetime) of the record.
 func (m *deletableRecord) followsOnlySynced(w *operation) bool {
 	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.outcomeUnknown() || inUnsyncedEpoch(x)) && !x.happenedAfter(w) })
 }
 
-// mayFollow reports whether w may be in a later generation than setter because setter's expiry had passed.
+// mayFollowExpiry reports whether the write w may have seen the expiry set by the write setter and found it passed. If
+// so, w may belong to a later generation (lifetime) of the record.
 func (m *deletableRecord) mayFollow(w, setter *operation) bool {
 	return w != setter && setter.expiryOffset != noExpiry && m.mayBeLate(w, setter) && w.mayHaveObserved(setter)
 }
 
-// mayHaveDeleted reports whether w may be the write that found setter's expiry passed and deleted the record.
+// mayHaveDeletedExpired reports whether the write w may have deleted the expired record, as the first write in its
+// region after the expiry set by the write setter.
 func (m *deletableRecord) mayHaveDeleted(w, setter *operation) bool {
 	return !w.IfMatch && m.mayFollow(w, setter) &&
 		!slices.ContainsFunc(m.writes, func(x *operation) bool { return w.happenedAfter(x) && m.beganAfter(x, setter) })
 }
 
-// mayHaveDiverged reports whether w's region may have been cut off from another region for more than one generation.
-// The record of either region may then be lost.
+// generationsMayHaveDiverged reports whether the region of the write w may have been partitioned from another writing
+// region while the record expired more than once. The writes of either region may then be lost.
 func (m *deletableRecord) mayHaveDiverged(w *operation) bool {
 	return slices.ContainsFunc(m.expirySetters, func(first *operation) bool {
 		return slices.ContainsFunc(m.expirySetters, func(second *operation) bool { return m.mayFollow(second, first) && m.mayFollow(w, second) }) &&
@@ -94,7 +100,8 @@ func (m *deletableRecord) mayHaveDiverged(w *operation) bool {
 	})
 }
 
-// isNotAfter reports whether w is in the same generation as setter or in an earlier one.
+// inSameOrEarlierGeneration reports whether the write w certainly belongs to the same generation of the record as the
+// write setter, or to an earlier one. A generation is the record's lifetime between two deletions or expiries.
 func (m *deletableRecord) isNotAfter(w, setter *operation) bool {
 	if w == setter || setter.happenedAfter(w) {
 		return true
@@ -104,21 +111,22 @@ func (m *deletableRecord) isNotAfter(w, setter *operation) bool {
 		m.followsOnlySynced(setter) && !m.mayHaveDiverged(setter)
 }
 
-// isInLaterGeneration reports whether w is in a later generation than setter, even if w's region had not applied
-// setter.
+// isInLaterGeneration reports whether the write w certainly belongs to a later generation (lifetime) of the record than
+// the write setter. That can be so even if the region of w had not applied setter.
 func (m *deletableRecord) isInLaterGeneration(w, setter *operation) bool {
 	return m.beganAfter(w, setter) ||
 		slices.ContainsFunc(m.expirySetters, func(known *operation) bool { return m.beganAfter(w, known) && m.isNotAfter(setter, known) })
 }
 
-// survives reports whether w certainly outlasts the expiries of all given setters. The expiry of an old generation does
-// not delete a newer one.
+// survivesExpiries reports whether the write w certainly outlasts the expiries set by all writes in ends. It does if it
+// was made after the record had expired, because an old expiry does not delete the recreated record.
 func (m *deletableRecord) survives(w *operation, ends []*operation) bool {
 	return len(m.writes) <= maxWrites && !slices.ContainsFunc(ends, func(setter *operation) bool { return !m.inLaterGeneration(w, setter) }) && !m.mayHaveDiverged(w)
 }
 
-// doesExpireWith reports whether w is gone once the generation of a setter has expired. The deletion of a counter or a set leaves the expiry
-// for what survives, but a write that finds the record absent removes it.
+// writeExpiresWith reports whether the write w is certainly gone once the expiry set by the write setter has taken
+// effect. For a counter or a set, that is uncertain if another write may have recreated the deleted record, because
+// recreating it clears the expiry.
 func (m *deletableRecord) doesExpireWith(w, setter *operation) bool {
 	removesExpiry := func(x *operation) bool {
 		findsAbsent := x.Expires == "" && slices.ContainsFunc(m.removals, func(d *operation) bool { return d != x && x.mayHaveObserved(d) })
@@ -127,7 +135,8 @@ func (m *deletableRecord) doesExpireWith(w, setter *operation) bool {
 	return !w.outcomeUnknown() && !inUnsyncedEpoch(w) && m.isNotAfter(w, setter) && (m.rules.deletionWins || !slices.ContainsFunc(m.writes, removesExpiry))
 }
 
-// certainlyExpired returns the setters whose generation had certainly expired at observation s.
+// certainlyExpiredWrites returns the writes that set an expiry which had certainly taken effect by the time of the read
+// described by s.
 func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if len(m.writes) > maxWrites || setter.expiryOffset >= s.from-m.skew || !s.mustInclude(setter) || inUnsyncedEpoch(setter) {
@@ -141,8 +150,8 @@ func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 	return some
 }
 
-// withoutExpired returns a scenario like f in which the writes that expire with one of the setters in expired are
-// deleted. Expired data must not reappear.
+// withoutExpiredWrites returns a variant of the scenario f that also treats expired writes as deleted, because expired
+// data must not reappear. The parameter expired lists the writes whose expiries have taken effect.
 func (m *deletableRecord) withoutExpired(f deletionScenario, expired []*operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		if w.Kind != workload.Remove && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWith(w, setter) }) {

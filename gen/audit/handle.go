@@ -51,16 +51,17 @@ func (j *checker) checkHandles() {
 	}
 }
 
-// modelOperation converts o to an operation of the linearizability model. It returns false if o must be left out.
+// toLinearizabilityOp converts a claim, release or read of a handle to an operation of the linearizability model. It
+// returns false if the operation must be left out of the check.
 func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 	op, alone := o.linearOperation(), j.dependsOnLostEntry(o)
 	switch {
 	case o.batched() && o.parent.request.Outcome == measure.Refused:
-		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // a batch gets 409 even if its own claimant holds the handle
+		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // model this as a read: a batch gets 409 even if its own claimant already holds the handle
 			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.body.holder()}
 		}
 		return op, !alone
-	case o.batched() && (alone || o.outcomeUnknown()): // the receipt shows whether the whole batch took effect
+	case o.batched() && (alone || o.outcomeUnknown()): // the batch took effect exactly if its receipt tag is in the final state
 		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.Claim {
 			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.arg.Claimant}
@@ -73,13 +74,14 @@ func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 	return op, true
 }
 
-// dependsOnLostEntry reports whether the response to handle operation o depends on an entry that was lost with a
-// region's disks. That is permitted only with a witness, whose vote lets a single region lead without a second copy.
+// dependsOnLostEntry reports whether the response to an operation on a handle (unique name) depends on a log entry that
+// was lost with a region's disks. Such a loss is permitted only in a deployment with a witness (a voter without data),
+// where one region may accept claims without replicating them.
 func (j *checker) dependsOnLostEntry(o *operation) bool {
 	if !j.state.Witness {
 		return false
 	}
-	shown, _ := crdt.ParseVector(o.body.Vector) // the vector of the handle's owner
+	shown, _ := crdt.ParseVector(o.body.Vector) // the version vector of the region that leads the handle
 	for log, end := range j.lost {
 		if shown[log] > end {
 			return true

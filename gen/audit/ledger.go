@@ -10,9 +10,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkLedgers checks the accounting of events (I9). In each region, committed = live + merged + replaced, removed or
-// lost. For each class, counted from the start of the run, acknowledged ≤ committed ≤ acknowledged + unknown outcome.
-// Ledgers that were lost are skipped.
+// checkLedgers checks the ledgers, in which regions count what became of each event (I9). Every committed event must be
+// counted as live, merged, replaced, removed or lost. For each data class, the events committed during the run must be
+// at least those acknowledged, and at most those plus the writes of unknown outcome. Ledgers that were lost with disks
+// are skipped.
 func (j *checker) checkLedgers() {
 	for _, name := range j.state.Regions {
 		for _, row := range j.state.Ledgers[name] {
@@ -48,7 +49,7 @@ func (j *checker) eventBounds(class workload.Class) (low, high int64) {
 		}
 		if !o.mayHaveWritten() || o.ok() && (o.Kind == workload.Claim && o.Status != 201 || o.Kind == workload.Release && o.Status != 200) {
 			if class == workload.Handle {
-				high++ // a new owner may commit an earlier decision again before it responds with that decision
+				high++ // even a read or a refusal may add an event: a new leader may first commit an earlier claim or release again
 			}
 			continue
 		}
@@ -60,19 +61,19 @@ func (j *checker) eventBounds(class workload.Class) (low, high int64) {
 		if class == workload.Prefs {
 			high += int64(max(len(fields(o.Arg))-1, 0))
 		}
-		if o.ok() && o.producesEvent() && !(class == workload.Handle && gone) { // the history does not say which region's ledger counts a claim
+		if o.ok() && o.producesEvent() && !(class == workload.Handle && gone) { // a claim of a handle may have been counted in a lost ledger, so it cannot raise the minimum then
 			low++
 		}
 	}
 	return low, high
 }
 
-// maxReservations bounds how often one batch reserves a handle and aborts the reservation. A batch retries until its
-// deadline, whatever its final response is.
+// maxReservationAttempts is the assumed upper bound for how often one batch reserves a handle (unique name) and aborts
+// the reservation. Any batch may do so repeatedly, because it retries until its deadline.
 const maxReservations = 32
 
-// maxExtraEvents returns how many events expiries, deletions and reservations can have added to class, beyond one per
-// write.
+// maxExtraEvents returns an upper bound for the log events of the data class that expiries, deletions and handle
+// reservations have caused, in addition to one event per client write.
 func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.deletable {
@@ -88,7 +89,8 @@ func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
 	return n
 }
 
-// ledgerLost reports whether the ledger of log is unavailable, because its region lost its disks or left the world.
+// isLedgerLost reports whether the event counts of the log are unavailable, because its region lost its disks or was
+// removed.
 func (j *checker) ledgerLost(log crdt.Origin) bool {
 	_, lost := j.lost[log]
 	return lost || !slices.Contains(j.state.Regions, log.Region)

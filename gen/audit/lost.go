@@ -20,7 +20,8 @@ type LostWrite struct {
 	Age time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
 }
 
-// lostLogs returns the last surviving entry of each previous log that State.Lost reports as possibly truncated.
+// findLostLogEnds returns the last surviving entry of each log of a past epoch that a disk loss may have truncated,
+// according to FinalState.LogMayBeTruncated.
 func (j *checker) lostLogs() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
@@ -33,9 +34,9 @@ func (j *checker) lostLogs() crdt.Vector {
 	return lost
 }
 
-// inferLostLogs is like lostLogs, but infers the loss of disks from the ledgers. A region loses its ledger with its
-// disks, so a previous log then contains more increments than the ledger counts. An epoch that ends for any other
-// reason keeps its ledger.
+// inferLostLogEnds returns the last surviving entry of each log whose region lost its disks. It infers the loss from
+// the ledgers (the regions' event counts): a ledger is lost with the disks, and then counts fewer counter writes than
+// the log is known to contain. A log that ends for any other reason keeps its counts.
 func (j *checker) inferLostLogs() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
@@ -63,8 +64,9 @@ func (j *checker) inferLostLogs() crdt.Vector {
 	return lost
 }
 
-// lostLogsAtRecovery returns, for each lost log, the last entry that other regions had shown when the log's region
-// began its next epoch. A restored backup may have brought back more entries later.
+// findLogEndsAtRecovery considers the logs whose region lost its disks. For each, it returns the last entry that other
+// regions had shown to clients by the time the region recovered and began a new log. A restored backup may have brought
+// back more entries later.
 func (j *checker) lostLogsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
 	for log := range j.lost {
@@ -94,25 +96,25 @@ func lastEpoch(v crdt.Vector, region string) (epoch uint32) {
 	return epoch
 }
 
-// discardRolledBack handles restores after which a log continued in the same epoch and reused sequence numbers, because
-// no peer knew the rolled-back entries. It treats the writes in those entries as of unknown outcome, and removes the
-// entries from the vectors of responses.
+// discardRolledBackEntries corrects the history for restores that no peer noticed, after which a region reused the
+// sequence numbers of rolled-back log entries. It treats the outcome of the writes in those entries as unknown, and
+// removes the entries from the version vectors of responses.
 func discardRolledBack(ops []*operation, state *State) {
-	byLog := map[crdt.Origin][]*operation{} // the operations that the log's own region served
+	byLog := map[crdt.Origin][]*operation{} // for each log, the operations that its region served while writing that log
 	for _, o := range ops {
 		if o.seen != nil && state.Lost(o.logHead.origin) {
 			byLog[o.logHead.origin] = append(byLog[o.logHead.origin], o)
 		}
 	}
 	for log, responses := range byLog {
-		lastKept := uint64(math.MaxUint64) // the last entry that no later response shows as rolled back
+		lastKept := uint64(math.MaxUint64) // the highest sequence number that no later response reveals as rolled back
 		if log.Epoch == state.Epochs[log.Region] {
 			lastKept = state.Vector[log]
 		}
 		shown := shownByOthers(ops, log)
 		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
 		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
-			for ; later[0].Start > o.End; later = later[1:] { // o itself is never later
+			for ; later[0].Start > o.End; later = later[1:] { // later never becomes empty, because it contains the operation o, which starts before it ends
 				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].Start)))
 			}
 			o.truncateLog(log, lastKept)
@@ -124,7 +126,7 @@ func discardRolledBack(ops []*operation, state *State) {
 func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.End, b.End) }) {
-		if o.ServedBy != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // the response for a handle carries its owner's vector
+		if o.ServedBy != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // handles are skipped: their responses carry the leader's version vector, not the serving region's
 			ends, seqs = append(ends, o.End), append(seqs, o.seen[log])
 		}
 	}
@@ -142,14 +144,15 @@ func (o *operation) maxPriorSeq() uint64 {
 	return o.logHead.seq
 }
 
-// truncateLog removes the entries of log after lastKept from o's vectors.
+// discardEntriesAfter lowers the operation's version vectors so that they cover the log only up to the sequence number
+// lastKept. A discarded write with X-Ack: local gets an unknown outcome.
 func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 	if o.logHead.seq <= lastKept {
 		return
 	}
 	o.originalSeen = o.seen.Clone()
 	o.seen[log] = lastKept
-	if sent := o.minVector(); sent[log] > lastKept { // the client's minimum vector covered the removed entries too
+	if sent := o.minVector(); sent[log] > lastKept { // the request's X-Min-Version-Vector covered the rolled-back entries too
 		sent[log] = lastKept
 		o.MinVector = sent.String()
 	}
@@ -159,7 +162,8 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 }
 
 // checkLostWrites finds the acknowledged writes that were lost with disks. Losing a write with X-Ack: peer is a
-// violation, because a peer stored it. Text edits are exempt: their actual entry may precede the lost ones.
+// violation, because a peer stored it. Text edits are exempt, because their responses do not reveal their exact log
+// position.
 func (j *checker) checkLostWrites() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
@@ -179,7 +183,8 @@ func (j *checker) checkLostWrites() {
 	}
 }
 
-// withoutLost lowers v, in place, to exclude entries that were lost with disks, and returns v.
+// withoutLostEntries lowers the version vector v, in place, to exclude log entries that were lost with disks, and
+// returns it.
 func (j *checker) withoutLost(v crdt.Vector) crdt.Vector { return clampVector(v, j.lost) }
 
 func clampVector(v, ends crdt.Vector) crdt.Vector {

@@ -10,15 +10,16 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// multiOp is a request with several lines: an atomic batch, or an atomic read of several records. Each line is also
-// checked as an operation of its own.
+// atomicRequest is a request with several operations, one per NDJSON line: an atomic batch of writes, or an atomic read
+// of several records. Each operation is also checked on its own.
 type multiOp struct {
 	request *operation // the entire request, for quoting in violations
 	lines   []*operation
-	receipt string // the unique tag that a batch adds to its group's key, which shows that the batch was applied
+	receipt string // a unique tag that the batch adds; its presence shows that the batch was applied
 }
 
-// parseRecord converts a history record to one operation for each of its lines.
+// parseRecord converts a history record to operations: one for a plain request, and one per line for a batch or a
+// multi-record read.
 func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 	if r.Lines == nil {
 		o, err := parseOperation(r, h)
@@ -39,22 +40,22 @@ func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 		}
 		t.lines = append(t.lines, o)
 	}
-	if r.Kind == workload.Read { // an atomic read shows the local copy of a handle, which is not linearizable
+	if r.Kind == workload.Read { // skip handles: a multi-record read returns the region's local copy, so it is not linearizable
 		return slices.DeleteFunc(slices.Clone(t.lines), func(o *operation) bool { return o.Class == workload.Handle }), nil
 	}
 	t.normalizeHandleLines()
 	return t.lines, nil
 }
 
-// normalizeHandleLines gives the batch's handle lines the responses that single claims and releases would get. In a
-// refused batch, only the line that caused the refusal gets a response.
+// normalizeHandleResponses gives the batch's claims and releases of handles (unique names) the responses that they
+// would get as separate requests. In a refused batch, only the operation that caused the refusal gets a response.
 func (t *multiOp) normalizeHandleLines() {
 	var refusal struct {
 		Line int
 		responseBody
 	}
 	if t.request.Status == http.StatusConflict || t.request.Status == http.StatusNotFound {
-		_ = json.Unmarshal(t.request.Response, &refusal) // a refusal without a line number says nothing about handles
+		_ = json.Unmarshal(t.request.Response, &refusal) // if the body names no failed batch line, Line stays 0 and matches no operation
 	}
 	for i, o := range t.lines {
 		switch {
@@ -69,10 +70,10 @@ func (t *multiOp) normalizeHandleLines() {
 	}
 }
 
-// batched reports whether the operation is a line of a batch.
+// isInBatch reports whether the operation is one of the writes of an atomic batch.
 func (o *operation) batched() bool { return o.parent != nil && !o.isRead() }
 
-// firstHandleLine returns the first line that claims or releases a handle, or nil.
+// firstHandleOperation returns the batch's first claim or release of a handle (unique name), or nil.
 func (t *multiOp) firstHandleLine() *operation {
 	if i := slices.IndexFunc(t.lines, func(o *operation) bool { return o.Class == workload.Handle }); i >= 0 {
 		return t.lines[i]

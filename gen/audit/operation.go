@@ -17,10 +17,10 @@ import (
 type operation struct {
 	*history.Record
 	seen         crdt.Vector // the version vector of the response; nil unless the operation succeeded
-	originalSeen crdt.Vector // the original value of seen, if truncateLog has lowered it
-	logHead      entryID     // the head of the serving region's log; for a text edit, possibly after the edit's own entry
+	originalSeen crdt.Vector // the response's version vector before rolled-back entries were removed from it; nil if none were
+	logHead      entryID     // the last entry of the serving region's log that the response covers; for a text edit, possibly after its own
 	expiryOffset int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
-	expires      time.Time   // the same expiry as an absolute time; zero if there is none
+	expires      time.Time   // the expiry that the write sets, as an absolute time; zero if there is none
 	delayed      bool        // whether the write may have arrived after its own expiry; see markDelayed
 	arg          argument
 	body         responseBody
@@ -70,41 +70,41 @@ func (o *operation) parse() error {
 	if err := json.Unmarshal(o.Response, &o.body); err != nil {
 		return fmt.Errorf("its response: %w", err)
 	}
-	if o.Class == workload.Handle { // the response carries the owner's vector, not that of the serving region
+	if o.Class == workload.Handle { // the response carries the version vector of the handle's leader, not of the serving region
 		return nil
 	}
 	var err error
 	if o.seen, err = crdt.ParseVector(o.body.Vector); err != nil {
 		return err
 	}
-	for origin, seq := range o.seen { // a log that was begun without a write may have a later epoch
+	for origin, seq := range o.seen { // find the serving region's newest log; a write skips empty logs, which cannot contain it
 		if origin.Region == o.ServedBy && origin.Epoch >= o.logHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
 			o.logHead = entryID{origin, seq}
 		}
 	}
-	if o.mayHaveWritten() && o.logHead.seq == 0 && o.producesEvent() && o.Expires == "" { // a delayed write with an expiry produces no entry
+	if o.mayHaveWritten() && o.logHead.seq == 0 && o.producesEvent() && o.Expires == "" { // writes with an expiry are exempt: one that arrives after that time adds no log entry
 		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.ServedBy, o.body.Vector)
 	}
 	return nil
 }
 
-// producesEvent reports whether the write, if acknowledged, certainly produced an event. A removal may find nothing to
-// remove, and a delayed write produces no event.
+// producesEvent reports whether the write, if acknowledged, certainly added an event to the log. That is uncertain for
+// a removal, which may find nothing to remove, and for a write that may have arrived after its own expiry.
 func (o *operation) producesEvent() bool {
 	idle := rulesOf(o.Class).mayBeNoOp
 	return !o.isRead() && !o.delayed && (idle == nil || !idle(o))
 }
 
-// mayShowLater reports whether the response may show entries later than the write's own.
+// mayShowLaterWrites reports whether the response to this write may also reflect writes that were applied after it.
 func (o *operation) mayShowLater() bool {
 	return rulesOf(o.Class).mayShowLater && o.Kind != workload.Delete
 }
 
-// isLogged reports whether the write is known to be in an entry at or before o.logHead.
+// isCertainlyInLog reports whether the write is known to be in the serving region's log, at or before servingLogHead.
 func (o *operation) isLogged() bool { return o.ok() && o.producesEvent() }
 
-// happenedAfter reports whether the region had certainly applied x when it executed o. It is false for two writes in
-// the same entry, whose order is unknown.
+// happenedAfter reports whether the region that executed this operation had certainly applied the write x before. It is
+// false for two writes in the same log entry, because their order is unknown.
 func (o *operation) happenedAfter(x *operation) bool {
 	if !o.ok() || o.logHead == x.logHead || o.seen[x.logHead.origin] < x.logHead.seq || !x.isLogged() {
 		return false
@@ -112,12 +112,13 @@ func (o *operation) happenedAfter(x *operation) bool {
 	return !o.mayShowLater() || o.logHead.origin == x.logHead.origin && x.End < o.Start || o.minVector()[x.logHead.origin] >= x.logHead.seq
 }
 
-// observed is like happenedAfter, but also handles an x that may have produced no event.
+// hasObserved reports whether this operation is certainly causally after the write x. Unlike happenedAfter, it can be
+// true even if x changed nothing and so has no log entry.
 func (o *operation) observed(x *operation) bool {
 	return o.happenedAfter(x) || o.ok() && x.ok() && !o.mayShowLater() && x.End < o.Start && o.seen.Covers(x.seen)
 }
 
-// mayHaveObserved reports whether the region may have applied x before it executed o.
+// mayHaveObserved reports whether the region that executed this operation may have applied the write x before.
 func (o *operation) mayHaveObserved(x *operation) bool {
 	switch {
 	case o.outcomeUnknown():

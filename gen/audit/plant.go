@@ -17,7 +17,7 @@ type plantedFault struct {
 	description string
 	class       workload.Class
 	kind        workload.Kind
-	arg         func(shown *responseBody) string // returns the write's body, or "" if the write would not change shown
+	arg         func(shown *responseBody) string // returns the write's body, given the record's final value; "" if the write would change nothing
 }
 
 // CheckPlanted tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
@@ -83,7 +83,8 @@ func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt
 	return other
 }
 
-// violates reports whether state s is inconsistent with records, which are the writes to one key.
+// hasViolation reports whether the final state is inconsistent with the given history records, which must all be writes
+// to one key.
 func violates(records []history.Record, s *State) bool {
 	of := *s
 	of.FinalReads = slices.DeleteFunc(slices.Clone(s.FinalReads), func(a FinalRead) bool { return a.Class != records[0].Class || a.Key != records[0].Key })

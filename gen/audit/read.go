@@ -21,8 +21,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// read returns the final state. If a late write changes the regions while they are read, it retries until Wait has
-// passed.
+// read returns the final state of the regions. If a late write changes them while they are read, it retries until
+// ConvergenceTimeout has passed.
 func (a *stateReader) read(ctx context.Context) (*State, error) {
 	if !poll.Sleep(ctx, a.untilQuiet()) {
 		return nil, ctx.Err()
@@ -94,7 +94,8 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 // ErrNotEqual means that the regions have different version vectors or different state.
 var ErrNotEqual = errors.New("the regions are not equal")
 
-// awaitConvergence waits until the regions are equal, or until Wait has passed since begun.
+// awaitConvergence waits until all regions have the same state, or until ConvergenceTimeout has passed since the time
+// begun.
 func (a *stateReader) awaitConvergence(ctx context.Context, begun time.Time) (crdt.Vector, error) {
 	for {
 		v, err := a.commonVector()
@@ -191,7 +192,8 @@ func (a *stateReader) keys() ([]cellID, error) {
 	return slices.SortedFunc(maps.Keys(named), cellID.compare), nil
 }
 
-// readKey reads one record from r. For a handle it reads the local copy, which equals the owner's after convergence.
+// readKey reads one record from the region r. For a handle (unique name) it reads the region's local copy, which equals
+// the leader's once the regions have converged.
 func readKey(r history.Region, at cellID) (FinalRead, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {

@@ -42,8 +42,9 @@ func fields(object json.RawMessage) map[string]json.RawMessage {
 	return m
 }
 
-// checkRegister checks that the view shows a value, or an absence, that no write covered by its vector has overwritten.
-// Either of two concurrent writes may win, because the checker does not know their stamps.
+// checkRegister checks the observed value, or absence, of a last-writer-wins register. No write that the response's
+// version vector covers may have overwritten it. Either of two concurrent writes may win, because the checker does not
+// know their timestamps.
 func (c *cell) checkRegister(v cellView) *mismatch {
 	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- { // the matching write is usually a recent one
@@ -68,7 +69,8 @@ func (c *cell) checkRegister(v cellView) *mismatch {
 	return c.checkEmpty(v, wrong)
 }
 
-// checkVisible returns nil if view v is allowed to show write w.
+// checkWriteMayShow returns nil if the response may show the result of the write w: the write had been sent, and no
+// write that the response must reflect has overwritten it.
 func (c *cell) checkVisible(w *write, v cellView) *mismatch {
 	if w.Start >= v.sentBefore {
 		return &mismatch{premature: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), ops: []*operation{w.operation}}
@@ -76,7 +78,7 @@ func (c *cell) checkVisible(w *write, v cellView) *mismatch {
 	if w.outcomeUnknown() {
 		return nil
 	}
-	replacing := (*write).isSet // a later removal does not invalidate an earlier one: both explain an empty cell
+	replacing := (*write).isSet // only a later set overwrites a removal; after a second removal the value is still absent
 	if w.sets {
 		replacing = anyWrite
 	}
@@ -98,8 +100,9 @@ func (w *write) describeValue() string {
 	return "nothing"
 }
 
-// checkEmpty checks a cell that is shown without a value although no removal explains that. This is correct only if the
-// view covers no write that set the cell. The parameter wrong is the reason why a removal was ruled out, or nil.
+// checkAbsenceAllowed checks a register that a response shows as absent although no removal explains that. This is
+// correct only if the response's version vector covers no write that set the register. The parameter wrong is the
+// reason why a removal was ruled out, or nil.
 func (c *cell) checkEmpty(v cellView, wrong *mismatch) *mismatch {
 	for origin := range c.logs {
 		if w := c.latest(origin, v.vector, (*write).isSet); w != nil {

@@ -21,14 +21,14 @@ type Report struct {
 	Run        string      `json:"run"`
 	Operations int         `json:"operations"`
 	Properties []Property  `json:"properties"`
-	LostWrites []LostWrite `json:"gone,omitempty"` // writes lost with disks, which are not violations
+	LostWrites []LostWrite `json:"gone,omitempty"` // acknowledged writes that were lost with disks, as X-Ack: local permits
 }
 
 // Property is one guarantee, with the counts of its checks and violations.
 type Property struct {
 	Name         string      `json:"name"`
 	Promise      string      `json:"promise"`
-	Unit         string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
+	Unit         string      `json:"unit"`       // what NumChecked and NumUnknownOutcome count, such as "reads"
 	Checked      int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
 	Unknown      int         `json:"unanswered"` // the number of checked operations of unknown outcome
 	Violated     int         `json:"violated"`

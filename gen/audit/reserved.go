@@ -13,8 +13,9 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// reservedHandles reads every handle that a batch used from its owner, and returns those still reserved after Wait.
-// Such a read makes the owner resolve an abandoned reservation, so this must run before the final state is read.
+// reservedHandles returns the handles (unique names) that are still reserved for a batch after ConvergenceTimeout. It
+// reads each handle from its leader. Such a read makes the leader resolve an abandoned reservation, so it must happen
+// before the final state is read.
 func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
 	left := a.batchHandles()
 	if len(left) == 0 {
@@ -47,7 +48,7 @@ func (a *stateReader) batchHandles() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// stillReserved returns those of names that their owners report as reserved.
+// handlesStillReserved returns the handles in names that their leaders report as reserved for an unfinished batch.
 func (a *stateReader) stillReserved(names []string) []string {
 	left := make([]string, len(names))
 	var group errgroup.Group

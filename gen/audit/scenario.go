@@ -6,8 +6,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// generationScenarios returns the possible scenarios for a profile, prefs or a text: one for each deletion that may be
-// the latest, one for an expiry, and one without any deletion. In each, only writes that observed the deletion survive.
+// deletionWinsScenarios returns the possible orderings of deletions and writes for a profile, a prefs object or a text.
+// In these classes, only writes that observed the latest deletion survive it. There is one scenario for each deletion
+// that may be the latest, one for an expiry, and one without any deletion.
 func (m *deletableRecord) generationScenarios(s observation) (fates []deletionScenario) {
 	latest := m.latestDeletions(s)
 	if !slices.ContainsFunc(latest, s.mustInclude) {
@@ -17,7 +18,7 @@ func (m *deletableRecord) generationScenarios(s observation) (fates []deletionSc
 		fates = append(fates, scenarioAfterDeletion(d))
 	}
 	ends := m.possiblyExpired(s)
-	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // an expired generation is covered by the expiry scenario below
+	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // drop the scenarios in which the record must have expired; scenarioAfterExpiry replaces them
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
 	if len(ends) > 0 {
@@ -26,7 +27,8 @@ func (m *deletableRecord) generationScenarios(s observation) (fates []deletionSc
 	return fates
 }
 
-// scenarioAfterDeletion returns the scenario in which d is the latest deletion.
+// scenarioAfterDeletion returns the scenario in which the operation d is the record's latest deletion, so that only the
+// writes after it survive.
 func scenarioAfterDeletion(d *operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		switch {
@@ -39,8 +41,9 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 	}
 }
 
-// scenarioAfterExpiry returns the scenario in which the latest deletion was caused by the expiry of one of the given
-// setters, not by a client. The parameter deletions lists the client deletions that certainly took effect.
+// scenarioAfterExpiry returns the scenario in which the record was last deleted by an expiry, not by a client. The
+// parameter ends lists the writes that may have set that expiry, and deletions lists the client deletions that
+// certainly took effect.
 func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) deletionScenario {
 	return func(w *operation) writeStatus {
 		switch {
@@ -55,8 +58,8 @@ func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) dele
 	}
 }
 
-// survivedDeletion reports whether the response to text edit o covers deletion d and still shows the word that o
-// inserted.
+// survivedDeletion reports whether this text edit is known to have survived the deletion d: its response reflects the
+// deletion and still shows the inserted word.
 func (o *operation) survivedDeletion(d *operation) bool {
 	return o.mayShowLater() && o.ok() && d.isLogged() && o.seen.Covers(d.seen) && slices.Contains(workload.Words(o.body.Text), o.arg.Insert)
 }

@@ -16,8 +16,8 @@ import (
 // shuffles is the number of random orders in which SelfTest checks the records of each example history.
 const shuffles = 20
 
-// SelfTestReport is the result of SelfTest. It has one Finding per planted fault, and a last one for the correct
-// histories.
+// SelfTestReport is the result of SelfTest. It has one DetectionResult per planted fault, and a last one for the
+// correct histories.
 type SelfTestReport struct {
 	Seed     uint64
 	Findings []Finding
@@ -54,7 +54,8 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 	return r, nil
 }
 
-// check checks the history of t in several random orders and adds the results to f.
+// runTestCase runs the checker on the test case's history in several random orders, and counts the detections and false
+// alarms.
 func (f *Finding) check(t testCase, random *rand.Rand) error {
 	sc, err := t.build()
 	if err != nil {

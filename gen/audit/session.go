@@ -12,8 +12,8 @@ import (
 // session is what one client has observed so far. Session guarantees apply when the client returns to the same region,
 // or sends a minimum version vector.
 type session struct {
-	shown map[string]crdt.Vector            // by region: the join of the vectors of all responses
-	wrote map[cellID]map[string]crdt.Vector // by record and region: the join of the vectors of the client's writes
+	shown map[string]crdt.Vector            // by region: the merged version vectors of all responses to the client
+	wrote map[cellID]map[string]crdt.Vector // by record and region: the merged version vectors of the client's writes
 	logs  map[string]entryID                // by region: the head of the region's log at its last response
 }
 
@@ -50,9 +50,9 @@ func (j *checker) checkSessions() {
 	}
 }
 
-// resetAfterDiskLoss drops what session s has observed at o's region if that region has lost its disks since its last
-// response. While cut off, such a region serves the data that it has, possibly in the same epoch. The minimum vector
-// that a client sends must still be honoured.
+// resetAfterDiskLoss discards what the client has observed at the region that serves the operation o, if that region
+// has lost its disks since it last responded to the client. Such a region may serve older data while it is partitioned.
+// It must still honour a minimum version vector that the client sends.
 func (j *checker) resetAfterDiskLoss(s *session, o *operation) {
 	last, known := s.logs[o.ServedBy]
 	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
@@ -132,7 +132,8 @@ func (j *checker) checkMonotonicReads(s *session, o *operation) {
 	}
 }
 
-// checkPromised checks read o against the vector promised instead of the vector of its response.
+// checkReadReflects checks that the read o reflects every write that the version vector promised covers, whatever
+// vector the response itself carries.
 func (j *checker) checkPromised(p *Property, o *operation, promised crdt.Vector, what string) {
 	if f := j.checkRead(o, promised); f != nil && !f.premature {
 		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.ops, o)...)

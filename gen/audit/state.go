@@ -12,12 +12,12 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// UsualSkew is the value of State.Skew when all clocks are correct. It allows for the error with which regions estimate
-// each other's clocks over slow links.
+// UsualClockSkew is the value of FinalState.MaxClockSkew when all clocks are correct. It allows for the error with
+// which regions estimate each other's clocks over slow links.
 const UsualSkew = time.Second
 
-// AnySkew is the value of State.Skew when expiry times are not guaranteed, such as while an older build runs or peers
-// have stopped waiting for a region.
+// UnboundedClockSkew is a value of FinalState.MaxClockSkew that in effect disables the checks of expiry times. It is
+// for runs in which those times are not guaranteed, such as with an older build or a de-registered region.
 const AnySkew = 24 * time.Hour
 
 // State is the final state of the regions after they have converged.
@@ -28,24 +28,27 @@ type State struct {
 	Ledgers    history.Ledgers
 	Epochs     map[string]uint32 // the current epoch of each region
 
-	// Lost reports whether a log may have been truncated by the loss of its region's disks, the only permitted cause of
-	// a lost write. If Lost is nil, this is inferred from the ledgers.
+	// LogMayBeTruncated reports whether a log may have lost its last entries with its region's disks, the only
+	// permitted cause of a lost write. If the function is nil, disk losses are inferred from the regions' event counts
+	// (Ledgers).
 	Lost func(crdt.Origin) bool
 
-	// Witness is true if the world has a witness, so that one of its two regions may lead handles alone.
+	// HasWitness is true if the deployment has a witness (a voter without data). One of two regions may then accept
+	// claims of handles (unique names) while the other is unreachable.
 	Witness bool
 
-	// SkipHandles is true if the guarantees for handles were suspended at some time. Their operations and ledger rows
-	// are then not checked.
+	// SkipHandleChecks is true if a fault suspended the guarantees for handles (unique names) at some time. Operations
+	// on handles and their event counts are then not checked.
 	SkipHandles bool
 	// Shared is true if clients outside the history wrote or erased other keys, so that the ledgers may count more
 	// events than the history explains.
 	Shared bool
 
-	// Reserved lists the handles that their owners still report as reserved for a batch.
+	// ReservedHandles lists the handles (unique names) that are still reserved for an unfinished batch. Each is a
+	// violation.
 	Reserved []string
 
-	// From and To bound the time during which the final reads were made.
+	// ReadStart and ReadEnd bound the time during which the final state was read.
 	From, To time.Time
 
 	// Skew is the largest possible difference between the clock by which a region expires records and the clock of the

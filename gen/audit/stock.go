@@ -33,11 +33,11 @@ func (u Units) String() string {
 type StockLevel struct {
 	region.StockLevel
 	Shares   map[string]int64 // units on sale, by region
-	FrozenIn map[string]int64 `json:"frozen_in"` // frozen units, by region
+	FrozenIn map[string]int64 `json:"frozen_in"` // the units withheld from sale because they may already have been sold, by region
 }
 
-// Stock records the writes of clients to one stock and checks the stock's level against them. Begin is safe for
-// concurrent use. The other methods require that no write is in flight.
+// StockChecker records the writes of clients to one stock (inventory count) and checks the stock's level against them.
+// BeginWrite is safe for concurrent use. The other methods require that no write is in flight.
 type Stock struct {
 	Key          string
 	MayOversell  atomic.Bool // whether an undetected restore permits a region to sell units twice
@@ -72,8 +72,8 @@ func (s *Stock) String() string {
 	return fmt.Sprintf("%s: added: %v; taken: %v", s.Key, s.Added, s.Taken)
 }
 
-// CheckBalance checks that the recorded writes explain level l, and that sales never exceeded additions. The units of
-// a sale that was lost with disks may reappear as frozen, but never on sale.
+// CheckBalance checks that the recorded writes explain the given stock level, and that sales never exceeded additions.
+// If a sale was lost with a region's disks, its units may reappear as frozen (withheld from sale), but never on sale.
 func (s *Stock) CheckBalance(l region.StockLevel) error {
 	switch {
 	case l.Left+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
@@ -86,7 +86,8 @@ func (s *Stock) CheckBalance(l region.StockLevel) error {
 	return s.oversold
 }
 
-// CheckFrozen checks that l attributes every frozen unit to a region for which mayFreeze returns true.
+// CheckFrozenUnits checks that every frozen unit (withheld from sale) in the stock level belongs to a region for which
+// mayFreeze returns true.
 func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) error {
 	var attributed int64
 	for name, n := range l.FrozenIn {
@@ -100,12 +101,14 @@ func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) er
 	return nil
 }
 
-// Releasable returns how many frozen units of l can safely go on sale, assuming that every possible sale happened.
+// ReleasableUnits returns how many of the frozen (withheld) units in the stock level can safely go on sale, assuming
+// that every sale of unknown outcome happened.
 func (s *Stock) Releasable(l region.StockLevel) int64 {
 	return max(0, min(l.Frozen, s.Added.Acknowledged()-s.Taken.upperBound()-(l.Left-l.Frozen)))
 }
 
-// CheckReleased checks that l, the level after a release, has exactly onSale units and no frozen ones.
+// CheckLevelAfterRelease checks the stock level after an operator has put frozen units back on sale. Exactly onSale
+// units must be left, and none may be frozen.
 func (s *Stock) CheckReleased(l region.StockLevel, onSale int64) error {
 	if l.Left != onSale || l.Frozen > 0 {
 		return Brokenf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.Left, l.Frozen, onSale)

@@ -13,7 +13,7 @@ func splitTag(all *cells, o *operation) {
 
 func removesTag(o *operation) bool { return o.Kind == workload.Remove }
 
-// memberViews returns a view for each tag of a set, or each word of a text, that response a shows.
+// observedTagsOrWords returns an observedValue for each tag of a set, or each word of a text, in the response.
 func memberViews(a *responseBody) (map[string]cellView, error) {
 	views := map[string]cellView{}
 	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
@@ -32,7 +32,8 @@ func (c *cell) checkTag(v cellView) *mismatch {
 		return c.checkPresent(v)
 	}
 	for origin := range c.logs {
-		// Only the last covered add of each log matters, because it supersedes the earlier ones.
+		// Of each log's additions that the response must reflect, only the last matters, because it supersedes the
+		// earlier ones.
 		if add := c.latest(origin, v.vector, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
 			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", ops: []*operation{add.operation}}
 		}
@@ -72,7 +73,7 @@ func (c *cell) checkPresent(v cellView) *mismatch {
 	return wrong
 }
 
-// removedBy returns a removal that view v must reflect and that observed add, or nil.
+// findRemovalOf returns a removal that observed the write add and that the response must reflect, or nil.
 func (c *cell) removedBy(add *write, v cellView) *write {
 	for origin := range c.logs {
 		if r := c.latest(origin, v.vector, (*write).isRemoval); r != nil && r.mustHaveSeen(add) {
@@ -82,7 +83,8 @@ func (c *cell) removedBy(add *write, v cellView) *write {
 	return nil
 }
 
-// mayBeRemoved reports whether a removal may have seen the add.
+// mayBeRemoved reports whether a removal that was sent before the response may have observed, and so undone, the write
+// add.
 func (c *cell) mayBeRemoved(add *write, v cellView) bool {
 	return slices.ContainsFunc(c.writes, func(r *write) bool {
 		return !r.sets && r.Start < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))

@@ -34,7 +34,8 @@ type variant struct {
 	breaks   []string // the names of the properties that must report the fault
 }
 
-// testCase is an example history in which one line has a chosen variant and all other lines have their first.
+// testCase is an example history in which one request gets a chosen alternative response, and all other requests get
+// their default (first) response.
 type testCase struct {
 	lines      []exampleLine
 	variedLine int
@@ -62,7 +63,7 @@ func parseTestCases(text string) (all []testCase) {
 		}
 		for i, l := range story {
 			for n, v := range l.variants {
-				if n > 0 || i == 0 { // the history with only first variants is added once
+				if n > 0 || i == 0 { // add the case in which every request has its default response only once
 					all = append(all, testCase{story, i, v})
 				}
 			}
@@ -125,7 +126,7 @@ func (sc *fixture) addOperation(words []string, response string) error {
 	} else {
 		r.Arg = json.RawMessage(words[4])
 		var edit struct{ Taken string }
-		_ = json.Unmarshal(r.Arg, &edit) // only text edits have this member; a profile need not be an object
+		_ = json.Unmarshal(r.Arg, &edit) // only text edits have the member Taken; other bodies may not even be JSON objects
 		r.DeletedText = edit.Taken
 	}
 	if response != "" {
@@ -186,7 +187,7 @@ func (sc *fixture) setResponse(r *history.Record, text string) error {
 	}
 	sc.state.Vector.Join(seen)
 	r.Response = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
-	if r.Kind == workload.Read && r.Lines != nil { // every line of an atomic read carries the vector
+	if r.Kind == workload.Read && r.Lines != nil { // each record in the response to a multi-record read carries the version vector
 		lines := strings.ReplaceAll(" "+body, " {", fmt.Sprintf(`,{"version_vector":%q,`, vector))
 		r.Response = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
 	}

@@ -15,7 +15,7 @@ var start = time.UnixMicro(1_767_323_045_123_456)
 type Log struct {
 	origin crdt.Origin
 	writes *Writes
-	dots   map[state.Member]crdt.Dot // the latest dot that this log has given each tag
+	dots   map[state.Member]crdt.Dot // for each tag, the ID (dot) of the latest event that added it
 	last   *region.Entry
 }
 

@@ -12,7 +12,7 @@ import (
 // shared machine, that is more reliable than elapsed time.
 type Meter struct {
 	b             *testing.B
-	pid           int           // the process ID of the backend, or 0
+	pid           int           // the process ID of the Postgres backend, or 0 if none is measured
 	own, database time.Duration // the CPU time of this process and of the backend in the timed parts
 }
 
@@ -24,7 +24,7 @@ func NewMeter(b *testing.B, backend int) *Meter {
 	return m
 }
 
-// Pause stops meter and timer until Resume.
+// Pause stops measuring CPU time, and stops the benchmark's timer, until Resume is called.
 func (m *Meter) Pause() {
 	m.b.StopTimer()
 	m.add(1)

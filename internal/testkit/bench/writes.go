@@ -16,15 +16,16 @@ const (
 	Keys = 10_000_000
 	zipf = 1.1
 
-	// drawn is how many writes are made before a benchmark begins; then they repeat.
+	// numPregeneratedWrites is the number of writes that are generated before a benchmark begins. The benchmark cycles
+	// through them.
 	drawn = 1 << 16
 
 	// value is the JSON value written to profiles and fields.
 	value = `{"name":"Ada Lovelace","mail":"ada@example.org"}`
 )
 
-// Writes is an endless sequence of writes in the mix of classes that gen makes by
-// default: 50 % counters, 20 % profiles, 15 % tags and 15 % prefs of one field.
+// WriteSequence is an endless sequence of writes in the load generator's default mix: 50 % counter increments, 20 %
+// profile puts, 15 % tag additions and 15 % single-field patches of prefs.
 type Writes struct {
 	all  []region.Write
 	next int
@@ -68,5 +69,5 @@ func (w *Writes) Group(n int) []region.Write {
 	return w.all[w.next-n : w.next]
 }
 
-// All returns one full period of the sequence.
+// All returns all pregenerated writes, through which the sequence cycles.
 func (w *Writes) All() []region.Write { return w.all }

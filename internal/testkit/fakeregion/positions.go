@@ -10,22 +10,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Vector returns the version vector that r has applied.
+// Vector returns the version vector that the region has applied.
 func (r *Region) Vector() crdt.Vector {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.vector
 }
 
-// Shorten returns v unchanged, because r has only one log.
+// Shorten returns the version vector unchanged, because the fake region has no old logs to omit.
 func (r *Region) Shorten(v crdt.Vector) crdt.Vector { return v }
 
-// WaitApplied waits until r has applied v.
+// WaitApplied waits until the region has applied the version vector v.
 func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	return r.wait(ctx, func() bool { return r.vector.Covers(v) })
 }
 
-// WaitStored waits until one registered peer stores v, or every registered peer if all is true.
+// WaitStored waits until one registered peer has stored the entries that the version vector v covers. If all is true,
+// it waits for every registered peer.
 func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.wait(ctx, func() bool {
 		peers := r.faults.Registered
@@ -41,7 +42,7 @@ func (r *Region) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) err
 	return r.WaitStored(ctx, v, all)
 }
 
-// WaitAppliedBy does not wait: no peer reports to r.
+// WaitAppliedBy returns at once, because the fake region does not track what peers have applied.
 func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { return nil }
 
 // CanSettle always returns true.
@@ -50,7 +51,7 @@ func (*Region) CanSettle() bool { return true }
 // FullyRemoved always returns false.
 func (*Region) FullyRemoved(string) bool { return false }
 
-// Waits returns the number of calls that have begun to wait.
+// NumWaitCalls returns how many calls so far have begun to wait for a version vector to be applied or stored.
 func (r *Region) Waits() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -68,7 +69,8 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 	})
 }
 
-// PeersWithout returns the region ap if Faults.OlderPeer is set, and nil otherwise.
+// PeersWithout returns the peers that lack a feature: the region "ap" if Faults.PeerRunsOlderBuild is set, and none
+// otherwise.
 func (r *Region) PeersWithout(region.Feature) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -78,7 +80,7 @@ func (r *Region) PeersWithout(region.Feature) []string {
 	return nil
 }
 
-// WhyNotLeading always returns "": the fake region can always lead its handles.
+// WhyNotLeading always returns "", because the fake region is always the leader for its handles (unique names).
 func (r *Region) WhyNotLeading() string { return "" }
 
 // Isolated always returns false.
@@ -116,10 +118,10 @@ func (r *Region) RegionExists(name string) bool {
 	return slices.Contains([]string{"us", "eu", "ap"}, name) || r.Vector()[crdt.Origin{Region: name, Epoch: 1}] > 0
 }
 
-// Replacements always returns 0, because r's state is never replaced.
+// Replacements always returns 0, because the fake region's state is never replaced.
 func (r *Region) Replacements() uint64 { return 0 }
 
-// Ready reports whether r serves clients.
+// Ready reports whether the region serves clients, and returns the reason if it does not.
 func (r *Region) Ready() (bool, string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -20,7 +20,7 @@ func (r *Region) read(_ context.Context, class region.Class, key string) ([]stat
 	return r.rows.ForKey(class, key), r.faults.ReadError
 }
 
-// Text reads a text.
+// Text returns the content of the text record key, and the region's version vector.
 func (r *Region) Text(_ context.Context, key string) (value string, at crdt.Vector, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -41,7 +41,7 @@ func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (regio
 	return r.rows.Read(refs, maxBytes, r.vector), r.faults.ReadError
 }
 
-// Handle reads a handle.
+// Handle returns the stored state of a handle (unique name), such as its claimant.
 func (r *Region) Handle(_ context.Context, name string) (region.HandleState, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -55,7 +55,7 @@ func (r *Region) Reservations(_ context.Context, limit int) ([]region.Reservatio
 	return r.rows.Reservations(limit), r.faults.ReadError
 }
 
-// Digest returns the digest of an empty database, whatever r holds.
+// Digest returns the digest of an empty database, whatever the fake region holds.
 func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (region.Digest, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,15 +72,16 @@ func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (regi
 	return d, r.faults.ReadError
 }
 
-// Ledger returns no rows, because r keeps no ledger.
+// Ledger returns no rows, because the fake region does not account for its events.
 func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return nil, r.faults.ReadError }
 
-// Conflicts returns no conflicts, because r has no peers.
+// Conflicts returns no conflicts, because the fake region has no peers.
 func (r *Region) Conflicts(context.Context, int64, int) ([]region.Conflict, error) {
 	return nil, r.faults.ReadError
 }
 
-// Erasure reports every known erasure as waiting for r in the deleting stage.
+// Erasure returns the status of a request to erase personal data. In the fake region, every erasure waits in its first
+// stage, "deleting", forever.
 func (r *Region) Erasure(_ context.Context, id string) (s region.ErasureStatus, known bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

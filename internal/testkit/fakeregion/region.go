@@ -19,16 +19,16 @@ type Region struct {
 	self crdt.Origin
 
 	mu           sync.Mutex
-	freezes      uint32 // the number of escrow accounts that Freeze has closed
+	freezes      uint32 // the number of times that the region's stock was frozen; each time opens a new escrow account
 	rows         memrows.Rows
 	once         map[string]*state.Cell[state.StoredResult]
-	erasing      region.ErasureIndex // the subjects of all requested erasures, which never finish
+	erasing      region.ErasureIndex // the data that erasure requests cover; the fake region never finishes an erasure
 	vector       crdt.Vector
 	events       uint64 // the number of events in this region's log
-	stored       uint64 // the last entry of this region's log that storingPeers peers have stored
+	stored       uint64 // the sequence number up to which numStoringPeers peers have stored this region's log
 	storingPeers int
 	faults       Faults
-	waits        int // the number of calls that have begun to wait
+	waits        int // the number of calls that have begun to wait for a version vector
 }
 
 // Faults describes the failures and peers that a Region pretends to have.
@@ -38,7 +38,7 @@ type Faults struct {
 	WriteError  error    // the error that every write returns, without taking effect
 	Registered  int      // the number of registered peers
 	Unreachable []string // the peers that are unreachable
-	Relays      []string // regions that can pass a request on
+	Relays      []string // the regions through which a request can be relayed to another region
 	OlderPeer   bool     // whether a peer runs an older build that does not normalize handles
 	StockPeers  []string // the peers that receive a share of added stock and never transfer it back
 }
@@ -50,14 +50,14 @@ func New(name string) *Region {
 	return r
 }
 
-// SetFaults replaces the faults of r.
+// SetFaults replaces the failures and peers that the region pretends to have.
 func (r *Region) SetFaults(t Faults) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.faults = t
 }
 
-// Apply makes r have applied v, as if it had come from peers.
+// MarkApplied advances the region's version vector to cover v, as if it had applied those entries from peers.
 func (r *Region) Apply(v crdt.Vector) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,7 +72,7 @@ func (r *Region) Acknowledge(seq uint64, peers int) {
 	r.stored, r.storingPeers = seq, peers
 }
 
-// Do commits one write, in an entry of its own.
+// Do commits one write in a log entry of its own.
 func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/escrow"
 )
 
-// Rights returns an escrow manager for r, whose requests to peers always fail.
+// EscrowManager returns a manager for the region's share of stock. The manager's requests to peers always fail.
 func (r *Region) Rights() *escrow.Manager {
 	unreachable := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
@@ -35,14 +35,16 @@ func (r *Region) escrowAccounts() region.EscrowAccounts {
 	return t
 }
 
-// Releaser returns the alphabetically first region that has an escrow account.
+// Releaser returns the region responsible for putting frozen stock back on sale: the alphabetically first that has an
+// escrow account.
 func (r *Region) Releaser() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Min(append([]string{r.self.Region}, r.faults.StockPeers...))
 }
 
-// Freeze opens a new escrow account and returns the previous one.
+// Freeze takes the region's share of stock off sale by switching to a new escrow account. It returns the previous
+// account.
 func (r *Region) Freeze(context.Context) (crdt.Origin, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -3,7 +3,7 @@ package leaktest
 
 import "go.uber.org/goleak"
 
-// KnownLeaks returns goleak options that ignore those goroutines.
+// KnownLeaks returns goleak options that ignore the goroutines that third-party libraries leave running.
 func KnownLeaks() []goleak.Option {
 	return []goleak.Option{
 		// fasthttp keeps one Date updater per process, and its cleaner of idle workers exits seconds after the server.

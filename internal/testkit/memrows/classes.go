@@ -34,7 +34,8 @@ func classOf(c region.Class) class {
 	panic(fmt.Sprintf("memrows lacks the class %s", c))
 }
 
-// registers is a class with one register for each key.
+// registerClass implements a data class that stores one last-writer-wins register per key. The function selects the
+// class's rows in a transaction.
 type registers func(*state.Rows) map[string]*state.Cell[crdt.Register]
 
 func (registers) comparablePart(row state.Row) any        { return row.Register }
@@ -66,7 +67,7 @@ func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
 	}
 }
 
-// Profile reads a profile.
+// Profile returns the JSON value of the profile key, and whether the profile exists.
 func (read Reader) Profile(ctx context.Context, key string) (string, bool, error) {
 	row, ok, err := read.singleRow(ctx, region.Profile, key)
 	return row.Register.Value, ok, err
@@ -127,7 +128,7 @@ func (counters) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Counter reads a counter.
+// Counter returns the value of the counter key in decimal, or "" if the counter does not exist.
 func (read Reader) Counter(ctx context.Context, key string) (string, error) {
 	row, _, err := read.singleRow(ctx, region.Counter, key)
 	if !row.Counter.Exists() {
@@ -172,7 +173,7 @@ func (tags) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Tags reads a set.
+// Tags returns the tags in the set key.
 func (read Reader) Tags(ctx context.Context, key string) (tags []string, err error) {
 	rows, err := read.content(ctx, region.Tags, key)
 	for _, row := range rows {
@@ -203,7 +204,7 @@ func (prefs) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Prefs reads the fields of an object that are set.
+// Prefs returns the fields of the prefs object key, without removed ones, and whether the object exists.
 func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
 	rows, err := read.content(ctx, region.Prefs, key)
 	for _, row := range rows {

@@ -10,8 +10,9 @@ import (
 
 type erasures struct{}
 
-// comparablePart omits the list of finished regions, because a restored region ignores its own entry in that list. It
-// sorts the subject, as a merge does.
+// convergentState returns the part of an erasure request that must be equal in all regions. It omits the list of
+// regions that have finished, because a restored region ignores its own name in that list. It sorts the keys to erase,
+// as a merge does.
 func (erasures) comparablePart(row state.Row) any {
 	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), AffectedEntries: row.Erasure.AffectedEntries}
 }
@@ -39,7 +40,7 @@ func (r Rows) Erasure(id string) *region.Erasure {
 	return r[ID{Class: region.Erasures, Key: id}].Erasure
 }
 
-// Class returns the rows of a class in order, hidden ones too.
+// RowsOfClass returns the sorted rows of a data class, including rows of deleted records that await garbage collection.
 func (r Rows) Class(class region.Class) (rows []state.Row) {
 	for id, row := range r {
 		if id.Class == class {
@@ -53,12 +54,13 @@ func (r Rows) Class(class region.Class) (rows []state.Row) {
 // IsRelease reports whether row is the tombstone of a released handle.
 func IsRelease(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
-// Within reports whether a text is in one of the spans.
+// InAnySpan reports whether the string text lies in one of the key ranges in spans.
 func Within(spans []region.Span, text string) bool {
 	return slices.ContainsFunc(spans, func(s region.Span) bool { return s.From <= text && text < s.Below })
 }
 
-// Remnants returns all records of a class that are within the spans and have any row, in order.
+// RecordsInSpans returns, in order, the records of a data class that lie in the given key ranges and still have a row,
+// even if only a tombstone.
 func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.Remnant) {
 	for _, row := range r.Class(class) {
 		claimant := region.ParseHandleState(row.Register).Claimant

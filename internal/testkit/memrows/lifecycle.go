@@ -36,7 +36,8 @@ func (r Rows) LifecycleRows() (parts []state.Row) {
 // IsExpiry reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
 func IsExpiry(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
 
-// visible returns row without the content that a deletion hides, and whether the row belongs in a snapshot.
+// withoutDeletedContent returns the row without the content that is deleted but not yet garbage-collected. It also
+// reports whether the row belongs in a snapshot.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
 	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
 		return row, !strings.HasPrefix(row.Part, state.HiddenPart)
@@ -61,7 +62,8 @@ func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, r
 
 func within(r state.MemberRange, name string) bool { return r.First <= name && name <= r.Last }
 
-// Members returns the names of the rows of a record, hidden ones too, in the order of the database's index.
+// MemberNames returns the names of a record's tags, fields or text runs, in the order of the database's index. It
+// includes deleted ones that await garbage collection.
 func (r Rows) Members(ref region.Ref) (names []string) {
 	for _, row := range r.Class(ref.Class) {
 		if row.Key != ref.Key || row.Part != "" {
@@ -107,10 +109,10 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 	return fields, nil
 }
 
-// fillLifecycles loads the lifecycles in a transaction's read set, and adds the members that can only be found by
-// listing a record.
+// loadLifecycles loads the tombstones and expiries of the records in a transaction's read set. It also adds to the read
+// set the tags and fields that the transaction needs but cannot name in advance.
 func (r Rows) fillLifecycles(rows *state.Rows) {
-	_ = rows.ResolveMembers(r) // List returns only errors of r, which never fails
+	_ = rows.ResolveMembers(r) // listing in-memory rows cannot fail
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if within(swept, name) && rows.Sweep.Class != region.Text {
@@ -149,7 +151,7 @@ func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, 
 	return "", err
 }
 
-// content returns the data rows of a record, without its lifecycle rows.
+// dataRows returns the rows of a record, except for its tombstone and expiry rows.
 func (read Reader) content(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
 	rows, err := read(ctx, class, key)
 	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.Part != "" }), err

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// List is the in-memory equivalent of store.Store.List. The page gets the version vector at.
+// List is the in-memory equivalent of store.Store.List. The parameter at becomes the page's version vector.
 func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	page, skipped := region.Page{Vector: at}, 0
 	for _, key := range r.keys(of) {
@@ -32,7 +32,8 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	return page
 }
 
-// countStored returns how many rows the record would have in its Postgres table, including hidden rows.
+// countStoredRows returns how many rows the record would have in its Postgres table, including deleted rows that await
+// garbage collection.
 func (r Rows) countStored(ref region.Ref) (n int) {
 	for id, row := range r {
 		if id.Class == ref.Class && id.Key == ref.Key && id.Part == "" {
@@ -42,8 +43,8 @@ func (r Rows) countStored(ref region.Ref) (n int) {
 	return n
 }
 
-// keys returns the keys in a range that have rows, in the range's order. It avoids Range.Bounds, so that tests can
-// compare the two.
+// keysInRange returns the stored keys in a range, in the range's order. It deliberately does not use Range.Bounds, so
+// that tests can check that method against an independent implementation.
 func (r Rows) keys(of region.Range) (keys []string) {
 	for id := range r {
 		beyond := of.After == "" || id.Key != of.After && (id.Key < of.After) == of.Descending
@@ -57,7 +58,7 @@ func (r Rows) keys(of region.Range) (keys []string) {
 	return slices.Compact(keys)
 }
 
-// Read is the in-memory equivalent of store.Store.Read. The page gets the version vector at.
+// Read is the in-memory equivalent of store.Store.Read. The parameter at becomes the page's version vector.
 func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page {
 	page := region.Page{Vector: at}
 	for _, ref := range refs {

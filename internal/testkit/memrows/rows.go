@@ -16,37 +16,39 @@ import (
 // Rows holds the rows of one database. Rows are never modified in place, so maps.Clone makes an independent copy.
 type Rows map[ID]state.Row
 
-// ID names a row.
+// RowID is the primary key of a row.
 type ID struct {
 	Class     region.Class
 	Key, Name string
-	Part      string // the name of a lifecycle row; "" for a data row
+	Part      string // the name of a tombstone or expiry row; "" for a data row
 }
 
-// Change is what a commit does to a row.
+// RowChange is a modification that a commit makes to one row.
 type Change struct {
 	ID
 	edit edit
 }
 
-// edit changes a row, and reports whether anything is left of it.
+// rowEdit modifies a row in place. It returns false if the row has become empty and must be deleted.
 type edit func(*state.Row) (left bool)
 
 // class is the behaviour that differs between data classes.
 type class interface {
-	// fill loads the rows in a transaction's read set, and changes reports the transaction's modifications.
+	// loadReadSet loads the rows in a transaction's read set. emitChanges passes the transaction's modifications to
+	// put.
 	fill(rows *state.Rows, get getter)
 	changes(rows *state.Rows, put putter)
 	// comparablePart returns the part of row that must be equal in all regions (I7).
 	comparablePart(row state.Row) any
-	// part returns the field that row contributes to its region.Item, which is omitted if Null, and whether row makes
-	// the record exist.
+	// responseField returns the field that the row contributes to a read of its record; callers omit a Null field. The
+	// result exists reports whether the row makes the record count as existing.
 	part(row state.Row) (part region.Field, exists bool)
-	// liveOrigins returns the log of each event whose effect row still holds (I9).
+	// originsOfLiveEvents returns the originating log of each write whose effect is still in the row, for the
+	// accounting of events (I9).
 	liveOrigins(row state.Row) []crdt.Origin
 }
 
-// A getter reads a row of a class, and a putter notes a change of one.
+// A rowGetter reads a row of one data class. A changeRecorder records a modification of such a row.
 type (
 	getter func(key, name string) state.Row
 	putter func(key, name string, e edit)
@@ -58,7 +60,7 @@ func (r Rows) Fill(rows *state.Rows) {
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).fill(rows, func(key, name string) state.Row {
 			row := r[ID{Class: c, Key: key, Name: name}]
-			if c == region.Text { // the transaction itself drops hidden tags and fields
+			if c == region.Text { // only texts need filtering here; the transaction itself drops deleted tags and fields
 				row, _ = r.visible(row)
 			}
 			return row
@@ -76,7 +78,7 @@ func Changes(rows *state.Rows) (changes []Change) {
 	return append(changes, lifecycleChanges(rows)...)
 }
 
-// Apply applies c, and deletes the row if nothing is left of it.
+// Apply applies the change to its row, and deletes the row if it has become empty.
 func (r Rows) Apply(c Change) {
 	row := r[c.ID]
 	row.Class, row.Key, row.Name, row.Part = c.Class, c.Key, c.Name, c.Part
@@ -88,7 +90,7 @@ func (r Rows) Apply(c Change) {
 // Sorted returns the rows that a snapshot contains, in snapshot order.
 func (r Rows) Sorted() []state.Row { return r.where(func(ID) bool { return true }) }
 
-// ForKey returns the visible rows of one record.
+// ForKey returns the rows of one record, without deleted content that awaits garbage collection.
 func (r Rows) ForKey(class region.Class, key string) []state.Row {
 	return r.where(func(id ID) bool { return id.Class == class && id.Key == key })
 }
@@ -106,8 +108,9 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 	return rows
 }
 
-// Comparable formats, in order, the rows that must be equal in regions with the same vector (I7). Tombstones are
-// omitted, except that a removed field still shows that its prefs exist.
+// FormatForComparison formats, in order, the rows that must be equal in regions with the same version vector (I7).
+// Tombstones are omitted. Each prefs object gets an extra line, because it exists even if all of its fields were
+// removed.
 func (r Rows) Comparable() (shown []string) {
 	rows := r.Sorted()
 	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure

@@ -33,11 +33,11 @@ func (stocks) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Stock reads a stock.
+// Stock returns the state of the stock (inventory count) key.
 func (read Reader) Stock(ctx context.Context, key string) (crdt.Stock, error) {
 	row, _, err := read.singleRow(ctx, region.Stock, key)
 	return row.Stock, err
 }
 
-// Stock returns a stock.
+// Stock returns the state of the stock (inventory count) key, or nil if there is none.
 func (r Rows) Stock(key string) crdt.Stock { return r[ID{Class: region.Stock, Key: key}].Stock }

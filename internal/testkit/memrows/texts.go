@@ -54,14 +54,14 @@ func (texts) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Text reads a text, without the hidden rows of a deleted one.
+// Text returns the content of the text record key, without deleted content that awaits garbage collection.
 func (r Rows) Text(key string) string {
 	row, _ := r.visible(r[ID{Class: region.Text, Key: key}])
 	return text.New(row.Runs).String()
 }
 
-// charsWithIDs returns the visible characters of a text, each with its ID. Runs cannot be compared directly, because
-// their sort keys and boundaries differ between regions.
+// charsWithIDs returns the visible characters of a text, each with its ID. Regions are compared by character, because
+// they may split the same text into different runs (stored substrings) with different sort keys.
 func charsWithIDs(runs []text.Run) (named []string) {
 	for r := range text.New(runs).Runs() {
 		for i, char := range []rune(r.Text) {

@@ -19,7 +19,8 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 )
 
-// invalidRequestProblem matches the problem types with which a server rejects a request that violates the description.
+// invalidRequestProblem matches the problem types with which a server rejects a request that violates the OpenAPI
+// description.
 var invalidRequestProblem = regexp.MustCompile(`"/problems/(malformed|bad-key|cross-origin|foreign-host|no-route|no-region|wrong-method|too-slow|too-large|wrong-type|impossible|head-too-large)"`)
 
 const ndjson = "application/x-ndjson"
@@ -51,8 +52,8 @@ func (d *Description) CheckValue(t testing.TB, schema, text string) {
 	}
 }
 
-// Check fails the test if the response violates the description, or if the request does and was not rejected for that.
-// The parameter body is the body of resp. A request with a body must have GetBody.
+// Check fails the test if the response violates the OpenAPI description, or if the server did not reject a request that
+// violates it. The parameter body is the body of resp. A request with a body must have GetBody.
 func (d *Description) Check(t testing.TB, sent *http.Request, resp *http.Response, body []byte) {
 	t.Helper()
 	if err := d.compare(sent, resp, body); err != nil {
@@ -102,7 +103,7 @@ func normalizeRequest(sent *http.Request) (*http.Request, error) {
 	switch said := req.Header.Get("Content-Type"); {
 	case req.URL.Path == "/batch", req.URL.Path == "/read":
 		req.Header.Set("Content-Type", ndjson)
-	case said == "" || said == "application/x-www-form-urlencoded": // curl's default
+	case said == "" || said == "application/x-www-form-urlencoded": // curl sends this Content-Type by default
 		req.Header.Set("Content-Type", "application/json")
 	}
 	return req, nil

@@ -32,7 +32,7 @@ var loadOnce = sync.OnceValues(func() (*Description, error) {
 	return parse(openapi.JSON())
 })
 
-// Read returns the description that programs serve.
+// Read returns the parsed OpenAPI description that the servers publish.
 func Read(t testing.TB) *Description {
 	t.Helper()
 	d, err := loadOnce()

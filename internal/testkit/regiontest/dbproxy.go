@@ -17,8 +17,8 @@ type DBProxy struct {
 	listener net.Listener
 
 	mu               sync.Mutex
-	network, address string // of the database
-	// up and down are the numbers of bytes that may still pass to and from the server. Negative means unlimited.
+	network, address string // the address of the database server, as net.Dial takes it
+	// These are the numbers of bytes that the proxy will still forward in each direction. Negative means unlimited.
 	up, down int
 	conns    map[net.Conn]bool
 	accepted int
@@ -83,7 +83,8 @@ func (w *DBProxy) forward(client net.Conn) {
 	pumps.Wait()
 }
 
-// pump copies until either end closes or the budget is spent, and then closes both.
+// copyWithinBudget copies bytes between two connections until either closes or the byte budget is used up, and then
+// closes both.
 func (w *DBProxy) pump(to, from net.Conn, budget *int) {
 	defer to.Close()
 	defer from.Close()

@@ -68,7 +68,7 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
-	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // the region may detect the restore during a read
+	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // retry: a restored region is briefly not ready when it detects the rollback
 		Eventually(t, Timeout, func() string {
 			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
 				return a.Body

@@ -22,7 +22,7 @@ func (w *World) LoseDatabase(t testing.TB, name string) {
 	w.createDatabase(t, name, w.Database(name), "template1")
 }
 
-// RemoveStream deletes the stream of a region that does not run.
+// RemoveStream deletes the JetStream files of a stopped region.
 func (w *World) RemoveStream(t testing.TB, name string) {
 	t.Helper()
 	must(t, os.RemoveAll(w.storeDir(name)))
@@ -30,7 +30,7 @@ func (w *World) RemoveStream(t testing.TB, name string) {
 
 func (w *World) storeDir(name string) string { return w.dir + "/" + name }
 
-// dumpSuffix is appended to the names of the database and the directory that Dump creates.
+// dumpSuffix is appended to the names of the database and the directory that DumpDatabase creates.
 const dumpSuffix = "_dump"
 
 // Dump copies the database of a stopped region, for Restore. It also copies an embedded stream, for StartClone.
@@ -42,7 +42,8 @@ func (w *World) Dump(t testing.TB, name string) {
 	}
 }
 
-// Restore replaces the database of a stopped region with the copy that Dump made, and leaves its stream unchanged.
+// Restore replaces the database of a stopped region with the copy that DumpDatabase made, and leaves its stream
+// unchanged.
 func (w *World) Restore(t testing.TB, name string) {
 	t.Helper()
 	w.restored.Store(name, true)
@@ -50,7 +51,7 @@ func (w *World) Restore(t testing.TB, name string) {
 	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumpSuffix)
 }
 
-// copyDir replaces the directory to with a copy of from, preserving file ownership.
+// copyDir replaces the destination directory with a copy of the source directory, preserving file ownership.
 func copyDir(t testing.TB, from, to string) {
 	t.Helper()
 	must(t, os.RemoveAll(to))

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
-// Postgres is the cluster that all tests of this process share: each makes
-// databases of its own.
+// Postgres returns the Postgres cluster that all tests of this process share, starting it on first use. Each test
+// creates its own databases.
 var Postgres = sync.OnceValues(func() (*postgres.Cluster, error) {
 	started = true
 	return postgres.Temporary(context.Background(), "")
@@ -22,8 +22,8 @@ var Postgres = sync.OnceValues(func() (*postgres.Cluster, error) {
 
 var started bool // whether any test has called Postgres
 
-// Main runs the tests of a package, ends what they share, and fails if a goroutine
-// is left over. It is for TestMain.
+// Main runs the tests of a package, stops the shared Postgres, and fails if a goroutine has leaked. Call it from
+// TestMain.
 func Main(m *testing.M) {
 	if code, ok := runNATS(); ok {
 		os.Exit(code)

@@ -94,7 +94,7 @@ func (c *NATSCluster) URL() string { return "nats://" + strings.Join(c.addresses
 
 func (c *NATSCluster) Names() []string { return slices.Sorted(maps.Keys(c.configs)) }
 
-// Kill ends servers by SIGKILL, unless they are dead.
+// Kill sends SIGKILL to those of the named servers that are running, and waits for them to exit.
 func (c *NATSCluster) Kill(t testing.TB, names ...string) {
 	t.Helper()
 	for _, name := range names {
@@ -110,10 +110,10 @@ func (c *NATSCluster) Start(t testing.TB, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		program := cmp.Or(os.Getenv("PANGEA_TEST_NATS_SERVER"), os.Args[0]) // an external nats-server, or this test binary
-		cmd := exec.Command(program, "-c", c.configs[name])                 //nolint:gosec // it is the caller's
+		cmd := exec.Command(program, "-c", c.configs[name])                 //nolint:gosec // the user who runs the tests chooses the program
 		cmd.Env = append(os.Environ(), natsKey+"="+c.configs[name])
 		cmd.Stderr = os.Stderr
-		_, err := cmd.StdinPipe() // open until Kill, or the end of this process
+		_, err := cmd.StdinPipe() // the server exits when this pipe closes, so it cannot outlive the test process
 		must(t, err)
 		must(t, cmd.Start())
 		c.running[name] = cmd

@@ -23,17 +23,17 @@ import (
 
 // Options configures a World. The zero value gives three regions with round trips of 20 ms.
 type Options struct {
-	Regions       []string           // default us, eu and ap
+	Regions       []string           // the names of the regions; default us, eu and ap
 	RTT           time.Duration      // the round-trip time between any two regions; default 20 ms
 	RelayAfter    time.Duration      // how long a region must be unreachable before peers relay its log; default never
-	Pins          region.Pins        // the pins in topology.yaml
+	Pins          region.Pins        // the key prefixes that are stored in only one region, as in topology.yaml
 	Change        func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
 	ManualStart   bool               // whether the test, rather than New, starts the regions
-	OwnPostgres   string             // region whose database is in a cluster of its own, which the test may stop
-	OwnDisk       string             // directory of that cluster, default the system's temporary one
-	Clustered     string             // region whose log is kept by a NATS cluster
-	ShareNATSWith *World             // another world that uses the same NATS cluster
-	Name          string             // the name of this world in the NATS cluster
+	OwnPostgres   string             // a region that gets its own Postgres server, so that the test can stop that server
+	OwnDisk       string             // the parent directory of the Postgres files of OwnPostgresRegion; default os.TempDir
+	Clustered     string             // a region that publishes its log to an external NATS cluster instead of an embedded server
+	ShareNATSWith *World             // another test deployment whose NATS cluster this one reuses
+	Name          string             // the name that distinguishes this deployment from others in the NATS cluster
 }
 
 // World is a set of regions in this process.
@@ -172,7 +172,7 @@ func (w *World) Stop(t testing.TB, name string) {
 	w.WaitEnded(t, name)
 }
 
-// Change gives a running region another topology.yaml.
+// ReloadTopology makes a running region reload its configuration, as if topology.yaml had changed to topo.
 func (w *World) Change(t testing.TB, name string, topo *topology.Topology) {
 	t.Helper()
 	select {

@@ -7,7 +7,8 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// WantBroken fails the test unless the broken claims of r are exactly want, in order.
+// WantFailedClaims fails the test unless the failed claims (assertions) of the experiment's report are exactly want, in
+// order.
 func WantBroken(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
@@ -19,7 +20,8 @@ func WantBroken(t testing.TB, r *report.Record, want ...string) {
 	}
 }
 
-// WantAllBroken fails the test if any claim of r holds. It is meant for a record without measurements.
+// WantAllClaimsFailed fails the test if any claim (assertion) of the experiment's report holds. Use it to check that no
+// claim passes without measurements.
 func WantAllBroken(t testing.TB, r *report.Record) {
 	t.Helper()
 	for _, c := range r.Claims {

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// forceSnapshot partitions region at until its peers have dropped entries that it lacks, so that it must install a
-// snapshot. It first removes all fields of some prefs, whose tombstones the regions garbage-collect at different times.
+// forceSnapshotInstall partitions the given region until its peers have dropped log entries that it lacks, so that it
+// must install a snapshot. Beforehand it removes all fields of some prefs objects, so that the snapshot meets
+// tombstones that only some regions have garbage-collected.
 func (g *generator) forceSnapshot(at string) {
 	g.add("heal")
 	for _, value := range []string{"v", "null"} {
@@ -38,8 +39,9 @@ func (g *generator) collectTextGarbage() {
 	g.now += 150 * time.Second
 }
 
-// handleFailover partitions a region so that others take over its handles. The victim may then lose its disks. As soon
-// as it votes again, its partner is partitioned too, although that may be the only region that knows the latest claims.
+// forceHandleFailover partitions a region so that other regions take over the leadership of its handles (unique names).
+// Usually the victim region then loses its disks. As soon as the victim votes again, one of its peers is partitioned,
+// although that peer may hold the only copy of the latest claims.
 func (g *generator) handleFailover() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	home := owners[len(owners)-1]
@@ -60,8 +62,8 @@ func (g *generator) handleFailover() {
 	g.add("heal")
 }
 
-// freshHandles returns eight unused handles whose home is the given region. Unused handles keep the linearizability
-// check fast.
+// unusedHandles returns eight new handles (unique names) that the topology assigns to the region home. Handles without
+// earlier operations keep the linearizability check fast.
 func (g *generator) freshHandles(home string) (names []string) {
 	for t := topologyOf(g.topologyArgs); len(names) < 8; {
 		g.nextID++
@@ -72,7 +74,8 @@ func (g *generator) freshHandles(home string) (names []string) {
 	return names
 }
 
-// claimAndRead adds claims of handles in random regions, and reads of the same handles at region at.
+// claimAndReadHandles schedules claims of the handles (unique names) in random regions, and reads of the same handles
+// in the given region.
 func (g *generator) claimAndRead(at string, handles []string, pause int) {
 	for range 40 {
 		g.nextID++

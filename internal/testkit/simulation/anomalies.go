@@ -20,30 +20,30 @@ type permittedAnomalies struct {
 	checksums          map[region.Position]region.Checksum
 	commitTimes        map[region.Position]time.Time
 	reused             map[crdt.Origin][]seqReuse
-	revived            []region.Position // the heads of truncated logs before a backup brought later entries back
-	singleRegionHeads  crdt.Vector       // the last entry of each log that was written in a world of one region
+	revived            []region.Position // for each log that a restored backup has extended, the last entry that any region had before
+	singleRegionHeads  crdt.Vector       // the last entry of each log that was written while the deployment had only one region
 	deletions          map[region.Ref][]region.Position
-	diverged           map[region.Ref]bool        // records that were written against a deletion which an undetected restore had rolled back
-	stampedAhead       map[string]bool            // cells, and whole records, that were written while a clock was ahead
-	destroyed          map[crdt.Origin][]*process // for each destroyed log, the processes that had received a report of it
+	diverged           map[region.Ref]bool        // the records that a region wrote after an undetected restore had rolled back their deletion
+	stampedAhead       map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
+	destroyed          map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
 	lastMachineRestore time.Time                  // the time of the last restore of a whole machine
 	forceRemoved       map[string]removalPeriod   // the regions that an operator has force-removed
-	skipHandles        bool                       // whether the guarantees for handles are suspended, such as by a restore during a partition
-	mayFreeze          bool                       // whether stock may be frozen although no disk was lost
-	unconfirmed        bool                       // whether a region started before its stream held its current log, which may freeze its stock
+	skipHandles        bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
+	mayFreeze          bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
+	unconfirmed        bool                       // whether a region started before its NATS stream held its current log; it may then withhold its stock from sale
 	maxSkew            time.Duration              // the largest injected clock skew
 	maxRTT             time.Duration              // the longest injected round-trip time
 }
 
-// seqReuse records the sequence number from which a log was rewritten after its region lost entries that no peer had,
-// and the time.
+// seqReuse records that a region reused sequence numbers of its log, after it had lost entries that no peer had
+// received.
 type seqReuse struct {
 	from uint64
 	at   int64
 }
 
-// holder returns a running region that stores the entry at, or "". It ignores de-registered and force-removed regions,
-// for which peers do not wait.
+// regionStoringEntry returns a running region that stores the log entry at the given position, or "". It ignores
+// de-registered and force-removed regions, because their peers do not wait for them.
 func (w *World) holder(at region.Position) string {
 	for name, m := range w.machines {
 		if m.running != nil && m.database.entry(at) != nil && !w.wasDeregistered(name) && !w.isForceRemoved(name) {
@@ -65,16 +65,17 @@ func (w *World) wasDeregistered(name string) bool {
 	return false
 }
 
-// justReregistered reports whether peer may have been registered again while entries were being deleted. The peer must
-// then install a snapshot, as it would have had to a moment earlier.
+// justReregistered reports whether this region resumed retaining log entries for the peer within the last second. A
+// deletion of entries that was already running may then rightly drop some that the peer needs.
 func (d *database) justReregistered(peer string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.reregisteredAt[peer]) < time.Second
 }
 
-// noteUnsafeRecovery records restores and freezes that coincide with a partition. A restored machine may then lead
-// handles without knowing its earlier decisions, and a frozen region may fail to recover its vote.
+// noteUnsafeRecovery relaxes the checks if a region is unreachable shortly after a machine restore or a stock freeze. A
+// restored machine may then grant handles (unique names) without knowing its earlier grants. A freeze deletes the
+// region's election vote, and the region may fail to recover the vote from its peers.
 func (w *World) noteUnsafeRecovery() {
 	recent := func(t time.Time) bool { return !t.IsZero() && time.Since(t) <= 15*time.Second }
 	w.skipHandles = w.skipHandles || recent(w.lastMachineRestore) && w.anyUnreachable()
@@ -95,7 +96,8 @@ func (w *World) anyUnreachable() bool {
 	return false
 }
 
-// anyRanWithoutPeers reports whether a region ever had no registered peer, and so led handles on its own.
+// anyRanWithoutPeers reports whether any region ever de-registered all of its peers. Such a region grants handles
+// (unique names) without replicating the claims.
 func (w *World) anyRanWithoutPeers() bool {
 	for _, m := range w.machines {
 		m.database.mu.Lock()
@@ -108,17 +110,17 @@ func (w *World) anyRanWithoutPeers() bool {
 	return false
 }
 
-// lacksQuorum reports whether region at cannot serve handles until an operator force-removes lost regions. That is so
-// if too few voters remain (all are needed until the first assignment is complete), or if no remaining voter has all
-// decisions.
+// lacksQuorum reports whether the given region cannot serve handles (unique names) until an operator force-removes the
+// lost regions. That is so if too few voters remain, or if no remaining voter has all claims and releases. The first
+// election needs every voter.
 func (w *World) lacksQuorum(at string) bool {
-	lost := len(w.regions()) < len(topologyOf(w.latestTopology).Regions) // recovering a deleted vote may need a response from the lost region
+	lost := len(w.regions()) < len(topologyOf(w.latestTopology).Regions) // a region whose election vote was deleted may be unable to recover it while another region is lost
 	runs := func(name string) bool {
 		return w.machine(name).running != nil && !(lost && w.machine(name).mayLackVote)
 	}
 	latest := w.latestAssignment(runs)
-	known := cmp.Or(w.machines[at].database.current().vote.Assignment, latest)           // a freeze deletes the vote
-	if lost && known.HasLeaders() && known.Generation < generationOf(w.latestTopology) { // a new generation needs each region of the file
+	known := cmp.Or(w.machines[at].database.current().vote.Assignment, latest)           // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
+	if lost && known.HasLeaders() && known.Generation < generationOf(w.latestTopology) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
 		return true
 	}
 	return !runs(at) || known.HasLeaders() && !(known.IsChosen(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))
@@ -150,8 +152,8 @@ func (w *World) history() *history.History {
 	return h
 }
 
-// dependsOnReusedSeq reports whether the response of r depends on an entry whose sequence number was reused later. It
-// also lowers the minimum vector of r to the entries that survived.
+// dependsOnReusedSeq reports whether the recorded response depends on a lost log entry whose sequence number was reused
+// later. It also lowers the recorded request's minimum version vector to the entries that survived.
 func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	sent, err := crdt.ParseVector(r.MinVector)
 	if err != nil {
@@ -173,8 +175,8 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	m := w.machines[r.ServedBy]
 	for log, seq := range sent {
 		removed := !slices.Contains(w.regions(), log.Region) && !w.machine(log.Region).left
-		// Regions do not wait for a de-registered or force-removed peer, nor for entries of a truncated log that only
-		// such a peer may have.
+		// A region may ignore the parts of a minimum version vector that only a de-registered or force-removed peer
+		// could supply, so the checker must not require them.
 		if m != nil && (removed || m.database.deregistered[log.Region] || w.lostLogs[log] && len(m.database.deregistered)+len(w.forceRemoved) > 0) {
 			sent[log] = min(seq, seen[log])
 		}
@@ -186,7 +188,7 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 // trimClientVectors lowers each client's vector to the surviving entries of truncated logs, whose sequence numbers may
 // be reused.
 func (w *World) trimClientVectors() {
-	left, known := crdt.Vector{}, crdt.Vector{} // applied by any region, and by the current members
+	left, known := crdt.Vector{}, crdt.Vector{} // the entries applied by any region, and those applied by the current members
 	for name, m := range w.machines {
 		if t := m.database.current(); t != nil {
 			left.Join(t.applied())
@@ -202,7 +204,7 @@ func (w *World) trimClientVectors() {
 				c.seen[log] = min(seq, left[log])
 			}
 			if w.lostLogs[log] && len(w.forceRemoved) > 0 && w.machines[log.Region].database.head().Origin == log && slices.Contains(w.regions(), log.Region) {
-				c.seen[log] = min(seq, known[log]) // all peers that knew the epoch were force-removed, so its region reuses it
+				c.seen[log] = min(seq, known[log]) // the region reuses this log's sequence numbers, because all peers that knew the log were force-removed
 			}
 			if _, given := w.forceRemoved[log.Region]; (given || !w.isRemembered(log.Region)) && known[log] == 0 {
 				delete(c.seen, log) // no remaining region is required to know this log
@@ -211,14 +213,14 @@ func (w *World) trimClientVectors() {
 	}
 }
 
-// isRemembered reports whether a current member has kept its disks since its topology.yaml last listed the named
-// region.
+// isKnownToAnyMember reports whether a current member must still know that the named region existed: the member's
+// topology.yaml once listed the region, and the member has not lost its disks since.
 func (w *World) isRemembered(name string) bool {
 	return slices.ContainsFunc(w.regions(), func(other string) bool { return slices.Contains(w.machine(other).knownRegions, name) })
 }
 
-// lostSingleRegionLog reports whether a log was lost that was written in a world of one region, where X-Ack: peer makes
-// no second copy.
+// lostSingleRegionLog reports whether a log was lost that was written while the deployment had only one region. Even
+// writes with X-Ack: peer have no second copy in that case.
 func (w *World) lostSingleRegionLog() bool {
 	return slices.ContainsFunc(w.singleRegionHeads.Origins(), func(log crdt.Origin) bool { return w.lostLogs[log] })
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// LongOutage returns a schedule in which one region is down or partitioned for a long time. The others may restart or
-// stall meanwhile, and must still collect the garbage that does not depend on it. After it returns, all expired records
-// must be deleted.
+// LongOutageSchedule returns a schedule in which one region is down or partitioned for a long time. The other regions
+// may restart or stall meanwhile, and must still do the garbage collection that does not need the absent region. After
+// that region returns, all expired records must be deleted.
 func LongOutage(seed uint64) []Step {
 	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
@@ -20,7 +20,7 @@ func LongOutage(seed uint64) []Step {
 	if seed%3 == 0 {
 		g.writeWithStalePins(all[1], all[2])
 	}
-	g.add("erase %s nobody", away) // the first erasure needs all regions
+	g.add("erase %s nobody", away) // a deployment's first erasure needs all regions, so run a dummy one before the outage
 	g.writePerson("person")
 	g.now += 2 * time.Second
 	g.add("%s %s", g.pick("kill", "partition"), away)
@@ -65,7 +65,8 @@ func (g *deletionGenerator) interrupt() {
 	g.now += 15 * time.Second
 }
 
-// createGarbage creates deleted records, expired records and idempotency keys, under both replicated and pinned keys.
+// createGarbage creates deleted records, expired records and idempotency keys, both for replicated keys and for keys
+// pinned to one region.
 func (g *deletionGenerator) createGarbage() {
 	at := g.randomRegion()
 	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {

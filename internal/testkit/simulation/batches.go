@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Batches returns a schedule in which clients in all regions send atomic batches that compete for a few handles. Faults
-// target the individual steps of a batch, and the faults of Votes occur in between.
+// BatchSchedule returns a schedule in which clients in all regions send atomic batches that compete for a few handles
+// (unique names). Faults target the individual steps of a batch's two-phase commit. The faults of ElectionSchedule
+// occur in between.
 func Batches(seed uint64) []Step {
 	g := newElectionGenerator(seed, 11, 2, 3, 3, 3, 3, 3, 4, 5)
 	g.changesTopology, g.batchGroup = g.chanceInTen(3), "b"
@@ -39,7 +40,8 @@ func Batches(seed uint64) []Step {
 	return g.steps
 }
 
-// batchRequests adds up to 2n requests for the records of the current batch group, in random regions.
+// addBatchRequests schedules up to 2n requests in random regions: atomic batches, and reads, claims and releases of the
+// records that those batches write.
 func (g *electionGenerator) batchRequests(n int) {
 	for range 1 + g.IntN(2*n) {
 		at, name := g.pick(g.regions...), g.batchGroup.HandleKey("abcd"[g.IntN(4)])
@@ -60,8 +62,8 @@ func (g *electionGenerator) batchRequests(n int) {
 	}
 }
 
-// randomBatch returns the schedule text of a batch. If names is true, the batch opens or closes an account, and so
-// claims or releases handles.
+// randomBatch returns a random atomic batch in schedule syntax. If names is true, the batch opens or closes a user
+// account, and so claims or releases handles (unique names).
 func (g *electionGenerator) randomBatch(names bool) string {
 	words := []string{"batch", string(g.batchGroup), fmt.Sprint("r", g.nextID)}
 	closes, opens := "", g.pick(workload.Users()...)
@@ -108,8 +110,8 @@ func (g *electionGenerator) faultDuringBatch() {
 	g.repairOrRemove()
 }
 
-// contend adds competing requests for the handles of user, both immediately and after the handles have been reserved
-// for a long time.
+// contendForHandles schedules competing requests for the handles (unique names) of user. Some come immediately, and
+// some after an interrupted batch may have kept the handles reserved for a long time.
 func (g *electionGenerator) contend(user string) {
 	for _, longest := range []int{300, 3000, 20000} {
 		g.pause(longest)
@@ -121,7 +123,8 @@ func (g *electionGenerator) contend(user string) {
 	}
 }
 
-// severeFault returns a command that injects a fault into region at. Only the victim may lose its disks.
+// severeFaultCommand returns a command that injects a fault into the given region. The fault may be a disk loss only if
+// that region is the schedule's designated victim.
 func (g *electionGenerator) severeFault(at string) string {
 	if at == g.victim && len(g.regions) > 1 && g.chanceInTen(5) {
 		return g.pick("destroy "+at, "destroy "+at, "restore "+at+" "+g.pick("database", "dump", "machine"))
@@ -141,7 +144,7 @@ func (g *electionGenerator) repairOrRemove() {
 	g.repairSome(10)
 	how := g.pick("kill", "destroy", "partition")
 	if how == "partition" || g.chanceInTen(5) {
-		g.topologyArgs[4] = fmt.Sprint(g.nextID) // a higher generation force-removes the victim
+		g.topologyArgs[4] = fmt.Sprint(g.nextID) // raising the topology's generation number force-removes the omitted region
 	}
 	g.add("heal")
 	g.add("%s %s", how, g.victim)

@@ -34,12 +34,13 @@ func parseBatch(words []string) workload.Op {
 	return d.Op()
 }
 
-// setMultiOp turns q into the atomic batch or atomic read op.
+// setAtomicRequest makes the request send op, which is an atomic batch or a multi-record read.
 func (q *clientRequest) setMultiOp(op workload.Op) {
 	q.class, q.kind, q.key, q.request, q.multiOp = op.Class, op.Kind, op.Key, op.Request, op
 }
 
-// retryBatch resends a batch that claims handles to the next region if r shows that its outcome is unknown.
+// retryBatch resends a batch to the next region if the batch claims handles (unique names) and its recorded outcome is
+// unknown.
 func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 	again, is := q.multiOp.RetryBatch()
 	if !is || r.Outcome != measure.Unknown {
@@ -57,8 +58,8 @@ func hasHandles(r *history.Record) bool {
 	return slices.ContainsFunc(r.Lines, workload.Line.UsesHandle)
 }
 
-// checkNoReservations reads the handles of all batches from their owners. None may remain reserved, unless a region is
-// permanently lost and has not been force-removed.
+// checkNoReservations checks that no batch has left a handle (unique name) reserved, by reading each from its leader.
+// The check is skipped if a region is permanently lost and has not been force-removed.
 func (w *World) checkNoReservations() error {
 	if len(w.regions()) < max(1, len(topologyOf(w.latestTopology).Regions)) || w.lacksQuorum(w.regions()[0]) {
 		return nil
@@ -85,8 +86,8 @@ type decision struct {
 	stamp crdt.Stamp
 }
 
-// batchEvents returns the trigger events for the two-phase commit steps in entry e: "reserves" when an owner reserves a
-// handle, "gives" when the coordinator commits, and "yields" when it aborts.
+// batchTriggerEvents returns the two-phase commit steps in the log entry, named as the schedule command "when" names
+// them: "reserves" when a leader reserves a handle, "gives" when the coordinator commits, and "yields" when it aborts.
 func (w *World) batchEvents(e *region.Entry) (taken []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {

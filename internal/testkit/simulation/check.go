@@ -33,7 +33,7 @@ func (w *World) checkAvailability() error {
 		}
 		write := "incr a 1 peer"
 		if len(w.regions()) == 1 {
-			write = "incr a 1" // no peer can store it
+			write = "incr a 1" // omit X-Ack: peer, because there is no peer to store the write
 		}
 		if err := w.retryUntilServed("last", name, write); err != nil {
 			return err
@@ -112,7 +112,7 @@ func (w *World) checkHistory() error {
 	return nil
 }
 
-// logOf returns the log that the serving region was writing when it responded to r.
+// servingLogOf returns the log that the serving region was writing when it sent the recorded response.
 func logOf(r *history.Record) (log crdt.Origin) {
 	for origin, seq := range vectorOf(r.Response) {
 		if origin.Region == r.ServedBy && seq > 0 && origin.Epoch > log.Epoch {

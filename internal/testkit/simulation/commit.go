@@ -22,7 +22,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 			return
 		}
 		s.pendingWrites++
-		if c != nil { // partitions are created beforehand, even if the transaction fails
+		if c != nil { // the log tables' partitions are created before the transaction, and remain if it fails
 			d.tables = d.tables.clone()
 			d.tables.createPartitions(c.Inbox)
 			if c.Entry != nil {

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SaveCompleteness implements node.Store. It records c for checkCompleteness.
+// SaveCompleteness implements node.Store. It records the watermark so that checkCompletenessWatermarks can verify it
+// later.
 func (d *simStore) SaveCompleteness(_ context.Context, c region.Completeness) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -25,8 +26,9 @@ func (d *simStore) SaveCompleteness(_ context.Context, c region.Completeness) er
 	return nil
 }
 
-// checkCompleteness checks every watermark that a region has published in the view report.complete. The region must
-// have applied all surviving entries committed before that time, within the injected clock skew.
+// checkCompletenessWatermarks checks every watermark that a region has published in the SQL view report.complete. A
+// watermark is a time up to which the region claims to have all writes. The region must have applied all surviving log
+// entries committed before that time, allowing for the injected clock skew.
 func (w *World) checkCompleteness() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -50,7 +52,8 @@ func (w *World) checkCompleteness() error {
 	return nil
 }
 
-// findUncovered returns an entry within kept that was committed before the watermark of c but that c has not applied.
+// findEntryMissingFromWatermark returns a log entry that disproves the watermark c: the entry was committed before the
+// watermark's time, but was not applied. Only entries covered by the version vector kept count.
 func (w *World) findUncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
@@ -79,8 +82,9 @@ func (w *World) wasLost(entry region.Position) bool {
 	return slices.ContainsFunc(w.revived, func(end region.Position) bool { return end.Origin == entry.Origin && end.Seq < entry.Seq })
 }
 
-// differByRevived reports whether a and b differ only in fields and handles that a backup has brought back, or in
-// records that are permitted to diverge. One region may already have garbage-collected a later removal of such a row.
+// differOnlyByRestoredRows reports whether all differences between two databases are permitted. A field or handle that
+// a backup has brought back may differ, because one region may already have garbage-collected its later removal. The
+// records in recordsAllowedToDiverge may differ too.
 func (w *World) differByRevived(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
@@ -89,7 +93,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 			w.mayDiverge(row.Class.String(), row.Key)
 	}
 	for ref := range w.diverged {
-		revived[ref.Class.String()+" "+ref.Key] = true // the line of tables.comparableRows that marks the record's existence
+		revived[ref.Class.String()+" "+ref.Key] = true // also ignore the extra line by which comparableRows shows that the record exists
 	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.comparableRows(), func(row string) bool { return revived[row] })

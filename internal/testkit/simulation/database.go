@@ -19,27 +19,27 @@ type database struct {
 	onDrop  func([]*region.Entry)
 
 	mu              sync.Mutex
-	changed         chan struct{} // closed and replaced when anything below changes
-	tables          *tables       // nil in a new database
-	identity        int           // changes when a dump is restored
+	changed         chan struct{} // closed and replaced to wake waiters whenever the database's state changes
+	tables          *tables       // the stored data; nil until the first session creates the tables
+	identity        int           // identifies this database instance; changes when it is destroyed or restored from a dump
 	restarts        int           // incremented by each restart, which aborts running transactions
 	disconnects     int           // incremented when connections are cut, which does not abort running transactions
 	down            bool
 	full            bool
 	stalledUntil    time.Time            // the time until which writes block
 	lockHolder      *session             // the session that holds the region's writer lock
-	deregistered    map[string]bool      // peers that were de-registered at some time
-	reregisteredAt  map[string]time.Time // when a peer was last saved as registered again
+	deregistered    map[string]bool      // the peers for which the region has at some time stopped retaining its log
+	reregisteredAt  map[string]time.Time // for each de-registered peer, when the region last resumed retaining its log for that peer
 	ranWithoutPeers bool                 // whether all peers were de-registered at some time
 
-	watermarks []region.Completeness // every watermark that was published in report.complete
+	watermarks []region.Completeness // every completeness watermark that the region has published in the SQL view report.complete
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {
 	return &database{name: name, onEvent: event, changed: make(chan struct{}), deregistered: map[string]bool{}, reregisteredAt: map[string]time.Time{}}
 }
 
-// change calls do with the database locked, and wakes the goroutines in wait.
+// updateAndNotify calls do with the database locked, and wakes the goroutines in waitUntil.
 func (d *database) change(do func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -59,7 +59,7 @@ func (d *database) restart(down bool, restore func()) {
 	})
 }
 
-// wait returns when ready, which is called with d locked, returns true, or with ctx's error.
+// waitUntil blocks until ready returns true or ctx ends. It calls ready with the database locked.
 func (d *database) wait(ctx context.Context, ready func() bool) error {
 	for {
 		d.mu.Lock()
@@ -122,7 +122,8 @@ func (d *database) read() (*tables, error) {
 	return d.tables, nil
 }
 
-// write runs a transaction of the writer on the server.
+// runWriterTransaction runs change as a transaction with simulated latency, and fires the trigger events before and
+// after the commit. The parameter run is the server's restart count when the session connected.
 func (d *database) write(run int, c *store.Commit, change func(*tables) error) error {
 	time.Sleep(commitTime)
 	d.onEvent("commits", c)

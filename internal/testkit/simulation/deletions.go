@@ -14,9 +14,9 @@ import (
 type deletionGenerator struct {
 	*generator
 	key         string   // the key of the records in the current scenario
-	classes     []string // the classes that have a record under key
-	removal     string   // "remove" if tags are removed
-	skewsClocks bool     // whether clocks may be skewed; otherwise the victim may lose its disks. Convergence is not guaranteed with both
+	classes     []string // the data classes, such as "counter", that have a record under recordKey
+	removal     string   // "remove" if random writes may remove tags; "" if they only add tags
+	skewsClocks bool     // whether the schedule skews clocks instead of losing disks; with both faults, convergence is not guaranteed
 }
 
 // Deletions returns a schedule in which deletions and expiries race with writes and with each other, and some regions
@@ -86,7 +86,8 @@ func (g *deletionGenerator) race() {
 	g.resetClocks()
 }
 
-// separate partitions the victim completely, blocks only its incoming data, or calls isolate.
+// partitionVictim schedules one of three network faults for the victim region: a full partition, a block of its
+// incoming data, or a fault chosen by isolateVictim.
 func (g *deletionGenerator) separate() {
 	switch g.IntN(4) {
 	case 0, 1:
@@ -124,8 +125,8 @@ func (g *deletionGenerator) restoreBeforeDeletion() {
 	}
 }
 
-// rejoin partitions the victim until each side must install the other's snapshot. Either side may have tombstones, or
-// have garbage-collected them.
+// forceMutualSnapshots partitions the victim region for so long that each side must catch up from the other side's
+// snapshot. Either side may still have the tombstones of deletions, or may have garbage-collected them.
 func (g *deletionGenerator) rejoin() {
 	if g.chanceInTen(3) {
 		g.deleteRecords(g.randomRegion())
@@ -145,8 +146,8 @@ func (g *deletionGenerator) rejoin() {
 	g.pause(300, 30000)
 }
 
-// expireWithExtension sets an expiry on the records. The region that set it may not receive an extension before the
-// expiry passes.
+// raceExpiryWithExtension sets an expiry on the records, and usually extends it during a partition. The region that set
+// the expiry may then learn of the extension only after the expiry has passed.
 func (g *deletionGenerator) expireWithExtension() {
 	end := g.now + time.Duration(4+g.IntN(4))*time.Second
 	setter := g.randomRegion()

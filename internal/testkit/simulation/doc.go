@@ -14,9 +14,9 @@
 // # Schedules
 //
 // A schedule has one step per line, mostly in the syntax of `pangea chaos`; see commands. A step may wait for an event,
-// as in "at 2s when eu commits of us stall eu 20s". Generate, Votes, Partitions, Batches, Deletions, LongOutage and
-// SingleRegion derive schedules from a seed. Vary mutates a known schedule, WithErasures and WithSales add steps to
-// one, and Shrink minimizes one that fails.
+// as in "at 2s when eu commits of us stall eu 20s". GeneralSchedule, ElectionSchedule and similar functions derive
+// schedules from a seed. MutateSchedule varies a known schedule, WithErasures and WithStockSales add steps to one, and
+// Shrink minimizes one that fails.
 //
 // Regions receive a changed topology.yaml through a restart ("configure") or while they run ("change"). A region that
 // the new file omits is decommissioned first, and the others get the file afterwards. If the file has a higher

@@ -38,7 +38,8 @@ func (g *generator) timeNear(steps []Step) time.Duration {
 	return max(0, steps[g.IntN(len(steps))].At+time.Duration(g.IntN(4000)-2000)*time.Millisecond)
 }
 
-// mergeSteps merges more into the schedule base, no earlier than the end of its initial "configure" steps.
+// mergeSteps merges additional steps into the schedule base in time order. It delays any that would precede the initial
+// "configure" steps, which start the regions.
 func mergeSteps(base, more []Step) []Step {
 	founded := slices.IndexFunc(base, func(s Step) bool { return s.Words[0] != "configure" })
 	if founded < 0 {

@@ -72,7 +72,8 @@ func (g *deletionGenerator) raceWithExpiringDeletion() {
 	g.now = end + time.Second
 }
 
-// widen gives the records more rows than one transaction drops.
+// addManyRows adds so many fields, tags and words to the current records that deleting their rows takes several
+// transactions.
 func (g *deletionGenerator) widen(at string) {
 	fields := make([]string, 2*maxDropped+g.IntN(4*maxDropped))
 	for i := range fields {
@@ -87,5 +88,6 @@ func (g *deletionGenerator) widen(at string) {
 	g.pause(100)
 }
 
-// maxDropped replaces state.MaxDropped, so that a few dozen fields are a wide record.
+// maxRowsDroppedPerTx limits how many rows of deleted records one transaction drops. It is far below the production
+// limit, so that deleting a few dozen fields already takes several transactions.
 const maxDropped = 6

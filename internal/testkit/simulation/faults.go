@@ -17,10 +17,11 @@ func (g *generator) endOutage() {
 	g.outageSeconds, g.repairCommand = 0, ""
 }
 
-// isolate usually cuts the victim off from all regions but its partner. Otherwise it cuts or slows down another link.
+// isolateVictim usually partitions the victim region from all regions but one peer. Otherwise it cuts or slows down
+// other links, or stalls the victim's stream.
 func (g *generator) isolate() {
 	how := g.pick("", "", "", string(blackhole))
-	if (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5) { // cut off the victim and its partner together
+	if (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5) { // partition the victim and one peer together from all other regions
 		for _, name := range g.regions[2:] {
 			g.add("partition %s %s %s", g.victim, name, how)
 			g.add("partition %s %s %s", g.partner, name, how)
@@ -35,7 +36,7 @@ func (g *generator) isolate() {
 	case 2: // no fault
 	case 3:
 		g.add("latency %s %s %ds", g.victim, g.randomPeer(), 1+g.IntN(8))
-	case 4, 5: // delay the victim's entries but not its reports
+	case 4, 5: // delay the victim's log entries, but not its status reports
 		g.add("stall stream-%s %ds", g.victim, 1+g.IntN(20))
 	default:
 		for _, name := range g.regions[2:] {
@@ -44,7 +45,7 @@ func (g *generator) isolate() {
 	}
 }
 
-// triggeredFault adds a fault that is injected as soon as a region commits or sends a report.
+// addTriggeredFault schedules a fault that is injected as soon as a region commits or sends a status report.
 func (g *generator) triggeredFault() {
 	at, when := g.partner, g.pick("commits of "+g.victim, "commits of "+g.victim, "commits of "+g.victim, "committed of "+g.victim, "reports")
 	if g.chanceInTen(3) {
@@ -61,7 +62,7 @@ func (g *generator) triggeredFault() {
 	g.add("when %s %s %s", at, when, then)
 }
 
-// blockStorage returns a command that prevents region at from storing anything for a while.
+// storageOutageCommand returns a command that prevents the given region from storing anything for a while.
 func (g *generator) blockStorage(at string) string {
 	g.outageSeconds = 1 + g.IntN(40)
 	switch g.IntN(7) {
@@ -78,7 +79,8 @@ func (g *generator) blockStorage(at string) string {
 	return fmt.Sprintf("stall %s %ds", at, g.outageSeconds)
 }
 
-// mainFault adds the central fault of a round: a fault of the victim or a membership change.
+// addMainFault schedules the principal fault of one round of the schedule, such as a disk loss, a restore, a restart or
+// a membership change.
 func (g *generator) mainFault() {
 	kind := g.IntN(11)
 	switch {
@@ -114,7 +116,7 @@ func (g *generator) mainFault() {
 	}
 }
 
-// restart kills region at while the others write, and restarts it, possibly with a stalled database.
+// restartRegion kills the given region while the others write, and restarts it, possibly with a stalled database.
 func (g *generator) restart(at string) {
 	g.add("kill %s", at)
 	if g.chanceInTen(5) {
@@ -129,7 +131,7 @@ func (g *generator) restart(at string) {
 	g.reads(at, "counter a")
 }
 
-// reads adds reads of keys at region at, to observe what the region shows as soon as it serves.
+// addReads schedules reads of keys in the given region, to observe what the region shows as soon as it serves.
 func (g *generator) reads(at string, keys ...string) {
 	for range 8 {
 		g.nextID++

@@ -61,8 +61,8 @@ func (w *World) finish() (err error) {
 func (w *World) repairAll() {
 	w.triggers = nil
 	w.heal(nil)
-	// Decommissioning needs a quorum of the remaining regions, so a destroyed region is then restarted with empty
-	// disks.
+	// While a region is being decommissioned, no destroyed region is left permanently lost. It restarts with empty
+	// disks instead, because decommissioning needs a quorum of the remaining regions.
 	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.leaving && !m.left && m.running != nil })
 	for _, name := range w.regions() {
 		w.permanentlyLost[name] = w.machine(name).destroyed() && w.latestTopology[3] != longPeerAge && !leaves
@@ -105,8 +105,8 @@ func (w *World) repairAll() {
 	}
 }
 
-// whyNotElected returns "" if all regions agree on the membership in topology.yaml and every home leads its own shards,
-// or if no election is possible. Otherwise it describes the difference.
+// whyElectionUnsettled describes how the elected membership or the leaders of the handle shards differ from
+// topology.yaml. It returns "" if all regions agree with the file, or if no election is possible.
 func (w *World) whyNotElected() string {
 	world := topologyOf(w.latestTopology).World()
 	if len(world.Voters()) < 3 || len(w.regions()) < len(world.Regions) {
@@ -176,7 +176,8 @@ func (w *World) whyNotConverged() string {
 	return ""
 }
 
-// getJSON reads path from region at and decodes the response into v, unless v is nil. Any status but 200 is an error.
+// getJSON reads path from the given region and decodes the response into v, unless v is nil. Any status but 200 is an
+// error.
 func (w *World) getJSON(at, path string, v any) error {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
@@ -196,7 +197,8 @@ func eventually(timeout time.Duration, check func() error) error {
 	}
 }
 
-// fail records a broken promise unless an earlier one is recorded. The caller must hold w.mu.
+// recordViolation records that the guarantee named promise was violated, unless an earlier violation is recorded. The
+// caller must hold w.mu.
 func (w *World) fail(promise, format string, args ...any) {
 	w.violation = cmp.Or(w.violation, audit.Brokenf(promise, format, args...))
 }

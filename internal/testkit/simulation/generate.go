@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// generator builds schedules with targeted faults. One region, the victim, writes while it reaches at most one other
-// region, its partner. A fault then hits the victim while the other regions act on incomplete knowledge. Afterwards all
-// regions write to the same keys.
+// scheduleGenerator builds schedules with targeted faults. One region, the victim, writes while it reaches at most one
+// peer. A fault then hits the victim while the other regions act on incomplete knowledge. Afterwards all regions write
+// to the same keys.
 type generator struct {
 	*rand.Rand
 	now   time.Duration
@@ -23,7 +23,7 @@ type generator struct {
 	nextID        int      // a counter that makes values and keys unique
 	victimDown    bool     // whether the victim is stopped
 	outageSeconds int      // the length in seconds of the outage that blockStorage began
-	repairCommand string   // the command that ends that outage; "" if it ends by itself
+	repairCommand string   // the command that ends the current storage outage; "" if the outage ends by itself
 }
 
 // Generate returns the general-purpose fault schedule of seed.
@@ -75,7 +75,8 @@ func (g *generator) pause(longest ...int) {
 	g.now += time.Millisecond * time.Duration(1+g.IntN(longest[g.IntN(len(longest))]))
 }
 
-// round injects a fault into the victim while its latest writes are known only to its partner, or are still in transit.
+// addFaultRound schedules one round of writes, faults and repairs. The main fault hits the victim region while its
+// latest writes are known to only one peer, or are still in transit.
 func (g *generator) round() {
 	if g.chanceInTen(1) {
 		g.collectTextGarbage()
@@ -125,8 +126,9 @@ func (g *generator) prepareConflict() int {
 	return g.nextID
 }
 
-// writeConflict makes region one set the field and tag numbered key and claim some handles. Region other then removes
-// the field and tag, possibly concurrently.
+// writeConflict schedules conflicting writes in two regions. The first region sets the field and the tag whose names
+// contain the number key, and claims some handles. The second region then removes the field and the tag, possibly
+// concurrently.
 func (g *generator) writeConflict(key int, one, other string) {
 	g.add("ask p%d %s patch o f%d w", key, one, key)
 	g.add("ask p%d %s add s t%d", key, one, key)

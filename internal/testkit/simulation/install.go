@@ -41,7 +41,8 @@ func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entr
 	return nil
 }
 
-// Commit implements writer.Install. Entries before a gap in a log are deleted.
+// Commit implements writer.Install. If the snapshot is ahead of the stored entries of a log, those entries are deleted,
+// so that the log has no gap.
 func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head

@@ -16,7 +16,7 @@ func (w *World) checkSeqReuse(e *region.Entry) {
 	was, used := w.checksums[at]
 	w.checksums[at] = e.Checksum
 	t := w.machines[e.Origin.Region].topology
-	solo := t != nil && len(t.Regions) == 1 // a single region has no peer that could reveal a rollback
+	solo := t != nil && len(t.Regions) == 1 // reuse is permitted with a single region, which has no peer that could reveal a rollback
 	if solo {
 		w.singleRegionHeads[e.Origin] = e.Seq
 	}
@@ -31,12 +31,12 @@ func (w *World) checkSeqReuse(e *region.Entry) {
 	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.running == p }) && !solo {
 		w.fail("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
-	clear(w.stateByVector) // earlier vectors now denote different entries
+	clear(w.stateByVector) // after the reuse, equal version vectors no longer imply equal state
 	w.reused[e.Origin] = append(w.reused[e.Origin], seqReuse{e.Seq, w.now()})
 }
 
-// checkStamps checks that no event of e has a stamp in the future, which would win over later writes, unless a clock
-// was ahead when the same cell was written.
+// checkNoFutureStamps checks that no event of the log entry has a timestamp in the future, because such an event would
+// win over later writes. Keys and fields that were ever written while a clock was ahead are exempt.
 func (w *World) checkStamps(e *region.Entry) {
 	soon := time.Now().Add(time.Second)
 	for _, ev := range e.Events {
@@ -44,7 +44,7 @@ func (w *World) checkStamps(e *region.Entry) {
 			continue // the stamp of a handle encodes an election term, not a time
 		}
 		cell := ev.Key + "/" + ev.Member
-		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // the stamp may derive from an expiry or a garbage-collected deletion
+		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // these timestamps may rightly be in the future: they can derive from an expiry time or an earlier deletion
 			w.stampedAhead[ev.Key] = w.stampedAhead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
 			continue
 		}
@@ -86,7 +86,8 @@ func (w *World) expectCatchUp(p *process) {
 	}
 }
 
-// checkCaughtUp checks a response of the named region against the vectors that expectCatchUp recorded.
+// checkCaughtUp checks that a response of the named region covers everything that its reachable peers had applied when
+// the region started (I13).
 func (w *World) checkCaughtUp(name string, response []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

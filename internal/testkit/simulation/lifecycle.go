@@ -47,7 +47,7 @@ func byName(a, b region.Ref) int {
 	return cmp.Or(cmp.Compare(a.Class.String(), b.Class.String()), cmp.Compare(a.Key, b.Key))
 }
 
-// lifecycleRows returns either the lifecycle rows that are expiries, or all the others.
+// lifecycleRows returns the expiry rows of all records if ends is true, and their tombstone rows otherwise.
 func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecyclePart, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {

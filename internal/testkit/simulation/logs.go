@@ -67,7 +67,7 @@ func (d *simStore) FirstRetained(context.Context) (crdt.Vector, error) {
 	return floors, nil
 }
 
-// DropBelow implements node.Store. A log is dropped by partitions.
+// DropBelow implements node.Store. As in Postgres, it drops only whole table partitions of log entries.
 func (d *simStore) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	var had, has []*region.Entry
 	err = d.edit(func(t *tables) {
@@ -92,7 +92,8 @@ func (d *simStore) DropBelow(_ context.Context, log crdt.Origin, keep uint64, en
 	return 0, err
 }
 
-// keepFrom lowers keep to the first entry of a log that is stored and not applied.
+// firstSeqToKeep returns the sequence number keep, lowered if necessary so that trimming the log spares the entries
+// that are not yet applied.
 func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
 	if p := t.positions[log]; p.Applied < p.Stored {
 		return min(keep, p.Applied+1)

@@ -14,13 +14,14 @@ import (
 // requests, and the subscriptions to the target's stream and reports.
 type network struct {
 	mu      sync.Mutex
-	changed chan struct{} // closed and replaced when a link, or a process, changes
+	changed chan struct{} // closed and replaced to wake waiters when a link changes or a process starts or stops
 	links   map[[2]string]*link
-	hosts   map[string]*process // by region
+	hosts   map[string]*process // the running process of each region
 	open    map[net.Conn]*link
 }
 
-// link carries data from target to dialer, and requests the other way.
+// link is the simulated network path for the connections that the region dialer opens to the region target. Requests
+// flow to the target; responses and log entries flow back.
 type link struct {
 	dialer, target string
 	delay          time.Duration // the one-way latency

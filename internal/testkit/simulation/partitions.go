@@ -7,8 +7,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Partitions returns a schedule in which the world splits in two during a change of topology.yaml. Clients claim
-// handles on both sides, one region loses its disks, and the world splits again along other lines.
+// PartitionSchedule returns a schedule in which the network splits in two during a change of topology.yaml. Clients
+// claim handles (unique names) on both sides, one region loses its disks, and the network splits again into other
+// groups.
 func Partitions(seed uint64) []Step {
 	g := newElectionGenerator(seed, 9, 2, 3, 3, 3, 4, 5)
 	for _, name := range g.voters() {
@@ -29,7 +30,7 @@ func Partitions(seed uint64) []Step {
 			g.addRegion()
 		}
 	}
-	for _, name := range slices.Backward(g.voters()) { // new regions get the file first
+	for _, name := range slices.Backward(g.voters()) { // newly added regions get the new topology.yaml first
 		g.deployTopology(name, "change", slices.Contains(was, name))
 		g.pause(10, 50)
 	}

@@ -19,9 +19,9 @@ type peer struct {
 	close context.CancelFunc
 
 	mu           sync.Mutex
-	up           chan struct{} // closed while connected
+	up           chan struct{} // a channel that is closed while the connection is up
 	conn         context.Context
-	to           *process // nil while disconnected
+	to           *process // the peer's process; nil while disconnected
 	lastDelivery time.Time
 }
 
@@ -41,7 +41,7 @@ func (p *peer) connect() {
 	}
 }
 
-// stayConnected maintains a connection to process at until the link fails or the process ends.
+// stayConnected maintains a connection to the given process until the link fails or that process ends.
 func (p *peer) stayConnected(at *process) {
 	conn, cut := context.WithCancel(p.ctx)
 	defer cut()
@@ -59,7 +59,7 @@ func (p *peer) stayConnected(at *process) {
 		}
 		var timeout <-chan time.Time
 		if how == blackhole {
-			timeout = time.After(10 * time.Second) // the time in which two pings go unacknowledged
+			timeout = time.After(10 * time.Second) // a NATS client gives up the connection after two missed pings, which take this long
 		}
 		select {
 		case <-changed:
@@ -76,7 +76,7 @@ func (p *peer) stayConnected(at *process) {
 	}
 }
 
-// receive delivers report r after the link's latency, preserving the order of reports.
+// deliverReport delivers a peer's status report after the link's latency, preserving the order of reports.
 func (p *peer) receive(conn context.Context, r region.Report) {
 	p.mu.Lock()
 	at := time.Now().Add(p.net.nextDelay(p.link))

@@ -20,16 +20,16 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// person is a data subject with records and handles under one prefix, which may be erased once. Its writes are not in
-// the history; the simulation searches the disks for them instead.
+// dataSubject is a person whose data a schedule writes and may erase once. These writes are not recorded in the
+// history. Instead, the simulation searches the disks for the data after the erasure.
 type person struct {
 	name             string
 	erasureRequested bool
 	erasureID        string          // the ID of the erasure, once a region has committed it
 	writes           int             // the number of writes so far
-	deletionFinished bool            // whether a region has finished deleting, so that later writes may survive
-	aged             map[string]bool // the regions that have finished the aging stage; false if their disks were replaced since
-	laterFields      []string        // fields that were acknowledged after the deletion
+	deletionFinished bool            // whether a region has finished deleting the person's records, so that later writes may survive the erasure
+	aged             map[string]bool // the regions whose logs no longer hold the person's data; false if their disks were replaced since
+	laterFields      []string        // the fields that were written after the erasure's deletions, and must survive
 }
 
 // secret returns the marker that occurs in all of the person's data that must be erased.
@@ -72,8 +72,8 @@ func (w *World) writePerson(words []string) {
 	w.record.running.Go(func() { w.call(at, ask) })
 }
 
-// writeAfterErasure writes a new field for p at region at, if that region knows that the deleting stage is over. The
-// field must survive.
+// writeAfterErasure writes a new field for the person in the given region, if that region knows that the erasure has
+// finished deleting records. The final check requires the field to survive.
 func (w *World) writeAfterErasure(at string, p *person) {
 	t, field := w.machine(at).database.current(), fmt.Sprint("anew", p.writes)
 	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).InStage(region.Deleting) {
@@ -117,8 +117,9 @@ func (w *World) call(at string, ask request.Request) (status int) {
 	return status
 }
 
-// trackErasures records the erasure steps in a region's new entry and returns them as trigger events. When an erasure
-// is done, no region may hold the person's data (I17), unless it was restored after it had finished.
+// trackErasures records the progress of erasures in a region's new log entry, and returns the events that schedule
+// triggers can wait for. When an erasure is done, it checks that no region holds the person's data (I17). A region that
+// was restored after it had finished its part is exempt.
 func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
 	for _, ev := range c.Entry.Events {
 		if ev.Erasure == nil {
@@ -152,7 +153,7 @@ func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
 	}
 }
 
-// tracesOf describes each place on the machine's disks that contains the secret of p.
+// findPersonalData describes each place on the machine's disks that still contains data of the given person.
 func (m *machine) tracesOf(p *person) []string {
 	var all []string
 	if h, _ := m.stream.snapshot(); bytes.Contains(h.residue, []byte(p.secret())) {
@@ -212,8 +213,8 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 	return seen
 }
 
-// hasFutureTombstone reports whether a tombstone of p was stamped by a clock that was far ahead. Such a tombstone is
-// kept until that time.
+// hasFutureTombstone reports whether a tombstone of the person's records has a timestamp far in the future, from a
+// skewed clock. Regions keep such a tombstone until that time, so the erasure cannot finish.
 func (w *World) hasFutureTombstone(rows memrows.Rows, p *person) bool {
 	return slices.ContainsFunc(rows.LifecycleRows(), func(part state.Row) bool {
 		return strings.Contains(part.Key, p.name) && !memrows.IsExpiry(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))

@@ -13,13 +13,13 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// withPins is an optional last word in the description of a topology. It pins the keys under pinPrefix(r) to each
-// region r.
+// pinsKeyword is an optional last argument of a topology in a schedule. It gives each region a key prefix,
+// pinnedKeyPrefix(region), whose keys only that region stores.
 const withPins = "pins"
 
 func pinPrefix(home string) string { return "pin-" + home + "-" }
 
-// homeOf returns the region to which a key is pinned; "" if it is not.
+// pinnedRegionOf returns the only region that may store the key, or "" if the key is replicated everywhere.
 func homeOf(key string) string {
 	if parts := strings.Split(key, "-"); len(parts) > 2 && parts[0] == "pin" {
 		return parts[1]
@@ -30,7 +30,8 @@ func homeOf(key string) string {
 // Pins implements writer.Session.
 func (s *session) Pins() region.Pins { return s.pins }
 
-// Pin implements writer.Session. No schedule writes a key before it is pinned.
+// Pin implements writer.Session. It does not look for replicated records under the prefixes, because no schedule writes
+// a key before pinning it to a region.
 func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
 	pins := region.Pins(cloneMap(s.pins))
 	for _, prefix := range prefixes {
@@ -42,7 +43,7 @@ func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	return nil, err
 }
 
-// Unpin implements writer.Session. No schedule ends a pin.
+// Unpin implements writer.Session. It is unsupported, because no schedule makes pinned keys replicated again.
 func (s *session) Unpin(context.Context, []string) error { return errors.ErrUnsupported }
 
 // KnownPins implements writer.Session.
@@ -74,8 +75,9 @@ func (w *World) checkPins(name string, t *tables) {
 	}
 }
 
-// writeWithStalePins gives the named region a topology.yaml without pins for a while, and sends it a write to a key
-// that is pinned to home.
+// writeWithStalePins tests that a region with an outdated topology.yaml does not store a key that is pinned to another
+// region, home. It gives the named region a file without pinned prefixes for a while, and sends it a write to such a
+// key.
 func (g *deletionGenerator) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
 	g.add("%s %s", g.pick("partition", "heal"), name)

@@ -14,10 +14,10 @@ import (
 const (
 	// idempotencyTTL is how long idempotency keys are kept.
 	idempotencyTTL = 5 * time.Second
-	// localGCTimeout bounds the garbage collection that needs no other region.
+	// localGCTimeout is the time allowed for garbage collection that a region can do without its peers.
 	localGCTimeout = 20 * time.Second
-	// expiryGCTimeout bounds the deletion of an expired record while all regions are up. Other regions leave the
-	// deletion to the region that set the expiry for the first 30 s.
+	// expiryGCTimeout is the time allowed for deleting an expired record while all regions are up. It includes the
+	// first 30 s, during which only the region that set the expiry may delete the record.
 	expiryGCTimeout = 30*time.Second + localGCTimeout
 )
 
@@ -56,7 +56,7 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 	return ""
 }
 
-// isErasing reports whether row belongs to a record that still exists although its erasure is in the deleting stage.
+// rowAwaitsErasure reports whether the row belongs to a record that a running erasure has yet to delete.
 func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
 	p := w.people[name]
@@ -64,8 +64,9 @@ func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 
-// checkStream checks that, in a world of one region, a rebuilt stream with spare capacity keeps all entries younger
-// than a tenth of log_age. Restoring a backup of that age would otherwise lose them.
+// checkStreamRetention checks that rebuilding the NATS stream has not needlessly dropped recent log entries, those
+// younger than a tenth of the log retention. It applies only to a single-region deployment, where the stream is the
+// only source of those entries after a database restore.
 func (w *World) checkStream(m *machine, t *tables) {
 	if len(w.machines) > 1 || w.maxSkew > 0 || w.violation != nil {
 		return

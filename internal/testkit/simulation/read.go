@@ -14,7 +14,7 @@ type streamReader struct {
 	*peer
 	ctx, conn   context.Context
 	from        *jetstream
-	incarnation int // the incarnation of the stream that was opened
+	incarnation int // the stream's incarnation when it was opened; a change means that the stream was recreated
 	next        uint64
 	arrived     uint64 // the first sequence number that is still in transit
 }

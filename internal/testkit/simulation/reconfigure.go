@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// reconfigure changes the regions, the shards or the owners in topology.yaml.
+// reconfigure schedules a change of topology.yaml: to its regions, its number of handle shards, or the owners of those
+// shards.
 func (g *generator) reconfigure() {
 	names, owners := strings.Split(g.topologyArgs[0], ","), strings.Split(g.topologyArgs[1], ",")
 	g.topologyArgs = slices.Clone(g.topologyArgs)
@@ -89,8 +90,8 @@ func (g *generator) forceRemove(names []string) {
 	}
 }
 
-// rollOut gives the current topology.yaml to one region at a time by the command verb. Clients write while the regions'
-// files differ.
+// rollOutTopology gives the current topology.yaml to one region at a time. The parameter verb is "configure" (with a
+// restart) or "change" (without). Clients write while the regions' files differ.
 func (g *generator) rollOut(names []string, verb string) {
 	for _, name := range names {
 		if name == g.regionToAdd {
@@ -109,8 +110,8 @@ func (g *generator) rollOut(names []string, verb string) {
 	g.writeEverywhere(6)
 }
 
-// conflictDuringPartition partitions region at while it and another region make conflicting writes. A region that does
-// not yet know about at may meanwhile garbage-collect tombstones that the merge needs.
+// addConflictDuringPartition partitions the given region while it and another region make conflicting writes. Regions
+// that do not yet know the partitioned region may meanwhile garbage-collect tombstones that the later merge needs.
 func (g *generator) conflictDuringPartition(at string) {
 	key := g.prepareConflict()
 	g.add("partition %s", at)

@@ -23,7 +23,8 @@ func (g *deletionGenerator) mixedRequests() {
 	}
 }
 
-// deleteRecords deletes the current records at region at, and in half of the cases writes them again.
+// deleteRecords schedules deletions of the scenario's records in the given region. In half of the cases it then writes
+// them again.
 func (g *deletionGenerator) deleteRecords(at string) {
 	for _, class := range g.classes {
 		g.addRequest(at, class, fmt.Sprintf("delete %s %s", class, g.key))
@@ -33,14 +34,14 @@ func (g *deletionGenerator) deleteRecords(at string) {
 	}
 }
 
-// readRecords reads the current records at region at.
+// readRecords schedules reads of the scenario's records in the given region.
 func (g *deletionGenerator) readRecords(at string) {
 	for _, class := range g.classes {
 		g.addRequest(at, class, fmt.Sprintf("read %s %s", class, g.key))
 	}
 }
 
-// write writes the current records at region at. It appends options to each request.
+// writeRecords schedules writes to the scenario's records in the given region. It appends options to each request.
 func (g *deletionGenerator) write(at, options string) {
 	for _, class := range g.classes {
 		g.nextID++
@@ -48,8 +49,8 @@ func (g *deletionGenerator) write(at, options string) {
 	}
 }
 
-// addRequest adds a request from the client dedicated to region at and class. Consecutive requests may be close enough
-// to share a log entry.
+// addRequest schedules a request to the given region. Each pair of region and data class has its own client, so
+// consecutive requests may overlap and share a log entry.
 func (g *deletionGenerator) addRequest(at, class, words string) {
 	g.add("ask %s-%s %s %s", at, class, at, words)
 	g.now += time.Duration(g.IntN(3)) * time.Millisecond

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Erasure implements eraser.Store, as the next methods do. Simulated databases keep no times, so erasures are in the order of their ids.
+// Erasure and the following methods implement eraser.Store. The simulated database does not store when erasures were
+// requested, so it lists them by ID.
 func (d *simStore) Erasure(_ context.Context, id string) (store.Erasure, error) {
 	t, err := d.readLatest()
 	if err != nil {
@@ -74,7 +75,7 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 	return erased, cmp.Or(err, movedOn)
 }
 
-// AnalyzeTables has nothing to do: simulated databases have no planner.
+// AnalyzeTables does nothing, because the simulated database has no query planner.
 func (d *simStore) AnalyzeTables(context.Context) error { return nil }
 
 func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
@@ -85,7 +86,8 @@ func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
 	return lost+won == "" || memrows.Within(spans.Names, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
 }
 
-// ErasureResidue reports only released handles, because simulated clients send no idempotency keys with personal data.
+// ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation these are only
+// tombstones of released handles, because clients send no personal data with idempotency keys.
 func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, error) {
 	released, err := d.ReleasedHandles(ctx, "", 1<<30)
 	first := crdt.Vector{}

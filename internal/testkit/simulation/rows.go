@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// newSimStore returns a new process's handle on db.
+// newSimStore returns the store through which a new process accesses the simulated database db.
 func newSimStore(db *database, partition uint64) *simStore {
 	d := &simStore{database: db, partitionSize: partition}
 	d.Reader = func(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
@@ -25,7 +25,8 @@ func newSimStore(db *database, partition uint64) *simStore {
 	return d
 }
 
-// Text returns a text and the oldest vector that identifies its content, like a region that has the text cached.
+// Text returns the content of a text record and the version vector at its last edit, as a real region does when it has
+// the text cached.
 func (d *simStore) Text(ctx context.Context, key string) (string, crdt.Vector, error) {
 	t, err := d.readCached(ctx)
 	if err != nil {
@@ -73,10 +74,10 @@ func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reserv
 	return t.rows.Reservations(limit), nil
 }
 
-// Spellings returns nil, because simulated clients use only ASCII handles.
+// Spellings returns no alternative Unicode spellings of a handle, because simulated clients use only ASCII handles.
 func (d *simStore) Spellings(string) []string { return nil }
 
-// Tombstones, CollectableTexts and LoadTexts implement writer.Store.
+// FieldTombstones, CollectableTexts and LoadTexts serve the garbage collection of removed fields and deleted text.
 
 func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limit int) (page []store.FieldTombstone, err error) {
 	t, err := d.readDurable(ctx)

@@ -15,8 +15,8 @@ import (
 // events.
 const shrinkAttempts = 3
 
-// Shrink searches, for at most within, for a small subset of steps that breaks the same promise as the error first. It
-// returns the subset and its error.
+// Shrink minimizes a failing schedule. It searches for a small subset of steps that violates the same guarantee as the
+// original error, first. The parameter within limits the search time. Shrink returns the subset and its error.
 func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Duration) ([]Step, error) {
 	t.Helper()
 	last, begun := first, time.Now()
@@ -40,7 +40,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	return slices.Concat(steps[:start], rest), last
 }
 
-// brokenPromise returns the name of the promise that err reports as broken, or "".
+// brokenPromise returns the name of the guarantee that err reports as violated, or "".
 func brokenPromise(err error) string {
 	if b := (*audit.BrokenPromise)(nil); errors.As(err, &b) {
 		return b.Promise

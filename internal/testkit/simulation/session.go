@@ -20,8 +20,8 @@ import (
 type session struct {
 	disk                  *simStore
 	id                    uuid.UUID
-	restarts, disconnects int // the database's counters when the session connected
-	shareNumber           int // the session's number among those shared with readers; 0 if it is not shared
+	restarts, disconnects int // the database's restart and disconnect counts when the session connected; a change breaks the session
+	shareNumber           int // the session's ordinal among those whose commits readers can see; 0 until reads are enabled
 
 	head               store.Head
 	initialCommitCount int64 // the commit count when the session began
@@ -73,7 +73,8 @@ func (d *simStore) Acquire(ctx context.Context, timeout time.Duration) (writer.S
 	return s, nil
 }
 
-// load reads the head and the positions, or creates the database.
+// loadOrCreateTables initializes a new session from the database: the head of the region's own log, its progress in
+// other logs, and its recovery state. If the database is empty, it first creates the tables.
 func (s *session) load() {
 	d := s.disk.database
 	d.mu.Lock()
@@ -120,7 +121,8 @@ func (s *session) read() (*tables, error) {
 	return t, err
 }
 
-// Fill implements writer.Session. It needs the database for what the region does not keep in memory.
+// Fill implements writer.Session. It simulates the row cache: once reads are enabled, only handles and idempotency keys
+// cost a database query.
 func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 	s.disk.mu.Lock()
 	t := s.latest
@@ -175,7 +177,8 @@ func (s *session) EnableReads() {
 	s.advance(s.head)
 }
 
-// advance sets the session's head after a durable commit, and makes the commit visible to readers.
+// advanceLogHead records the new end of the region's log after a durable commit, and makes the commit visible to
+// readers.
 func (s *session) advance(to store.Head) {
 	s.disk.change(func() {
 		if s.head = to; s.shareNumber > 0 {

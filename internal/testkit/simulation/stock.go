@@ -22,8 +22,9 @@ func (w *World) stockFor(key string) *audit.Stock {
 	return w.stocks[key]
 }
 
-// stockCommand implements the command "stock". It adds or takes units, takes them in a batch with a handle ("order"),
-// releases frozen units ("drop"), or freezes a region's stock.
+// runStockCommand implements the schedule command "stock". Its verbs add units ("add"), buy units ("take"), buy units
+// in a batch that also claims a handle ("order"), withhold a region's units from sale ("freeze"), and release or
+// discard the withheld units ("drop").
 func (w *World) stockCommand(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
@@ -47,11 +48,12 @@ func (w *World) stockCommand(words []string) {
 	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.Begin(what == "add", n)) })
 }
 
-// releaseOrDrop puts all frozen units of key on sale if no write was lost, and drops them otherwise.
+// releaseOrDropFrozenStock resolves the frozen (withheld) units of the stock key. If whole is true, no sale can have
+// been lost, so it puts them all back on sale. Otherwise it discards them.
 func (w *World) releaseOrDrop(at, key string, whole bool) {
 	var l audit.StockLevel
 	if whole {
-		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, the frozen units are dropped
+		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, l.Frozen stays 0, so the release discards all frozen units
 	}
 	w.call(at, stockWrite("/release/"+key, l.Frozen))
 }
@@ -72,12 +74,14 @@ func stockWrite(path string, n int64) request.Request {
 	return request.Request{Method: "POST", Path: path, Body: fmt.Appendf(nil, `{"by":%d}`, n)}
 }
 
-// sendStockWrite sends req to region at and passes its outcome to finish. Any other status than these means Refused.
+// sendStockWrite sends req to the given region and passes the outcome to finish: Durable for status 200, Unknown for
+// 504 or no response, and Refused otherwise.
 func (w *World) sendStockWrite(at string, req request.Request, finish func(audit.WriteOutcome)) {
 	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.call(at, req)])
 }
 
-// permitOversales marks the stocks that may be oversold because a restore of m rolls back their escrow undetectably.
+// permitOverselling exempts stocks from the check against overselling if the coming restore of the machine rolls back
+// its record of their sales, and the region cannot detect the restore.
 func (w *World) permitOversales(m *machine, how string) {
 	if m.detectsRestore(how) {
 		return
@@ -94,8 +98,9 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 	return own
 }
 
-// checkStocks releases the frozen units that are certainly unsold, and buys everything on sale. The total sold must not
-// exceed the total added (I18), and may be less only after a fault that loses or freezes units.
+// checkStocks sells off every stock and checks the totals. It first puts frozen (withheld) units back on sale if they
+// are certainly unsold. The total sold must not exceed the total added (I18), and may be less only after a fault that
+// loses or freezes units.
 func (w *World) checkStocks() error {
 	if len(w.regions()) == 0 {
 		return nil // every region is lost
@@ -105,7 +110,7 @@ func (w *World) checkStocks() error {
 		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.forceRemoved) > 0 || w.mayFreeze || w.unconfirmed
 		l := w.stockLevel(at, key)
 		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
-		// After buyAll nothing is on sale, so the writes must balance with the zero level.
+		// After buyAllStock nothing is on sale, so the recorded additions and sales must explain an empty stock.
 		if err := cmp.Or(err, w.release(key, s.Releasable(l.StockLevel)), w.buyAll(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
 			return err
 		}
@@ -113,8 +118,9 @@ func (w *World) checkStocks() error {
 	return nil
 }
 
-// release sends the same release of n units to all regions concurrently, until nothing is frozen. It does nothing if a
-// region is permanently lost, which blocks releases.
+// releaseFrozenStock puts n frozen (withheld) units back on sale. It sends the same request to all regions
+// concurrently, and repeats that until nothing is frozen. It does nothing if a region is permanently lost, because a
+// release needs every region.
 func (w *World) release(key string, n int64) error {
 	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.latestTopology).Regions); time.Sleep(3 * time.Second) {
 		l := w.stockLevel(w.regions()[0], key)
@@ -133,7 +139,7 @@ func (w *World) release(key string, n int64) error {
 	return nil
 }
 
-// buyAll takes, at region at, all units of key that the running regions hold.
+// buyAllStock buys, through the given region, all units of the stock key that the running regions hold.
 func (w *World) buyAll(at, key string) error {
 	for begun := time.Now(); ; time.Sleep(time.Second) {
 		l, n := w.stockLevel(at, key), int64(0)
@@ -157,7 +163,8 @@ func (w *World) stockLevel(at, key string) (l audit.StockLevel) {
 	return l
 }
 
-// transferEvents returns the trigger event "donates" if e transfers units to another escrow account.
+// transferTriggerEvents returns the event "donates", for which schedules can wait, if the log entry transfers stock to
+// another region's escrow account.
 func transferEvents(e *region.Entry) []string {
 	for _, ev := range e.Events {
 		for line := range ev.Stock {

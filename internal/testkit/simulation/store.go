@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// simStore is one process's handle on the simulated database. It implements node.Store.
+// simStore gives one process access to the simulated database. It implements node.Store.
 type simStore struct {
 	*database
 	memrows.Reader
@@ -148,7 +148,7 @@ func (d *simStore) Peers(_ context.Context, names []string) (peers []store.Peer,
 			}
 		}
 		for _, p := range t.peers {
-			p.Head = region.Position{} // no caller uses the head
+			p.Head = region.Position{} // no caller uses the peer's saved log head
 			peers = append(peers, p)
 		}
 	})
@@ -211,7 +211,8 @@ func (d *simStore) SaveVote(ctx context.Context, v region.Vote, revision int64) 
 	}
 }
 
-// edit changes tables that the writer does not own. Stalls and a full disk do not affect it.
+// editTables changes the tables outside the writer's session, as background tasks do. Simulated stalls and a full disk
+// do not affect it.
 func (d *simStore) edit(change func(*tables)) error {
 	if _, err := d.readLatest(); err != nil {
 		return err

@@ -27,12 +27,12 @@ type jetstream struct {
 type streamState struct {
 	origin      crdt.Origin
 	exists      bool
-	refilling   bool   // whether the stream is being refilled and is hidden from peers
-	first       uint64 // the oldest sequence
+	refilling   bool   // whether the stream is being rebuilt from the database; peers cannot read it meanwhile
+	first       uint64 // the sequence number of the oldest retained entry
 	initialSeq  uint64 // the sequence number with which the stream was created
 	records     []region.EncodedEntry
-	residue     []byte // every entry with personal data that the stream has held, as real files may retain
-	incarnation int    // changes with each Recreate
+	residue     []byte // all entries with personal data that the stream has ever held; real stream files may retain trimmed entries too
+	incarnation int    // incremented whenever the stream is recreated, destroyed or restored
 }
 
 // streamCapacity is the number of entries that a stream keeps before it drops the oldest.
@@ -64,7 +64,7 @@ func (j *jetstream) change(do func(*streamState) error) error {
 	return nil
 }
 
-// stall makes the stream refuse writes for the given duration. The region's reports are not affected.
+// stall makes the stream refuse writes for the given duration. The region can still send status reports to its peers.
 func (j *jetstream) stall(lasts time.Duration) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -77,7 +77,7 @@ func (j *jetstream) stalledUntil() time.Time {
 	return j.stalled
 }
 
-// streamLog is a process's handle on its own stream. It implements node.Log.
+// streamLog gives a process access to its own region's stream. It implements node.Log.
 type streamLog struct {
 	*process
 	origin crdt.Origin

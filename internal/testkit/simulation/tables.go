@@ -22,9 +22,9 @@ import (
 type tables struct {
 	head            store.Head
 	writer          uuid.UUID // the session that committed last
-	identity        int       // the identity of the database in which the log was begun
+	identity        int       // the database instance in which the current log began; a mismatch reveals a restored dump
 	suspicion       region.Suspicion
-	escrowAccount   region.EscrowAccount // the escrow account; zero until it is first stored
+	escrowAccount   region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
 	synced          bool
 	stableUnsynced  crdt.Vector
 	rolledBack      crdt.Vector // what the database had applied before restores that the region has not detected
@@ -34,7 +34,7 @@ type tables struct {
 	keyStoredAt     map[string]time.Time // when each idempotency key was stored
 	positions       map[crdt.Origin]region.Progress
 	entries         map[crdt.Origin][]*region.Entry
-	partitionedUpTo map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
+	partitionedUpTo map[crdt.Origin]uint64 // for each log, the highest sequence number for which a table partition exists
 	rows            memrows.Rows
 	edited          map[string]crdt.Vector // the applied vector at the last change of each text
 	idempotency     map[string]state.StoredResult
@@ -118,8 +118,9 @@ func (t *tables) fill(rows *state.Rows) {
 	}
 }
 
-// captureChanges returns a function that applies a commit's changes to tables whose positions are already updated. It
-// copies the changes at once, because the writer reuses rows while a slow commit is in progress.
+// captureChanges returns a function that applies a commit's row and ledger changes to the tables. The caller must
+// update the log positions before calling that function. The changes are copied at once, because the writer reuses rows
+// while a slow commit is in progress.
 func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.StoredResult{}
@@ -161,8 +162,8 @@ func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.Tally) {
 	t.ledger[ledgerKey] = sum
 }
 
-// balanceLedger makes the ledger of the named region's logs agree with the rows after a snapshot is installed, as
-// store.Install does.
+// balanceLedger adjusts the event counts (the ledger) of the named region's logs to match the rows after a snapshot is
+// installed, as store.Install does.
 func (t *tables) balanceLedger(name string) {
 	live := t.rows.Live()
 	for ledgerKey := range t.ledger {
@@ -181,8 +182,9 @@ func (t *tables) balanceLedger(name string) {
 
 var digestSeed = maphash.MakeSeed()
 
-// comparableRows formats the rows that must be equal in regions with the same vector. From the format that supports
-// erasures on, released handles are excluded, because each region garbage-collects them at its own pace.
+// comparableRows formats the rows that must be equal in regions with the same version vector. If the data format
+// supports erasures, tombstones of released handles are excluded, because each region garbage-collects them at its own
+// pace.
 func (t *tables) comparableRows() []string {
 	rows := t.replicatedRows()
 	if t.head.Format >= format.Erasure {

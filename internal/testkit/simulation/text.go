@@ -32,7 +32,8 @@ func (c *client) discardStaleText(key string, reused map[crdt.Origin][]seqReuse)
 	}
 }
 
-// buildEdit completes q as an edit of the version that the client saw last. The inserted word is unique.
+// buildEdit builds the body of a text edit against the version of the text that the client saw last. The inserted word
+// is unique.
 func (c *client) buildEdit(q *clientRequest, now int64) {
 	at, err := strconv.Atoi(q.splice[0])
 	if err != nil {
@@ -47,8 +48,8 @@ func (c *client) buildEdit(q *clientRequest, now int64) {
 	q.request, q.deletedText = op.Request, op.DeletedText
 }
 
-// rememberText stores the text in a response. A 409, for an edit of a garbage-collected version, also carries the
-// current text.
+// rememberText saves the text from a response as the base of the client's next edit. It also accepts status 409, which
+// rejects an edit of a garbage-collected version and carries the current text.
 func (c *client) rememberText(q clientRequest, status int, body []byte, asked int64) {
 	if status != http.StatusOK && status != http.StatusConflict {
 		return

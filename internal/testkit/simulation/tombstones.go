@@ -11,20 +11,23 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// maxExpirySkew returns how far the time at which a record expires may be off. Clock skew counts three times: a region
-// may be wrong about its own clock and about two that it compares. There is no bound once a region was de-registered or
-// force-removed, because peers do not wait for its TTL extensions.
+// maxExpirySkew returns the tolerance for the time at which a record expires. The injected clock skew counts three
+// times, because a region estimates the time from its own clock and from a comparison of two clocks.
+//
+// There is no bound once a region was de-registered or force-removed, because its peers then delete records without
+// waiting for its TTL extensions.
 func (w *World) maxExpirySkew() time.Duration {
 	if len(w.forceRemoved) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
 		return audit.AnySkew
 	}
 	if w.maxSkew+w.maxRTT == 0 {
-		return time.Millisecond // each region uses its own clock, which is exact
+		return time.Millisecond // no skew or latency was injected, so every region's clock is exact
 	}
 	return audit.UsualSkew + 3*w.maxSkew + w.maxRTT
 }
 
-// farFuture is the distance beyond which the final checks do not wait for a stamp or an expiry to pass.
+// farFutureThreshold is the longest that the final checks wait for a future timestamp or expiry to pass. Tombstones and
+// expiries that lie further ahead may remain.
 const farFuture = 90 * time.Second
 
 // checkTombstonesCollected waits until no region has rows of deleted or expired records. It is skipped if a region is
@@ -37,8 +40,8 @@ func (w *World) checkTombstonesCollected() error {
 	return eventually(farFuture+recoveryTimeout, func() error { return w.checkNoTombstones(before) })
 }
 
-// checkNoTombstones returns an error if a region has a record's tombstone, or an expiry earlier than before. Data rows
-// need no check here: if they outlasted their tombstone, reads would show them.
+// checkNoTombstones returns an error if a region still has a record's tombstone, or an expiry earlier than the given
+// time. Data rows need no check here: if they outlasted their tombstone, reads would show them.
 func (w *World) checkNoTombstones(before time.Time) error {
 	for _, name := range w.regions() {
 		t := w.machines[name].database.current()

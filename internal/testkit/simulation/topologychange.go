@@ -50,8 +50,8 @@ func (g *electionGenerator) changeTopology() {
 	}
 }
 
-// deployTopology gives the current topology.yaml to the named voter by the command verb, or starts the voter if it is
-// not running.
+// deployTopology gives the current topology.yaml to the named region or witness. The parameter verb is "configure"
+// (with a restart) or "change" (without). If runs is false, the process is started with the file instead.
 func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
 	if !runs {
 		verb = "configure"
@@ -59,7 +59,7 @@ func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
 	g.add("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
 }
 
-// reassign moves the shards of handles to other home regions.
+// reassignShards changes which regions own the shards of handles (unique names) in topology.yaml.
 func (g *electionGenerator) reassign() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	g.topologyArgs[1] = strings.Join(append(owners[1:], owners[0]), ",")
@@ -89,7 +89,7 @@ func (g *electionGenerator) removeRegion(well bool) {
 	if !well && gone == g.victim && g.chanceInTen(5) {
 		g.add("%s %s", g.pick("kill", "destroy", "partition"), gone)
 		g.pause(100, 4000)
-		g.topologyArgs[4] = fmt.Sprint(g.nextID) // a higher generation force-removes the region
+		g.topologyArgs[4] = fmt.Sprint(g.nextID) // raising the topology's generation number force-removes the omitted region
 	}
 }
 

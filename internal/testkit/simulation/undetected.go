@@ -7,8 +7,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// detectsRestore reports whether the region can detect a restore of kind how: the backup is a dump, or the stream has
-// entries that the backup lacks.
+// detectsRestore reports whether the region can notice by itself that its backup was restored. The parameter how is
+// "dump", "database" or "machine". A dump is always noticed. Restored database files are noticed if the NATS stream has
+// entries that they lack.
 func (m *machine) detectsRestore(how string) bool {
 	h, _ := m.stream.snapshot()
 	was := m.backup.tables.head
@@ -24,8 +25,8 @@ func (m *machine) noteApplied() {
 	}
 }
 
-// restoredTables returns the tables of the backup. If the restore is undetectable, they record the vector that it rolls
-// back.
+// restoredTables returns a copy of the backup's tables. If the region cannot detect the restore, the copy records what
+// had been applied before, so that the checks can permit the resulting anomalies.
 func (m *machine) restoredTables(how string) *tables {
 	m.noteApplied()
 	t := m.backup.tables.clone()
@@ -35,8 +36,9 @@ func (m *machine) restoredTables(how string) *tables {
 	return t
 }
 
-// noteDeletions records the deletions in e. It permits a record to diverge if e writes it after an undetected restore
-// has rolled back its deletion, because other regions may have garbage-collected the tombstone.
+// noteDeletions records the deletions in a new log entry. If the entry writes a record whose deletion an undetected
+// restore has rolled back, that record is permitted to diverge, because other regions may have garbage-collected its
+// tombstone.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
 	if t := w.machines[e.Origin.Region].database.current(); t != nil && !e.Origin.Unsynced() {
@@ -66,8 +68,8 @@ func (w *World) mayDiverge(class, key string) bool {
 	return false
 }
 
-// checkSynced checks that a region that was synced writes an unsynced epoch only if it had a reason to suspect a
-// rollback.
+// checkUnsyncedEpochJustified checks that a region that has once synced with a peer marks its writes as unsynced (made
+// without contact to any peer) only if a fault gave it reason to suspect a database rollback.
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
 	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.forceRemoved) > 0
@@ -76,8 +78,8 @@ func (w *World) checkSynced(e *region.Entry) {
 	}
 }
 
-// noteStart records whether m starts with a stream that cannot verify its database. A stream that is being refilled
-// also cannot show that the database is synced.
+// noteStreamAtStart records whether the machine starts with a NATS stream that is being rebuilt or holds another log.
+// The region then cannot use the stream to rule out a database rollback, so the checks must tolerate its precautions.
 func (w *World) noteStart(m *machine) {
 	if h, _ := m.stream.snapshot(); h.exists {
 		w.unconfirmed = w.unconfirmed || h.refilling || h.origin != m.database.head().Origin

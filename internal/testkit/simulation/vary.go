@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Vary returns a mutation of the schedule from, because schedules similar to a past failure tend to find new ones. It
-// permutes the regions, omits or shifts steps, and inserts random steps.
+// MutateSchedule returns a random variation of a schedule, because schedules similar to a past failure tend to find new
+// failures. It permutes the regions, omits or shifts steps, and inserts random steps.
 func Vary(seed uint64, from []Step) []Step {
 	chance := rand.New(rand.NewPCG(seed, 2))
 	near := 1 + chance.IntN(5) // a higher value means fewer mutations
@@ -22,7 +22,7 @@ func Vary(seed uint64, from []Step) []Step {
 	for at, s := range from {
 		now += time.Duration(float64(s.At-last) * []float64{0.3, 0.7, 1.5, 4, 1}[min(4, chance.IntN(8*near))])
 		last = s.At
-		founds := at < len(names) && s.Words[0] == "configure" // always kept: no handle has a leader until every region has run
+		founds := at < len(names) && s.Words[0] == "configure" // the steps that start the regions are never omitted, because the first election needs every region
 		if s.At > 0 && !founds && chance.IntN(12*near) == 0 {
 			continue
 		}
@@ -36,7 +36,7 @@ func Vary(seed uint64, from []Step) []Step {
 		steps = append(steps, Step{now, words})
 		if s.At > 0 && chance.IntN(6*near) == 0 {
 			other := extra[chance.IntN(len(extra))]
-			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // only one region may lose its disks
+			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // insert no topology or disk commands: only one region of a schedule may lose its disks
 				steps = append(steps, Step{now, other.Words})
 			}
 		}

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// BuiltRoot is like Root, but also provides the compiled programs.
+// RootDirWithPrograms is like RootDir, but the directory also contains the compiled programs.
 func BuiltRoot(t testing.TB, regions ...string) string {
 	t.Helper()
 	dir, err := programs()
@@ -44,7 +44,7 @@ var programs = sync.OnceValues(func() (dir string, err error) {
 	return dir, nil
 })
 
-var built bool // whether any test has called programs
+var built bool // whether any test has called buildProgramsOnce
 
 // Close removes the programs, if any test had them built. It is for TestMain.
 func Close() {

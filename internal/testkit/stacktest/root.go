@@ -29,7 +29,7 @@ func Root(t testing.TB, regions ...string) string {
 	return root
 }
 
-// Change edits the topology.yaml of a root.
+// EditTopology applies change to the topology.yaml in the directory root.
 func Change(t testing.TB, root string, change func(*topology.Topology)) {
 	t.Helper()
 	file := filepath.Join(root, "topology.yaml")

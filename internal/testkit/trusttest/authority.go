@@ -21,10 +21,11 @@ import (
 // zero value creates a root.
 type Issued struct {
 	tls.Certificate
-	Chain, Key string // in PEM
+	Chain, Key string // the certificate chain and the private key, PEM-encoded
 }
 
-// Issue signs a certificate for holder h and 127.0.0.1. If h has no Kind, the result is a CA certificate.
+// Issue signs a certificate for the given identity and 127.0.0.1. If the identity has no Kind, the result is a CA
+// certificate.
 func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration) Issued {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Secure returns a copy of a world with TLS, whose credentials are in a new directory.
+// WithTLS returns a copy of the topology with TLS enabled, and creates its credentials in a temporary directory.
 func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	secure := *world
@@ -23,7 +23,7 @@ func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	return &secure
 }
 
-// Open loads the credentials of the holder self.
+// LoadCredentials loads the credentials of the identity self, or fails the test.
 func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
 	own, err := trust.Open(trust.ConfigFor(world, self))
@@ -33,7 +33,7 @@ func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Tr
 	return own
 }
 
-// Watch is like Open, but reloads the credentials when their files change, until the test ends.
+// WatchCredentials is like LoadCredentials, but reloads the credentials when their files change, until the test ends.
 func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
 	own, ended := Open(t, world, self), make(chan error)
@@ -42,7 +42,7 @@ func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.T
 	return own
 }
 
-// Copy returns a copy of world with its own copy of the credentials, as on another machine.
+// CopyCredentials returns a copy of the topology that has its own copy of the credential files, as on another machine.
 func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	other := *world
@@ -53,7 +53,7 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 	return &other
 }
 
-// Revoke replaces the world's revocation list with the certificate of h.
+// Revoke overwrites the revocation list so that it names only the certificate of the given identity.
 func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 	t.Helper()
 	own, _ := ClientTLS(t, world, world.Trust, h).GetClientCertificate(nil)
@@ -76,8 +76,9 @@ func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
 }
 
-// ClientTLS is like TLS, but presents the certificate of h from the directory issuer, creating it if necessary. The
-// certificate is sent whichever authorities the server asks for.
+// ClientTLS returns the TLS configuration of a client that presents the certificate of the given identity. The
+// certificate is read from the directory issuer, or created there. It is sent whichever authorities the server asks
+// for.
 func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Identity) *tls.Config {
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
