@@ -14,18 +14,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sink stores the entries that are read from peers. It is implemented by the region's writer.
+// Sink stores the log entries that are read from peer regions. The region's database writer implements it.
 type Sink interface {
 	// Stored returns the sequence number and checksum of the last stored entry of origin, applied or not.
 	Stored(origin crdt.Origin) (seq uint64, sum region.Checksum)
-	// Deliver stores consecutive entries and returns when they are durable. It drops those that are
-	// stored already. After an error some of the first may be stored. The error wraps
-	// region.ErrFork if the entries do not continue the stored checksum chain (I14).
+	// Deliver stores consecutive log entries, skipping duplicates, and returns when they are durable. After an error, a
+	// prefix of the entries may have been stored. The error wraps region.ErrFork if the entries do not continue the
+	// stored checksum chain (I14).
 	Deliver(ctx context.Context, entries []*region.Entry) error
 	// WaitAccepting returns when entries can be stored, or with ctx's error.
 	WaitAccepting(ctx context.Context) error
-	// BeginDelivery marks a delivery as in progress until done is called. Meanwhile the region does not
-	// confirm to a restarted peer how much of that peer's log it stores (decision 017).
+	// BeginDelivery records that received log entries are about to be stored, until done is called. A restarted peer
+	// needs to know how much of its log this region has stored. The region delays that confirmation during a delivery,
+	// because the number is about to change (decision 017).
 	BeginDelivery() (done func())
 }
 
@@ -40,9 +41,11 @@ type Applier struct {
 
 	// The remaining fields are accessed only by Run's goroutine.
 
-	backoff     time.Duration // delay before the next session
-	fault       streamFault
-	loggedLevel slog.Level // highest level logged since the stream last delivered an entry; debug if nothing was logged
+	backoff time.Duration // delay before reconnecting to the peer's stream
+	fault   streamFault
+	// highestLoggedLevel suppresses repeated log messages. It is the highest severity logged since the stream last
+	// delivered an entry, or debug if nothing was logged.
+	loggedLevel slog.Level
 }
 
 // New returns an applier that is not running. The caller closes peer.
@@ -56,10 +59,10 @@ func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier,
 	return a, nil
 }
 
-// Problems returns a problem while the next entry of the log is unusable.
+// Problems returns a problem for the status page if replication has stopped at a corrupt, forked or too new log entry.
 func (a *Applier) Problems() []region.Problem {
 	stop := a.stopErr.Load()
-	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.RetryStopped+a.cfg.RetryMax { // the error is stale, or a retry would have renewed it
+	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.RetryStopped+a.cfg.RetryMax { // a persisting error would have been recorded again by now
 		return nil
 	}
 	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.remedy()}}
@@ -91,8 +94,8 @@ func (a *Applier) Run(ctx context.Context) error {
 	}
 }
 
-// readOnce waits until the link is up and the sink accepts entries, and runs one session. If the stream turns out to be
-// unusable, it falls back to the peer's /log.
+// runSessionWithFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
+// the sink accepts entries. If the stream is unusable, it reads the entries over HTTP (GET /log) instead.
 func (a *Applier) readOnce(ctx context.Context) error {
 	if err := a.sink.WaitAccepting(ctx); err != nil {
 		return err
@@ -128,7 +131,8 @@ func storedTail(sink Sink, log crdt.Origin) logTail {
 	return logTail{seq, sum}
 }
 
-// handleSessionError counts and logs the error that ended a session, and returns the delay before the next session.
+// handleSessionError counts and logs the error that interrupted reading the peer's stream, and returns the delay before
+// reconnecting.
 func (a *Applier) handleSessionError(err error) time.Duration {
 	cause := causeOf(err)
 	a.metrics.resets.WithLabelValues(cause).Inc()
@@ -139,7 +143,7 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 		a.logProblem(slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
 		return a.cfg.RetryStopped
 	}
-	if cause == causeLinkLost { // no backoff: package stream has logged the loss, and readOnce waits for the link
+	if cause == causeLinkLost { // no backoff is needed: the next attempt waits for the connection, and package stream has logged its loss
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
 		return a.cfg.RetryMin
 	}
@@ -156,8 +160,8 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 	return pause
 }
 
-// logProblem logs a problem with the peer's log. Until the stream delivers again, further problems of the same or a
-// lower level are logged at debug level.
+// logProblem logs a replication problem. To avoid repetition, later problems of the same or lower severity are logged
+// at debug level, until the peer's stream delivers an entry again.
 func (a *Applier) logProblem(level slog.Level, msg string, args ...any) {
 	if level <= a.loggedLevel {
 		level = slog.LevelDebug

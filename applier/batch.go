@@ -16,18 +16,18 @@ var (
 	errWrongLog = errors.New("the entry is of another log")
 )
 
-// batch is a run of consecutive entries that are delivered together.
+// entryBatch is a run of consecutive log entries that are stored together.
 type batch struct {
 	origin     crdt.Origin
-	end        logTail // the end of the log once entries are stored
+	end        logTail // the last entry of the batch or, while the batch is empty, the last stored entry
 	entries    []*region.Entry
 	events     int
 	bytes      int
 	duplicates int
 }
 
-// fill adds records from next until the batch is full or an error occurs. next returns io.EOF if no more records are
-// available now.
+// fill adds the log entries that the function next returns, until the batch is full or an error occurs. The function
+// next must return io.EOF if no more entries are available now.
 func (b *batch) fill(maxEvents int, next func() (region.EncodedEntry, error)) error {
 	for b.events < maxEvents && b.bytes < maxBytes {
 		r, err := next()

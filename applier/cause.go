@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// Causes for the end of a session or a page read. The values are metric labels.
+// Reasons why reading a peer's log, from its stream or over HTTP, was interrupted. The values are metric labels.
 const (
 	causeLinkLost        = "link_lost"
 	causeNoHeartbeat     = "no_heartbeat"
@@ -34,11 +34,11 @@ var (
 	errStalled      = errors.New("the stream does not send what it has")
 	errStreamBehind = errors.New("the stream ends before the log does")
 	errOvertaken    = errors.New("a snapshot or the relay has brought more than the session")
-	errStreamIdle   = errors.New("nothing has come for a while") // does not end the session
+	errStreamIdle   = errors.New("nothing has come for a while") // not fatal: the applier checks the stream and keeps reading
 )
 
-// A stopError stops the replication of a log, because the next entry in the database of the region holder is corrupt,
-// forked or in a newer format.
+// A replicationStoppedError means that a log cannot be replicated further, because its next entry is corrupt, forked or
+// in a newer format. sourceRegion is the region from which that entry was read.
 type stopError struct {
 	error
 	holder    string
@@ -73,7 +73,8 @@ func causeOf(err error) string {
 	return causeOther
 }
 
-// errorCauses maps errors to causes. If an error matches several rows, the first one applies.
+// errorCauses maps errors to values of the metric label "cause". If an error matches several rows, the first row
+// applies.
 var errorCauses = []struct {
 	err   error
 	cause string

@@ -18,12 +18,12 @@ const (
 type Config struct {
 	Peer    string                              // the region whose log is read
 	Address func(region string) string          // returns the address of another region's HTTP interface
-	Head    func(region string) region.Position // returns the end of a region's log according to its last report, or zero
+	Head    func(region string) region.Position // returns the last log position that a region has reported, or zero
 
-	BatchEvents  int           // maximum events per batch, which the last entry may exceed. Defaults to 1,000
-	RetryMin     time.Duration // initial backoff between sessions. Defaults to 100 ms
+	BatchEvents  int           // a batch of log entries is full once it has this many events. Defaults to 1,000
+	RetryMin     time.Duration // initial backoff before reconnecting to the stream. Defaults to 100 ms
 	RetryMax     time.Duration // maximum backoff. Defaults to 5 s
-	RetryStopped time.Duration // retry delay after an unusable entry has stopped the log. Defaults to 30 s
+	RetryStopped time.Duration // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
 	Dial         Dial          // opens connections for GET /log. Defaults to a TCP dialer
 	Logger       *slog.Logger
 }
@@ -41,8 +41,8 @@ type RelayConfig struct {
 	Address          func(region string) string // returns the address of another region's HTTP interface
 	Peers            []string                   // regions whose metric series are created at startup
 	UnreachableAfter time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
-	PollInterval     time.Duration              // time between two checks for logs to relay. Defaults to 500 ms
-	RetryStopped     time.Duration              // retry delay after an unusable entry has stopped a log. Defaults to 30 s
+	PollInterval     time.Duration              // time between checks for log entries that must be fetched. Defaults to 500 ms
+	RetryStopped     time.Duration              // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
 	Dial             Dial                       // opens connections for GET /log. Defaults to a TCP dialer
 	Logger           *slog.Logger
 }

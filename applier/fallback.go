@@ -9,26 +9,28 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxFallbackBackoff is the maximum delay between sessions while the peer's /log is read instead of its stream.
+// maxFallbackBackoff is the maximum delay before a peer's unusable stream is tried again. Meanwhile the peer's log is
+// read over HTTP.
 const maxFallbackBackoff = 500 * time.Millisecond
 
-// needsFallback reports whether a session ended because its stream is unusable, not because of the
-// link, an entry or this region's database. That includes unknown errors: JetStream has many for a
-// full disk.
+// needsHTTPFallback reports whether cause means that the peer's stream is unusable, so that its log must be read over
+// HTTP. Unrecognized errors count too, because JetStream reports a full disk in many different ways.
 func needsFallback(cause string) bool {
 	return slices.Contains([]string{causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeOther}, cause)
 }
 
-// readFallback reads the peer's /log up to the head that the peer has reported. This is not left to the relay, which
-// could detect a broken stream only by a timeout, and would fetch entries twice whenever the local database is slow.
+// catchUpOverHTTP reads the peer's log with GET /log, up to the last position that the peer has reported.
+//
+// The background Relay is unsuitable for this. It could detect a broken stream only by a timeout, so it would fetch
+// entries twice whenever the local database is slow.
 func (a *Applier) readFallback(ctx context.Context) error {
 	head := a.cfg.Head(a.cfg.Peer)
 	_, err := a.readLog(ctx, storedTail(a.sink, head.Origin), head, false)
 	return err
 }
 
-// readLog reads the peer's /log from position at up to position to, delivers the entries, and returns the new position.
-// If gap is true, the peer also checks its stream for the missing entry.
+// readLogOverHTTP fetches and stores the peer's log entries in the range (at, to], and returns the position reached.
+// Setting gap notifies the peer that its stream failed to deliver these entries, so that the peer checks the stream.
 func (a *Applier) readLog(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
 	for at.seq < to.Seq {
 		next, err := a.pager.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)

@@ -42,7 +42,7 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 	return m
 }
 
-// recordDelivery counts a delivered batch, and clears the gauges that mark the log as stopped.
+// recordDelivery counts the entries and events of a stored batch, and resets the "replication stopped" gauges.
 func (m *metrics) recordDelivery(b *batch) {
 	m.entries.Add(float64(len(b.entries)))
 	m.events.Add(float64(b.events))

@@ -18,8 +18,8 @@ const (
 	entryForked                      // the entry does not match the stored checksum chain (I14)
 )
 
-// classify returns how e relates to the log that ends at t. It is the applier's only check of ordering (I5), and relies
-// on sequence numbers and checksums, not on guarantees of the transport.
+// classify reports whether the entry e is the next entry of the log, a duplicate, after a gap, or forked. This is the
+// applier's only check of ordering (I5). It relies on sequence numbers and checksums, not on the transport.
 func (t logTail) classify(e *region.Entry) entryOrder {
 	switch {
 	case e.Seq > t.seq+1:

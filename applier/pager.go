@@ -15,18 +15,17 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// readTimeout bounds connecting, and each wait for data. A whole page may take longer, but the serving region ends a
-// page that is too slow. The limits matter because a restarted peer waits until this region has finished the page (see
-// Sink).
+// readTimeout limits connecting and each wait for data during GET /log. The serving region limits the duration of the
+// whole response. A read must not hang, because a restarted peer waits for it to finish (see Sink.BeginDelivery).
 const readTimeout = 5 * time.Second
 
-// pager reads logs from regions' /log, a page at a time.
+// logPageReader reads log entries from other regions over HTTP (GET /log), one page at a time.
 type pager struct {
 	address   func(region string) string
 	client    *http.Client
 	sink      Sink
 	maxEvents int
-	// deliver delivers a batch that was read from holder.
+	// deliverBatch stores a batch of log entries. holder names the region from which they were read.
 	deliver func(ctx context.Context, holder string, b *batch) error
 }
 
@@ -57,10 +56,13 @@ func (c readTimeoutConn) Read(b []byte) (int, error) {
 	return c.Conn.Read(b)
 }
 
-// readPage fetches the page of log that follows at from the region holder, delivers it, and returns the new position.
-// The position is unchanged if holder has no more entries. gap notifies the log's origin that its stream has skipped
-// the entry. The error wraps region.ErrTrimmed if holder has trimmed the entry, and is a *stopError if the entry is
-// unusable.
+// readPage fetches and stores one page of log entries, starting after the position at. holder names the region to read
+// from. The result is the position reached, which is unchanged if that region has no more entries.
+//
+// Setting gap notifies the region that its stream failed to deliver the next entry.
+//
+// The error wraps region.ErrTrimmed if the region has deleted the next entry. It is a *replicationStoppedError if an
+// entry is corrupt, forked or too new.
 func (p *pager) readPage(ctx context.Context, holder string, log crdt.Origin, at logTail, gap bool) (logTail, error) {
 	page, err := p.requestPage(ctx, holder, log, at.seq+1, gap)
 	if err != nil {
@@ -89,7 +91,7 @@ func (p *pager) readPage(ctx context.Context, holder string, log crdt.Origin, at
 	}
 }
 
-// requestPage requests the entries of log from holder, starting at seq, and returns the response body.
+// requestPage sends GET /log to the region named by holder, for the entries from seq on, and returns the response body.
 func (p *pager) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
 	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
 	if gap {

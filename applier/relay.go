@@ -18,7 +18,8 @@ import (
 // relayWorkers is the number of logs that are read at once.
 const relayWorkers = 2
 
-// A Relay fetches the log entries that no stream delivers, from the /log of any region that stores them.
+// A Relay fetches log entries that cannot be streamed from the region that wrote them, for example because that region
+// is unreachable. It reads them over HTTP from any region that has a copy.
 type Relay struct {
 	cfg     RelayConfig
 	sink    Sink
@@ -26,9 +27,11 @@ type Relay struct {
 	pager   pager
 	metrics *relayMetrics
 
-	mu             sync.Mutex
-	schedule       relaySchedule
-	loggedFailures map[crdt.Origin][]string // for each log, the regions whose failure was already logged; "" stands for all regions
+	mu       sync.Mutex
+	schedule relaySchedule
+	// loggedFailures suppresses repeated log messages. For each replicated log, it lists the regions whose read failure
+	// was already logged. The name "" records that all regions failed.
+	loggedFailures map[crdt.Origin][]string
 }
 
 // NewRelay returns a relay that is not running.
@@ -54,7 +57,8 @@ func (r *Relay) Run(ctx context.Context) error {
 	return nil
 }
 
-// runWorker relays pages as long as one is due, and then waits for a tick. Each tick wakes one idle worker.
+// runWorker fetches pages of log entries until no log is due for a read, and then waits for a tick. Each tick wakes one
+// idle worker.
 func (r *Relay) runWorker(ctx context.Context, tick <-chan time.Time) {
 	for {
 		for r.sink.WaitAccepting(ctx) == nil && r.relayPage(ctx) {
@@ -67,7 +71,8 @@ func (r *Relay) runWorker(ctx context.Context, tick <-chan time.Time) {
 	}
 }
 
-// relayPage relays one page of the next scheduled log. It returns false if no log is due or ctx has ended.
+// relayPage fetches and stores one page of entries of the next scheduled log. It returns false if no log is due or ctx
+// has ended.
 func (r *Relay) relayPage(ctx context.Context) bool {
 	w, ok := r.nextLog()
 	if !ok {
@@ -101,7 +106,8 @@ func (r *Relay) nextLog() (w position.RelayRequest, ok bool) {
 	return r.schedule.beginTurn(wanted, now)
 }
 
-// readFromHolders reads one page from the first region in w.Holders that can serve it.
+// readPageFromAnyPeer reads one page of the requested log. It tries the regions that have a copy (w.Holders) in order,
+// until one succeeds.
 func (r *Relay) readFromHolders(ctx context.Context, w position.RelayRequest) (err error) {
 	for _, holder := range w.Holders {
 		if _, err = r.pager.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
@@ -135,7 +141,8 @@ func (r *Relay) markRecovered(log crdt.Origin) {
 	delete(r.loggedFailures, log)
 }
 
-// logFailure logs that holder cannot serve log. Repeated failures are logged at debug level until the log advances.
+// logFailure logs that reading entries from the region named by holder has failed. Repeated failures are logged at
+// debug level until replication makes progress.
 func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -151,14 +158,15 @@ func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg
 func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
 	cause := causeOf(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
-	if errors.Is(err, region.ErrTrimmed) { // the holder's next report will show that it has trimmed the entries
+	if errors.Is(err, region.ErrTrimmed) { // harmless: that region's next status report will show that it no longer has the entries
 		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.LogAttr(log))
 		return
 	}
 	r.logFailure(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)
 }
 
-// handleAllFailed handles a log that no holder could serve, and returns the delay before the next attempt.
+// handleAllPeersFailed returns the retry delay for a log that could not be read from any region. If the cause is a bad
+// entry, it also reports that replication has stopped.
 func (r *Relay) handleAllFailed(log crdt.Origin, err error) time.Duration {
 	stop, ok := errors.AsType[*stopError](err)
 	if !ok {

@@ -12,12 +12,13 @@ import (
 type relaySchedule map[crdt.Origin]*logSchedule
 
 type logSchedule struct {
-	lastStarted time.Time // when the log's last turn began
-	due         time.Time // earliest time for the log's next turn
+	lastStarted time.Time // when the last read of a page of this log began
+	due         time.Time // earliest time at which the next page may be read
 	busy        bool
 }
 
-// beginTurn picks the log in wanted that is due and has waited longest, and marks it as busy.
+// beginNextRead chooses the next log to read, and marks it as being read. Among the wanted logs whose retry delay has
+// passed, it takes the least recently read.
 func (t relaySchedule) beginTurn(wanted []position.RelayRequest, now time.Time) (next position.RelayRequest, ok bool) {
 	var best *logSchedule
 	for _, w := range wanted {
@@ -36,13 +37,13 @@ func (t relaySchedule) beginTurn(wanted []position.RelayRequest, now time.Time) 
 	return next, true
 }
 
-// endTurn marks log as idle, and schedules its next turn for due or later.
+// finishRead marks log as no longer being read. due is the earliest time for its next read.
 func (t relaySchedule) endTurn(log crdt.Origin, due time.Time) {
 	t[log].busy, t[log].due = false, due
 }
 
-// prune removes and returns the idle logs that are not in wanted. It keeps a log that is not due yet, so that the log's
-// retry delay still applies if it is needed again.
+// prune removes from the schedule the idle logs that are no longer wanted, and returns them. A log is kept until its
+// retry delay has passed, so that the delay still applies if the log is wanted again.
 func (t relaySchedule) prune(wanted []position.RelayRequest, now time.Time) (removed []crdt.Origin) {
 	for log, turn := range t {
 		idle := !turn.busy && !now.Before(turn.due)

@@ -53,15 +53,17 @@ func (a *Applier) runSession(ctx context.Context) error {
 	}
 }
 
-// checkIdleStream checks a stream that has delivered nothing for a while, and returns its last known sequence. If the
-// session has not reached knownLast, another reader took the entries or JetStream lost track, and the error is
-// errStalled. If the peer has reported entries that neither this region nor the stream has, the error is
-// errStreamBehind.
+// checkIdleStream diagnoses a stream that has delivered nothing for a while, and returns the stream's last known
+// sequence number.
+//
+// It returns errStreamStalled if the stream is known to hold entries, up to knownLast, that it has not delivered.
+// Another reader may have consumed them. It returns errStreamBehind if the peer has reported log entries that are
+// neither stored here nor in the stream.
 func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uint64) (uint64, error) {
 	if at.seq < knownLast {
 		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStalled, knownLast, at.seq)
 	}
-	head := a.cfg.Head(a.cfg.Peer) // read before State, so that entries written in between do not count as missing
+	head := a.cfg.Head(a.cfg.Peer) // read before the stream's state, so that entries written in between do not count as missing
 	if storedTail(a.sink, head.Origin).seq >= head.Seq {
 		return knownLast, nil
 	}
@@ -72,16 +74,18 @@ func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uin
 	return state.Last, err
 }
 
-// startPosition returns the position after which to read the stream. It first fetches from the peer's /log any entries
-// that the stream has purged, or an entry that the stream has twice failed to deliver. If that fails and the stream
-// holds an earlier epoch, it returns errStreamBehind, so that the current log is read from /log.
+// catchUpToStreamStart returns the log position after which to read the stream. It first fetches over HTTP the entries
+// that the stream has purged, or has twice failed to deliver.
+//
+// If that fetch fails and the stream belongs to an earlier epoch of the peer, the error is errStreamBehind. The caller
+// then reads the peer's current log over HTTP.
 func (a *Applier) startPosition(ctx context.Context, state stream.State) (logTail, error) {
 	at := storedTail(a.sink, state.Origin)
 	wrong := a.fault.seq == at.seq+1 && a.fault.count > 1
 	if !wrong && at.seq+1 >= state.First {
 		return at, nil
 	}
-	a.fault.count = 0 // if /log fails too, try the stream again
+	a.fault.count = 0 // reset, so that the stream is tried again if the HTTP read fails too
 	to := region.Position{Origin: state.Origin, Seq: max(at.seq+1, state.First-1)}
 	at, err := a.readLog(ctx, at, to, true)
 	if now := a.cfg.Head(a.cfg.Peer).Origin; err != nil && now.Epoch > state.Origin.Epoch {
@@ -93,8 +97,8 @@ func (a *Applier) startPosition(ctx context.Context, state stream.State) (logTai
 	return at, err
 }
 
-// deliverNextBatch fills b from the session, delivers it, and returns the position after it. Entries that were read
-// before an error are still delivered.
+// deliverNextBatch reads one batch of log entries from the stream, stores it, and returns the position reached. Entries
+// that were read before an error are still stored.
 func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (logTail, error) {
 	start := b.end
 	var last stream.Message
@@ -117,7 +121,9 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (log
 		}
 		if last.Seq == 0 {
 			received = a.sink.BeginDelivery()
-			if err := s.Err(); err != nil { // drop the message: this region may already have confirmed its position to the restarted peer
+			// Drop the message if the connection has failed meanwhile. The peer may have restarted, and this region may
+			// already have confirmed to the peer how many of its entries are stored here.
+			if err := s.Err(); err != nil {
 				return region.EncodedEntry{}, err
 			}
 		}
@@ -135,8 +141,8 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (log
 	return b.end, nil
 }
 
-// countFault records that the stream failed to deliver entry seq correctly. One failure may be caused by the link. Two
-// in a row at the same entry are blamed on the stream.
+// recordStreamFault records that the stream failed to deliver entry seq correctly. One failure may be caused by the
+// network. After two in a row at the same entry, that entry is fetched over HTTP instead.
 func (a *Applier) countFault(seq uint64, err error) {
 	switch causeOf(err) {
 	case causeGap:

@@ -18,15 +18,19 @@ func (c *Client) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result
 	return (&Session{client: c, seen: crdt.Vector{}}).Atomic(ctx, b, opts...)
 }
 
-// Atomic commits all writes of b or none, and returns their results in order. In every region the writes become visible
-// together. The batch may have at most 2,000 writes, of about 500 KiB in total, and its pinned keys must have the same
-// home region. If a write is refused, the error is a *LineError.
+// Atomic commits all writes of the batch or none, and returns their results in order. In every region the writes become
+// visible together. If a write is refused, the error is a *LineError.
 //
-// A batch that claims a handle commits at most once in the whole world, as long as the handle is not released. If such
-// a batch gets no response, it is therefore retried in other regions. A retry that finds the handle held by the batch's
-// own claimant succeeds and sets Result.Repeated, so no two batches may claim a handle for the same claimant. Any other
-// refusal of a retry is ErrUnknown, because the earlier attempt may still arrive. The error also matches ErrTaken if
-// another claimant holds the handle.
+// The batch may have at most 2,000 writes, of about 500 KiB in total. It must not mix keys that are pinned to different
+// regions.
+//
+// A batch that claims a handle (a unique name) commits at most once across all regions, as long as the handle is not
+// released. If such a batch gets no response, it is therefore retried in other regions:
+//
+//   - If the retry finds the handle held by the batch's own claimant, Atomic succeeds and sets Result.Repeated. So two
+//     different batches must not claim the same handle for the same claimant.
+//   - Any other refusal of the retry is ErrUnknown, because the earlier attempt may still arrive. The error also
+//     matches ErrTaken if another claimant holds the handle.
 func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
@@ -48,8 +52,8 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	return nil, err
 }
 
-// atomicResults parses the response to a committed atomic batch of count writes. The only error that its lines can
-// report is ErrNotAcknowledged, which applies to the whole batch.
+// parseAtomicResults parses the response to a committed atomic batch of count writes. If a write reports an error,
+// which can only be ErrNotAcknowledged, that error is returned for the whole batch.
 func (s *Session) atomicResults(response request.Response, count int) ([]Result, error) {
 	results, err := s.parseResults(response, count)
 	if err != nil {
@@ -67,8 +71,8 @@ func (s *Session) atomicResults(response request.Response, count int) ([]Result,
 // they do in the error of a single write.
 type LineError struct {
 	Line int    // the position of the write in the batch, starting at 1
-	Key  string // the key of the write, or the name of the handle
-	Err  error  // a *Problem
+	Key  string // the key of the write, or the unique name that it claims or releases
+	Err  error  // why the write was refused; always a *Problem
 }
 
 func (e *LineError) Error() string {
@@ -77,7 +81,8 @@ func (e *LineError) Error() string {
 
 func (e *LineError) Unwrap() error { return e.Err }
 
-// readAtomic parses the HTTP response to an atomic batch. It returns a *LineError if the response names a refused line.
+// parseAtomicResponse parses the HTTP response to an atomic batch. It returns a *LineError if the response identifies
+// the write that was refused.
 func readAtomic(resp *http.Response, body []byte) (request.Response, error) {
 	response, err := request.Batch(nil).ParseResponse(resp, body)
 	if err == nil {

@@ -21,11 +21,12 @@ const (
 	outcomeUnknown                 // the attempt may have taken effect
 )
 
-// unresponsiveAfter is how long a request must have waited before the expiry of the caller's deadline marks the
-// endpoint as unavailable. A shorter deadline says nothing about the endpoint. It is also the timeout of a probe.
+// unresponsiveAfter is the minimum wait after which a timed-out request marks its endpoint as unavailable. An earlier
+// timeout shows only that the caller's deadline was short. Health probes use this timeout too.
 const unresponsiveAfter = time.Second
 
-// attempt sends r to e, provided that the build at e supports r, and reports the result to Config.Observe.
+// attempt sends the request to the endpoint once, provided that the server's version supports the request. It reports
+// the result to Config.Observe.
 func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Response, outcome, error) {
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
@@ -39,7 +40,7 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 	return response, o, err
 }
 
-// send sends r to e once. The status is 0 if there was no response.
+// send sends the request to the endpoint once. The returned HTTP status is 0 if there was no response.
 func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o outcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
@@ -67,8 +68,8 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	return response, resp.StatusCode, outcomeOf(err), err
 }
 
-// recordNoResponse marks e as unavailable, unless the caller canceled the request or had a very short deadline. It
-// returns the error for the caller.
+// recordNoResponse marks the endpoint as unavailable, unless the caller canceled the request or had a very short
+// deadline. It returns err with the endpoint's address added.
 func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err error) error {
 	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= unresponsiveAfter {
 		e.setAvailable(false)
@@ -80,9 +81,8 @@ func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err
 // it.
 const errOtherRegion = request.Reason("other-region")
 
-// outcomeOf classifies the error of a response as docs/api.md describes. A proxy or a faulty router may return an error
-// after a region has committed the write. So their errors leave the outcome unknown, except for rate limits and errors
-// about the request itself.
+// outcomeOf determines from an error response whether the request may have taken effect (see docs/api.md). Most errors
+// of a proxy leave that unknown, because the proxy may fail after a region has committed the write.
 func outcomeOf(err error) outcome {
 	p := (*Problem)(nil)
 	switch {
@@ -96,8 +96,9 @@ func outcomeOf(err error) outcome {
 	return outcomeFinal
 }
 
-// probe reports whether e is ready, and records which region serves it. Unavailable endpoints are probed so that no
-// call has to try them. Each probe uses a new connection, because a pooled connection may be the cause of the failure.
+// probe reports whether the endpoint is ready, and records which region serves it. Probes detect recovery without
+// risking an application's request. Each probe uses a new connection, because a pooled connection may have caused the
+// failure.
 func (c *Client) probe(ctx context.Context, e *endpoint) (serves bool) {
 	ctx, cancel := context.WithTimeout(ctx, unresponsiveAfter)
 	defer cancel()

@@ -21,9 +21,9 @@ type Batch struct {
 	lines               bytes.Buffer
 	err                 error   // the first error in validating or encoding a write
 	nextOptions         options // the options for the next write that is added
-	deletionFormatLines []int   // the indexes of the writes that need format.Deletion, ascending
+	deletionFormatLines []int   // ascending indexes of the writes that delete, set an expiry or use IfExists; older servers lack these features
 
-	keys    []string // the key of each write; "" for a handle, which is never pinned
+	keys    []string // the key of each write, for choosing a region; "" for the claim or release of a name
 	handles []handleLine
 }
 
@@ -71,7 +71,7 @@ func (b *Batch) appendLine(l batchLine) {
 
 // Result is the result of one write of a batch.
 type Result struct {
-	Count int64 // the new value of a counter, or the remaining units of a stock
+	Count int64 // the new value of a counter, or the remaining units of a stock record
 	Err   error // nil if the write took effect; see the errors of this package
 
 	// Repeated is set if Atomic found that an earlier attempt, whose response was lost, had committed the batch. Count
@@ -79,9 +79,11 @@ type Result struct {
 	Repeated bool
 }
 
-// Do sends the writes of b, and returns their results in order. The returned error concerns the whole batch: ErrUnknown
-// means that some writes may have taken effect. If an attempt got no response, the error of each write that is refused
-// in the retry also matches ErrUnknown.
+// Do sends the writes of the batch, and returns their results in order. The returned error concerns the whole batch:
+// ErrUnknown means that some writes may have taken effect.
+//
+// If the batch was retried after a lost response, a refused write may have succeeded the first time. Its Result.Err
+// then also matches ErrUnknown.
 func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
@@ -100,10 +102,10 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	return results, err
 }
 
-// resendPinned resends the writes that were refused with ErrPinned to their home regions, where the client has an
-// address there, and updates results.
+// resendToHomeRegions retries the writes that were refused because their keys are pinned to another region. It sends
+// each write to that region, if the client has an address there, and updates results.
 func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, opts []Option) {
-	pinned := map[string][]int{} // the indexes of the refused writes, by home region
+	pinned := map[string][]int{} // the indexes of the refused writes, by the region to which their keys are pinned
 	for i, r := range results {
 		if p := (*Problem)(nil); errors.As(r.Err, &p) && errors.Is(p, ErrPinned) {
 			pinned[p.Home] = append(pinned[p.Home], i)
@@ -128,7 +130,7 @@ func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, 
 	}
 }
 
-// subRequest returns a request for the lines of b at the given indexes.
+// requestForSubset returns a batch request that contains only the writes at the given indexes.
 func (b *Batch) subRequest(lines [][]byte, indexes []int) request.Request {
 	r := request.Batch(nil)
 	for _, i := range indexes { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset

@@ -24,8 +24,8 @@ type caFileTransport struct {
 	loadedAt  time.Time
 }
 
-// reloadCAFile makes the HTTP client trust the current content of file. The client's transport must be an
-// *http.Transport.
+// enableCAFileReload makes the HTTP client trust the certificate authorities in file, and reload the file when it
+// changes. The client's transport must be an *http.Transport.
 func reloadCAFile(httpClient *http.Client, file string) error {
 	a := &caFileTransport{file: file, template: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
 	httpClient.Transport = a

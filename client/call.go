@@ -15,29 +15,28 @@ import (
 
 // call is the retry state of one request, which is sent to one endpoint after another.
 //
-// Regions do not share idempotency keys. So a write that may be retried is addressed to a single region, and moves to
-// another region only after a response has shown that it had no effect. A batch with a claim is exempt, because the
-// claim keeps it from committing twice (see claims.go).
+// Regions do not share idempotency keys. So a write is retried in the same region, unless a response has shown that it
+// had no effect. The exception is a batch that claims a unique name, which cannot commit twice (see claims.go).
 type call struct {
 	client         *Client
 	request        request.Request
-	keys           []string    // the record keys of the request, for looking up pins
+	keys           []string    // the record keys of the request, which may be pinned to a region
 	retryAnywhere  bool        // the write may be retried in any region: it commits at most once, or a duplicate is harmless
 	endpoints      []*endpoint // the endpoints to try, in order
-	lastErr        error       // why no endpoint has served the request; ErrBehind takes precedence
-	namedWrite     *namedWrite // set if the application named the write with Once
+	lastErr        error       // the latest retryable error, except that an ErrBehind is kept
+	namedWrite     *namedWrite // set if the application chose the idempotency key, with the option Once
 	unknownOutcome error       // the error of an attempt that may have taken effect; nil if there was no such attempt
 	region         string      // the only region that may perform the write; "" if any region may, or if the region is unknown
-	pending        bool        // an attempt, possibly of an earlier call with the same name, got no response and may still arrive
+	pending        bool        // an earlier attempt with the same idempotency key got no response, and may still reach the server
 
-	retryAfter     time.Duration // the shortest Retry-After of the last round; 0 if any endpoint sent none
-	attemptTimeout time.Duration // the timeout of the next attempt, if retryAnywhere is set
+	retryAfter     time.Duration // the shortest Retry-After in the last pass over the endpoints; 0 if any endpoint sent none
+	attemptTimeout time.Duration // the timeout of the next attempt; used only for writes that may be retried in any region
 }
 
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
 	older := 0        // the number of endpoints whose build does not support the request
-	var lacking error // a refusal that another region may not give: an unknown erasure, or too small a share of a stock
+	var lacking error // a refusal that is specific to one region: it does not know the erasure, or holds too little stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return response, false, nil
@@ -56,7 +55,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case t.retryAnywhere && outcome == outcomeUnknown: // try the next endpoint
 		case t.unknownOutcome != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
 			return response, true, &unknownOutcomeError{hideReason(err)}
-		case !t.retryAnywhere && errors.As(err, new(routerRetryError)): // the router's own first attempt got no response
+		case !t.retryAnywhere && errors.As(err, new(routerRetryError)): // a router retried the write, and the router's first attempt may have committed
 			return response, true, &unknownOutcomeError{err}
 		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == outcomeFinal && !t.resolvesOutcome(err):
 			return response, true, &unknownOutcomeError{err}
@@ -84,7 +83,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			t.lastErr = err
 		}
 	}
-	if t.unknownOutcome != nil && errors.Is(lacking, ErrEscrowUnavailable) { // the earlier attempt may still get the units
+	if t.unknownOutcome != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: the attempt that got no response may still buy the units
 		return response, false, nil
 	}
 	return response, lacking != nil, lacking
@@ -93,10 +92,12 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 // errKeyReused means that the idempotency key belongs to another request.
 const errKeyReused = request.Reason("idempotency-key-reused")
 
-// resolvesOutcome reports whether the response to a retry, whose error is err, also determines the outcome of the
-// earlier attempts. That holds only if the region has stored a result under the idempotency key, which a delayed
-// attempt will find. A region stores each committed write, and the refusal of a single claim or release. After any
-// other refusal, a delayed attempt may still succeed.
+// resolvesUnknownOutcome reports whether err, the result of a retry, is also the result of earlier attempts that got no
+// response. That is so if the region has stored the result under the idempotency key, where a delayed attempt will find
+// it.
+//
+// Regions store the results of committed writes, and of a refused claim or release of a unique name. After any other
+// refusal, a delayed attempt may still succeed.
 func (t *call) resolvesOutcome(err error) bool {
 	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, errKeyReused) {
 		return true
@@ -104,9 +105,9 @@ func (t *call) resolvesOutcome(err error) bool {
 	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
 }
 
-// lineError returns the error err of a batch line, wrapped as ErrUnknown if an earlier attempt may have written the
-// line. If all earlier attempts got a response, only a 5xx leaves the outcome unknown, because the region may then not
-// have looked up the line's idempotency key.
+// wrapBatchLineError wraps the error of one write of a retried batch as ErrUnknown, if an earlier attempt may have
+// committed that write. That is possible if an attempt got no response. It is also possible after a 5xx, because the
+// region may have failed before it looked up the idempotency key.
 func (t *call) lineError(err error) error {
 	p, refused := errors.AsType[*Problem](err)
 	if !refused || t.resolvesOutcome(err) || !t.pending && (t.unknownOutcome == nil || p.Status < http.StatusInternalServerError) {
@@ -115,7 +116,8 @@ func (t *call) lineError(err error) error {
 	return &unknownOutcomeError{err}
 }
 
-// attempt sends the request to e. A read times out after readTimeout, unless e is the last endpoint.
+// attempt sends the request to the endpoint e. A read times out after readTimeout, unless no other endpoint is left to
+// try.
 func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Response, outcome, error) {
 	if t.retryAnywhere {
 		return t.attemptAnywhere(ctx, e)
@@ -134,14 +136,17 @@ func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Res
 // maxRegionsPerAddress is the number of regions over which a round-robin proxy at one address is assumed to rotate.
 const maxRegionsPerAddress = 3
 
-// attemptWrite sends a write to e. Unless the call is bound to a region, the write is addressed to the region that last
-// responded at e. If other regions refuse it maxRegionsPerAddress times, it is readdressed once, to the region that
+// attemptWrite sends a write to the endpoint e. The write names the region that may perform it: t.requiredRegion, or
+// else the region that last responded at this endpoint.
+//
+// A proxy may deliver the write to a different region, which refuses it, so the write is resent. After
+// maxRegionsPerAddress such refusals, a write without a required region is readdressed once, to the region that
 // responded last.
 func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.Response, o outcome, err error) {
 	t.request.Region = t.region
 	chosen := t.region != "" || t.unknownOutcome != nil
 	if t.namedWrite != nil && !chosen && e.targetRegion(true) == "" {
-		t.client.probe(ctx, e) // learn the region first, in case the write gets no response
+		t.client.probe(ctx, e) // learn which region serves the endpoint, so that a retry can go to the same region
 		if ctx.Err() != nil {
 			return response, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
 		}
@@ -157,8 +162,8 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 	return response, o, err
 }
 
-// bindTo records that the write may have taken effect at dest. Unless retryAnywhere is set, all retries then go to
-// dest, the only region that knows the idempotency key.
+// restrictRetriesTo records that the write may have taken effect at dest, and directs all retries there, because only
+// that region knows the idempotency key. A write that is safe to retry in any region is not restricted.
 func (t *call) bindTo(dest destination, why error) {
 	t.unknownOutcome = cmp.Or(t.unknownOutcome, why)
 	if !t.retryAnywhere {
@@ -166,8 +171,8 @@ func (t *call) bindTo(dest destination, why error) {
 	}
 }
 
-// redirectToHome restricts retries to the endpoints other than e that may be in the region home. It reports whether
-// there are any.
+// redirectToHomeRegion directs retries to the endpoints that may be in home, the region to which the key is pinned. It
+// excludes the endpoint e, which has refused the request. It reports whether any endpoint qualifies.
 func (t *call) redirectToHome(e *endpoint, home string) bool {
 	there := slices.DeleteFunc(t.client.orderedEndpoints(), func(o *endpoint) bool {
 		place := o.location()

@@ -15,11 +15,11 @@ import (
 
 const claimOp, releaseOp = "handle.put", "handle.delete"
 
-// Claim adds a claim of a handle to the batch, which must then be sent with Atomic. Unlike Session.Claim, it fails with
-// ErrTaken even if the same claimant already holds the handle.
+// Claim adds a write that assigns a handle (a unique name) to claimant. The batch must then be sent with Atomic. Unlike
+// Session.Claim, the write fails with ErrTaken even if the same claimant already holds the handle.
 func (b *Batch) Claim(name, claimant string) { b.writeHandle(claimOp, name, claimant) }
 
-// Release adds the release of a handle that claimant holds to the batch, which must then be sent with Atomic.
+// Release adds a write that frees a handle (a unique name) held by claimant. The batch must then be sent with Atomic.
 func (b *Batch) Release(name, claimant string) { b.writeHandle(releaseOp, name, claimant) }
 
 func (b *Batch) writeHandle(op, name, claimant string) {
@@ -31,13 +31,13 @@ func (b *Batch) writeHandle(op, name, claimant string) {
 	b.appendLine(batchLine{Op: op, Key: name, Claimant: claimant})
 }
 
-// handleLine is a claim or a release in a batch.
+// claimOrRelease is a write in a batch that claims or releases a handle (a unique name).
 type handleLine struct {
 	index              int // the position in the batch, starting at 0
 	op, name, claimant string
 }
 
-// keyAt returns the key, or the handle name, of the write at index.
+// keyAt returns the key of the write at index, or the unique name that the write claims or releases.
 func (b *Batch) keyAt(index int) string {
 	if i := slices.IndexFunc(b.handles, func(h handleLine) bool { return h.index == index }); i >= 0 {
 		return b.handles[i].name
@@ -45,12 +45,14 @@ func (b *Batch) keyAt(index int) string {
 	return b.keys[index]
 }
 
-// guardingClaims returns the claims that prevent b from committing twice: those whose handle no other line of b writes.
-// A non-ASCII name has several equivalent spellings, which only regions can compare. So a claim is also left out if a
-// release by the same claimant might be a different spelling of its name.
+// deduplicatingClaims returns the claims of unique names that would make a second execution of the batch fail. A claim
+// qualifies if no other write of the batch affects the same name.
+//
+// The client cannot compare non-ASCII names, which have several equivalent spellings. So it omits a claim if the same
+// claimant also releases a name, and either name is non-ASCII.
 func (b *Batch) guardingClaims() []handleLine {
-	// lines counts the writes of each name. releases records, for each claimant with a release, whether a released name
-	// is non-ASCII.
+	// The map lines counts the writes of each name. The map releases has an entry for each claimant that releases a
+	// name; the value is true if such a name is non-ASCII.
 	lines, releases := map[string]int{}, map[string]bool{}
 	for _, h := range b.handles {
 		if lines[h.name]++; h.op == releaseOp {
@@ -67,12 +69,12 @@ func hasNonASCII(name string) bool {
 	return strings.ContainsFunc(name, func(c rune) bool { return c > unicode.MaxASCII })
 }
 
-// initialClaimTimeout is the timeout for the first attempt of a batch with a claim. The timeout doubles each time it
-// expires, so that a slow deployment eventually gets enough time.
+// initialClaimTimeout is the timeout for the first attempt of a batch that claims a unique name. The timeout doubles
+// each time it expires, so that a slow deployment eventually gets enough time.
 const initialClaimTimeout = 3 * time.Second
 
-// attemptAnywhere makes one attempt of a write that any region may perform: a batch with a claim, or an erasure. It
-// records whether the write may have taken effect.
+// attemptInAnyRegion makes one attempt of a write that is safe to repeat in any region: a data erasure, or a batch that
+// claims a unique name. It records whether the write may have taken effect.
 func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Response, outcome, error) {
 	t.attemptTimeout = cmp.Or(t.attemptTimeout, initialClaimTimeout)
 	attemptCtx, cancel := context.WithTimeout(ctx, t.attemptTimeout)
@@ -81,7 +83,7 @@ func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Respon
 	if attemptCtx.Err() != nil {
 		t.attemptTimeout *= 2
 	}
-	if errors.Is(err, ErrNotAcknowledged) && !t.isErasure() { // a claim is final only once a quorum has stored it
+	if errors.Is(err, ErrNotAcknowledged) && !t.isErasure() { // the claim of a unique name is final only once a quorum has stored it
 		o = outcomeUnknown
 	}
 	if t.unknownOutcome == nil && (o == outcomeUnknown || errors.As(err, new(routerRetryError))) {
@@ -98,8 +100,8 @@ type routerRetryError struct{ error }
 
 func (e routerRetryError) Unwrap() error { return e.error }
 
-// hideReason returns an error with the text of err that no longer matches a *Problem. Callers would take the problem to
-// mean that nothing was written, which is not known.
+// stripProblemType returns an error with the text of err, in which errors.As finds no *Problem. It is for writes with
+// an unknown outcome, because callers take a *Problem to mean that nothing was written.
 func hideReason(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
@@ -107,10 +109,9 @@ func hideReason(err error) error {
 	return err
 }
 
-// resolveRefusedRetry interprets the refusal of a retried batch whose earlier attempt may have committed. If the handle
-// is held by the batch's own claimant, the earlier attempt committed. Any other refusal leaves the outcome unknown: the
-// earlier attempt may still reach a region where its conditions hold, or arrive after another claimant has released the
-// handle.
+// resolveRefusedRetry determines the result of an atomic batch whose first attempt got no response and whose retry was
+// refused. If a unique name that the batch claims is already held by the batch's own claimant, the first attempt
+// committed. After any other refusal the outcome is unknown, because the first attempt may still arrive and succeed.
 func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, err error) ([]Result, error) {
 	claim, p := takenClaim(claims, err)
 	if p == nil {
@@ -126,7 +127,8 @@ func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, e
 	return slices.Repeat([]Result{{Repeated: true}}, count), nil
 }
 
-// takenClaim returns the claim that was refused with ErrTaken, and the problem. The problem is nil for any other error.
+// findRejectedClaim returns the claim that err rejects because its name is taken, and the server's error response. The
+// response is nil for any other error.
 func takenClaim(claims []handleLine, err error) (handleLine, *Problem) {
 	refusal, p := (*LineError)(nil), (*Problem)(nil)
 	if errors.Is(err, ErrTaken) && errors.As(err, &refusal) && errors.As(err, &p) {

@@ -12,10 +12,10 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Class is a data class, for List, Read and Delete.
+// Class is the data type of a record, which determines how concurrent writes merge.
 type Class string
 
-// The data classes.
+// The classes (data types) of records.
 const (
 	ClassProfile Class = "profile"
 	ClassCounter Class = "counter"
@@ -45,8 +45,8 @@ func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
 	return parseCount(s.do(ctx, request.Read("counter", key)))
 }
 
-// Add adds by, which may be negative, to a counter and returns the new value. If by is 0, Add only reads the counter,
-// and the options Until, Forever and IfExists are refused.
+// Add changes a counter by the given amount, which may be negative, and returns the new value. An amount of 0 only
+// reads the counter, and cannot be combined with Until, Forever or IfExists.
 func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option) (int64, error) {
 	if by == 0 && !(options{}).with(opts).hasRecordOptions() {
 		return s.Counter(ctx, key)
@@ -97,21 +97,22 @@ func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, opts .
 	return s.write(ctx, request.PatchPrefs(key, body), opts...)
 }
 
-// Handle returns the claimant that holds a handle, or ErrNotFound if the handle is free.
+// Handle returns the claimant that holds a handle (a unique name), or ErrNotFound if the name is free.
 func (s *Session) Handle(ctx context.Context, name string) (claimant string, err error) {
 	a, err := s.do(ctx, request.Read("handle", name))
 	return a.Claimant, err
 }
 
-// HandleNearby is like Handle, but reads the responding region's own copy, which may be stale. It works while the
-// region that owns the handle is unavailable.
+// HandleNearby returns the claimant of a unique name from the responding region's own copy, which may be stale. Unlike
+// Handle, it works while the leader region for that name is unavailable.
 func (s *Session) HandleNearby(ctx context.Context, name string) (claimant string, err error) {
 	a, err := s.do(ctx, request.ReadHandleLocally(name))
 	return a.Claimant, err
 }
 
-// Claim assigns a handle to claimant, and also succeeds if claimant already holds it. With ErrTaken it returns the
-// current holder. After ErrNotAcknowledged or ErrUnknown the outcome is unknown: call Claim again.
+// Claim assigns a handle (a unique name) to claimant, and also succeeds if claimant already holds it. If the error is
+// ErrTaken, the result is the current holder. After ErrNotAcknowledged or ErrUnknown the outcome is unknown: call Claim
+// again.
 func (s *Session) Claim(ctx context.Context, name, claimant string, opts ...Option) (holder string, err error) {
 	if err := checkNames(claimant); err != nil {
 		return "", err
@@ -123,7 +124,8 @@ func (s *Session) Claim(ctx context.Context, name, claimant string, opts ...Opti
 	return a.Claimant, err
 }
 
-// Release frees a handle. After ErrNotAcknowledged or ErrUnknown the handle may still be held: call Release again.
+// Release frees a handle (a unique name). After ErrNotAcknowledged or ErrUnknown the name may still be held: call
+// Release again.
 func (s *Session) Release(ctx context.Context, name, claimant string, opts ...Option) error {
 	if err := checkNames(claimant); err != nil {
 		return err
@@ -132,7 +134,7 @@ func (s *Session) Release(ctx context.Context, name, claimant string, opts ...Op
 	return err
 }
 
-// Add adds by, which may be negative but not 0, to a counter.
+// Add appends a write that changes a counter by the given amount, which may be negative but not 0.
 func (b *Batch) Add(key string, by int64) {
 	op := "counter.incr"
 	if by < 0 {
@@ -160,7 +162,7 @@ func (b *Batch) PatchPrefs(key string, fields any) {
 	b.appendLine(batchLine{Op: "prefs.patch", Key: key, Value: b.encode(fields)})
 }
 
-// Splice edits a text.
+// Splice appends a write that applies the edit e to a text record.
 func (b *Batch) Splice(key string, e Edit) {
 	l := batchLine{Op: "text.splice", Key: key, At: &e.At, Delete: e.Delete, Insert: e.Insert, Seen: e.Seen}
 	if e.At == End {
@@ -200,12 +202,12 @@ func checkDeletableClass(class Class) error {
 // Record is a record that List or Read has returned. Its class determines which fields are set.
 type Record struct {
 	Key      string          `json:"key"`
-	Value    json.RawMessage `json:"value"` // the value of a profile, a counter or prefs; see Decode
+	Value    json.RawMessage `json:"value"` // the value of a record of class profile, counter or prefs; see Decode
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"`         // the holder of a handle, according to the responding region's copy
+	Claimant string          `json:"claimant"`         // the holder of a handle (a unique name); may be stale
 	Expires  time.Time       `json:"expires,omitzero"` // the record's expiry; zero if it has none
-	Version  string          `json:"version_vector"`   // the version vector of the read; for a text, pass it as Edit.Seen
+	Version  string          `json:"version_vector"`   // the version vector of the read; to edit a text record, pass it as Edit.Seen
 	Err      error           `json:"-"`                // why Read did not read this record, such as ErrNotFound
 
 	Stock

@@ -59,7 +59,7 @@ const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 // time that a region waits to catch up with a session's version vector.
 const readTimeout = 2 * time.Second
 
-// do retries the request of t until it has a final result or ctx ends.
+// do retries the call's request until it has a final result or ctx ends.
 func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
@@ -70,11 +70,11 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	t.client, t.region = c, r.Region
 	t.endpoints = endpointsIn(cmp.Or(r.Region, c.pins.home(t.keys...)), c.orderedEndpoints())
 	switch {
-	case r.IsRead(), t.isErasure(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
+	case r.IsRead(), t.isErasure(): // no Idempotency-Key: an erasure finishes only after the stored idempotency keys have expired
 	case r.IdempotencyKey == "":
 		t.request.IdempotencyKey = rand.Text()
 	default:
-		name := r.IdempotencyKey + "\n" + r.Region // the parts of a batch that go to different home regions are tracked separately
+		name := r.IdempotencyKey + "\n" + r.Region // a batch may be split across regions, and each part is tracked separately
 		t.namedWrite = c.namedWrites.acquire(name)
 		defer c.namedWrites.release(name)
 		select {

@@ -23,7 +23,8 @@ type Config struct {
 	// Ack sets which regions must have stored a write before it is acknowledged. The option With overrides it for one
 	// write.
 	//
-	// Defaults to Local. Handles always wait for a peer, and so does Erase unless With says otherwise.
+	// Defaults to Local. Writes of handles (unique names) always wait for a second region. So does Erase, unless the
+	// option With overrides that.
 	Ack Ack
 	// Timeout limits a call, including all retries, if its context has no deadline.
 	//
@@ -34,7 +35,7 @@ type Config struct {
 	Token string
 	// TokenFile is a file whose first token is used in place of Token. It is read again each second while the client is used.
 	TokenFile string
-	// CAFile is a PEM file with the trusted certificate authorities, usually the world's ca.pem. It is reloaded each
+	// CAFile is a PEM file with the trusted certificate authorities, usually the cluster's ca.pem. It is reloaded each
 	// second while the client is in use, and changes apply to open connections too.
 	//
 	// Defaults to TLS.RootCAs, or else to the system's authorities.
@@ -54,16 +55,16 @@ type Config struct {
 type Ack string
 
 const (
-	Local Ack = "local" // only the responding region; the write may be lost with that region's disks
-	Peer  Ack = "peer"  // one more region; this costs a round trip, and the write survives the loss of one region
-	All   Ack = "all"   // every region; this fails while any region is unreachable
+	Local Ack = "local" // wait only for the responding region; the write may be lost with that region's disks
+	Peer  Ack = "peer"  // wait for a second region; this costs a round trip, and the write survives the loss of one region
+	All   Ack = "all"   // wait for every region; this fails while any region is unreachable
 )
 
 // Attempt describes one HTTP request and its result, for Config.Observe.
 type Attempt struct {
 	Address string
 	Method  string
-	Class   string // a data class, such as counter, or batch, read, changes or erasures
+	Class   string // the first element of the request path, such as "counter", "batch" or "changes"
 	Region  string // the region that served the request, if any
 	Status  int    // the HTTP status; 0 if there was no response
 	Err     error  // nil for a success

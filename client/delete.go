@@ -8,8 +8,9 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Delete deletes a record, and also succeeds if the record does not exist. Concurrent writes survive the deletion of a
-// counter or of tags, and are lost with a profile, prefs or a text. To free a handle, use Release.
+// Delete deletes a record, and also succeeds if the record does not exist. In the classes counter and tags, a
+// concurrent write survives the deletion. In the classes profile, prefs and text, the deletion wins. To free a handle
+// (a unique name), use Release.
 func (s *Session) Delete(ctx context.Context, class Class, key string, opts ...Option) error {
 	if err := checkDeletableClass(class); err != nil {
 		return fmt.Errorf("client: %w", err)
@@ -25,8 +26,8 @@ func (b *Batch) Delete(class Class, key string) {
 
 const deleteOp = ".delete"
 
-// Expires returns the expiry of a record, or the zero time if it has none. For an absent profile or prefs the error is
-// ErrNotFound. Use Read to get the expiry together with the content.
+// Expires returns the expiry of a record, or the zero time if it has none. If a record of class profile or prefs does
+// not exist, the error is ErrNotFound. Use Read to get the expiry together with the content.
 func (s *Session) Expires(ctx context.Context, class Class, key string) (time.Time, error) {
 	if err := checkDeletableClass(class); err != nil {
 		return time.Time{}, fmt.Errorf("client: %w", err)

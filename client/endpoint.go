@@ -64,15 +64,16 @@ func (e *endpoint) location() string {
 	return cmp.Or(e.router, e.region)
 }
 
-// isMultiRegion reports whether a retry at e may reach a different region than the one that last responded.
+// isMultiRegion reports whether successive requests to the endpoint may reach different regions.
 func (e *endpoint) isMultiRegion() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.multiRegion
 }
 
-// targetRegion returns the region to which a write sent to e is addressed, or "" for any region. A write that was not
-// named with Once is never retried at a multi-region address, so any region may perform it there.
+// targetRegion returns the region that must perform a write sent to this endpoint, or "" for any region. Fixing the
+// region makes retries safe. The parameter named is true if the application chose the idempotency key. Other writes are
+// never retried through a router or proxy, so they need no fixed region there.
 func (e *endpoint) targetRegion(named bool) string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -82,7 +83,8 @@ func (e *endpoint) targetRegion(named bool) string {
 	return e.region
 }
 
-// checkAvailability reports whether e is available and, if it is not, whether the caller must probe it now.
+// checkAvailability reports whether the endpoint is available and, if it is not, whether the caller must send a health
+// probe now.
 func (e *endpoint) checkAvailability(now time.Time) (available, probe bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

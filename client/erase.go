@@ -13,35 +13,38 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Subject selects the data that an erasure removes: 1 to 1,000 prefixes and keys, of at most 64 KiB as JSON. All pinned
-// prefixes and keys must have the same home region.
+// Subject selects the data that an erasure permanently removes, typically one person's. It has 1 to 1,000 prefixes and
+// keys, of at most 64 KiB as JSON. It must not mix keys that are pinned to different regions.
 type Subject struct {
-	// Prefixes must end with a slash. A prefix selects the records whose key starts with it, and the handles whose name
-	// or claimant starts with it or whose claimant equals the prefix without the slash.
+	// Prefixes must end with a slash. A prefix such as "user/7/" selects:
+	//
+	//   - the records whose key starts with the prefix;
+	//   - the handles (unique names) whose name or claimant starts with the prefix;
+	//   - the handles whose claimant is the prefix without its slash, "user/7".
 	Prefixes []string
-	// Keys select the records with exactly these keys in every class except handle.
+	// Keys select the records with exactly these keys, of every data type except handles (unique names).
 	Keys []string
 }
 
 // Erasure describes the progress of an erasure.
 type Erasure struct {
 	ID string `json:"id"`
-	// Done is set once no table, log, stream or conflict of any region contains the subject. Stage, WaitsFor and Detail
-	// are then zero.
+	// Done is set once the erased data is gone from the tables, logs, streams and conflict records of all regions.
+	// Stage, WaitsFor and Detail are then zero.
 	Done bool `json:"done"`
-	// Stage is "deleting" while regions delete the subject and refuse writes to it, and then "aging" while older log entries
-	// and idempotency keys still have it.
+	// Stage is "deleting" while regions delete the selected records and refuse writes to them. It is then "aging" until
+	// the log entries and idempotency records that still contain the data have expired.
 	Stage    string   `json:"stage,omitempty"`
 	WaitsFor []string `json:"waits_for,omitempty"` // the regions that the erasure is waiting for
 	Detail   string   `json:"detail,omitempty"`    // a human-readable description of what the erasure is waiting for
-	// Matched counts the data that the subject selected. It is nil if counting failed, or if a region of release
-	// 528b526a accepted the erasure or served this status.
+	// Matched counts the records and names that the erasure selected. It is nil if counting failed, or if the request
+	// was handled by an older release (528b526a), which does not count.
 	Matched *Matched `json:"matched,omitempty"`
 	Warning string   `json:"warning,omitempty"` // set if nothing matched
 }
 
-// Matched counts the data of a subject in the region that received the request. An erasure also deletes data that only
-// other regions had at that time.
+// Matched counts the records and handles (unique names) that an erasure selects, in the region that received the
+// request. The erasure also deletes matching data that had not yet been replicated to that region.
 type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
@@ -51,8 +54,8 @@ type Matched struct {
 	Unmatched int `json:"unmatched,omitempty"`
 }
 
-// PreviewErasure counts what Erase would match, and erases nothing. It needs the role operator. The error is ErrOlderBuild if
-// no address has a build that can count.
+// PreviewErasure counts what Erase would remove, and erases nothing. It needs the role operator. The error is
+// ErrOlderBuild if all servers are too old to support previews.
 func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
 	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
 	t.request.Path = request.PreviewPath
@@ -70,12 +73,13 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 	return *preview.Matched, nil
 }
 
-// Erase orders all regions to erase a subject, and returns the id of the erasure. It needs the role operator. It
-// returns once a second region, if there is one, has stored the order. The only option that applies is With.
+// Erase starts the permanent removal of the selected data from all regions, and returns the id of the erasure. It needs
+// the role operator. It returns once a second region, if there is one, has stored the request. It accepts no option
+// other than With.
 //
-// Ordering the same erasure twice is harmless, so a request that gets no response is retried at the next address. With
-// ErrNotAcknowledged one region has committed the order, and the id is returned too. After ErrUnknown there is no id:
-// call Erase again.
+// Starting the same erasure twice is harmless, so a request that gets no response is retried at the next address.
+// ErrNotAcknowledged means that one region has committed the request, and the id is returned too. After ErrUnknown
+// there is no id: call Erase again.
 func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id string, err error) {
 	keys, o := slices.Concat(subject.Prefixes, subject.Keys), options{ack: Peer}
 	if c.cfg.Ack == All {

@@ -6,21 +6,21 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Reasons why a call fails, for errors.Is. Other refusals are a *Problem with another name.
+// Reasons why a call fails, for errors.Is. Any other error response of a server is a *Problem.
 //
-// A refusal means that nothing was written only if the error is not also ErrUnknown, so test for ErrUnknown first. An error is
-// both if an attempt got no response and its repeat was refused: the first attempt may still arrive, and succeed.
+// Test for ErrUnknown first: the other errors imply that nothing was written only if ErrUnknown does not match too.
+// Both match if an attempt got no response and its retry was refused, because the first attempt may still succeed.
 const (
-	// ErrNotFound means that nothing is stored under the key, that the handle is free, or that no region knows the
-	// erasure.
+	// ErrNotFound means that the requested record or erasure does not exist, or that a handle (a unique name) is
+	// unclaimed.
 	ErrNotFound = request.Reason("absent")
-	// ErrTaken means that another claimant holds the handle. Problem.Claimant names the holder.
+	// ErrTaken means that another claimant holds the handle (a unique name). Problem.Claimant names the holder.
 	ErrTaken = request.Reason("taken")
 	// ErrSoldOut means that a stock has fewer units left than were requested. Problem.Left is the number that is left.
 	ErrSoldOut = request.SoldOut
 	// ErrEscrowUnavailable means that a stock has enough units left, but the reachable regions cannot sell them. The
-	// missing units are in the share of Problem.Region, or are counted in Problem.Frozen. The problem type is
-	// "rights-away".
+	// missing units are allocated to the region Problem.Region, or are frozen until an operator releases them
+	// (Problem.Frozen). In the HTTP API this error is called "rights-away".
 	ErrEscrowUnavailable = request.EscrowUnavailable
 	// ErrPinned means that the key is pinned to a region for which the client has no address.
 	ErrPinned = request.Reason("pinned")
@@ -29,8 +29,8 @@ const (
 	ErrOutdated = request.Reason("outdated")
 	// ErrGone means that a write with IfExists was refused: the record was deleted, has expired, or never existed.
 	ErrGone = request.Reason("gone")
-	// ErrErased means that an erasure in progress covers the key, or the name or claimant of the handle. Writes are
-	// accepted again when every region has deleted the subject.
+	// ErrErased means that a write was refused because its key, name or claimant is being erased (see Client.Erase).
+	// Writes are accepted again when every region has deleted the data.
 	ErrErased = request.Reason("erased")
 	// ErrOlderBuild means that the request had no effect, because the region or router named in the error runs a build
 	// that does not support it. It applies to erasures, atomic batches, deletions, and writes with Until, Forever or
@@ -46,8 +46,9 @@ const (
 	// ErrNotAcknowledged means that the responding region committed the write, but too few other regions stored it in
 	// time. A Claim or Release may still be undone, so repeat it.
 	ErrNotAcknowledged = request.Reason("not-acknowledged")
-	// ErrUnknown means that a write may have happened, or may still happen. The error may also match the reason for
-	// which a repeat was refused. To repeat a write safely, name it with Once in the first call.
+	// ErrUnknown means that a write may have happened, or may still happen. The error may also match the reason why a
+	// retry was refused. To be able to retry a write safely, give it an idempotency key with the option Once from the
+	// first call on.
 	ErrUnknown = request.Reason("unknown-outcome")
 )
 

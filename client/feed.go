@@ -37,7 +37,7 @@ type feedConn struct {
 	body             io.ReadCloser
 	openedAt         time.Time
 	vector           string // the region's version vector when the feed was opened
-	servesPinnedKeys bool   // the serving region is the home of some watched pinned keys
+	servesPinnedKeys bool   // some watched keys are pinned to the serving region, so only that region reports their changes
 }
 
 // Read implements io.Reader. The idle timer runs only during Read, so that a slow caller does not trigger it.
@@ -58,8 +58,8 @@ func (f *feedConn) close() {
 	}
 }
 
-// orderedEndpoints is like Client.orderedEndpoints, but puts first the available endpoints in the home regions of
-// watched pinned keys.
+// orderedEndpoints returns the endpoints in the order in which to try them. Available endpoints in a region to which
+// watched keys are pinned come first, because only that region reports changes of those keys.
 func (w *watchState) orderedEndpoints() []*endpoint {
 	var home, others []*endpoint
 	for _, e := range w.session.client.orderedEndpoints() {
@@ -72,8 +72,9 @@ func (w *watchState) orderedEndpoints() []*endpoint {
 	return append(home, others...)
 }
 
-// connect tries each endpoint once, and returns the first feed that opens. If none opens and some region has trimmed
-// its logs past the resume position, connect tries again without that position. final reports that a retry cannot help.
+// connect tries each endpoint once, and returns the first change feed that opens. If none opens, and the resume
+// position is older than some region's retained log, connect tries again from the present. The result final is true if
+// a retry cannot help.
 func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err error) {
 	endpoints, older, lacking := w.orderedEndpoints(), 0, false
 	for i, e := range endpoints {
@@ -99,7 +100,8 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 	return nil, older == len(endpoints), err
 }
 
-// attempt opens a feed at e. It waits for readTimeout, or for Config.Timeout if e is the last endpoint.
+// openFeed opens a change feed at the endpoint e. It waits for readTimeout, or for Config.Timeout if no other endpoint
+// is left to try.
 func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout
 	if last {
@@ -126,7 +128,8 @@ func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feed
 	return f, nil
 }
 
-// readHeaders records the headers of resp in w and f. It returns an error unless the body is an event stream.
+// readHeaders records the serving region, the version vector and the regions of pinned keys from the response headers.
+// It returns an error unless the body is an event stream.
 func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Response) error {
 	region := resp.Header.Get("X-Served-By")
 	f.endpoint.recordResponder(region, resp.Header.Get("X-Routed-By"))

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// checkFormat returns an error unless e supports the format that r needs. The result is not cached: a region or router
-// can be downgraded at the same address, and behind a proxy the client would not notice the restart.
+// checkFormatSupported asks the endpoint for its data format version, and returns an error if that is too old for the
+// request. The result is not cached, because a server behind a proxy can be downgraded without the client noticing.
 func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (response request.Response, err error) {
 	if r.RequiredFormat() == 0 {
 		return response, nil

@@ -24,8 +24,8 @@ type listPage struct {
 // snapshot. A record that exists throughout the iteration is yielded exactly once. List continues past pages that are
 // empty because they covered only expired or deleted records. An error ends the iteration.
 //
-// A pinned prefix is listed in its home region if the client has an address there. If part of the range was omitted
-// because it is pinned to another region, List yields ErrPinned after the last record.
+// A prefix that is pinned to a region is listed in that region, if the client has an address there. If part of the
+// range was omitted because it is pinned to another region, List yields ErrPinned after the last record.
 func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		elsewhere := map[string]string{}
@@ -49,8 +49,8 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 	}
 }
 
-// fetchPage reads one page from region. If region is "", it reads from the home region of the prefix if the whole
-// prefix is pinned, and otherwise from any region.
+// fetchPage reads one page of a listing from the given region. If region is "", it uses the region to which the listed
+// prefix is pinned, or any region if the prefix is not pinned.
 func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region string) (listPage, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
 	if r.Region = region; region != "" {

@@ -12,7 +12,7 @@ import (
 
 const (
 	maxEditBytes = 256 << 10 // the size limit of an edit request
-	maxPartBytes = 64 << 10  // the size limit of an edit request in older builds
+	maxPartBytes = 64 << 10  // the size limit of each part of a split edit; older servers accept no more
 	maxTextChars = 1_000_000 // the length limit of a text, in characters
 	errTooLarge  = request.Reason("too-large")
 )
@@ -33,7 +33,7 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	for i, part := range splitEdit(key, e) {
 		now, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withPartSuffix(i)))
 		switch {
-		case errors.Is(err, ErrNotAcknowledged): // the part took effect
+		case errors.Is(err, ErrNotAcknowledged): // this part of the edit was committed, so continue
 			late = err
 		case err != nil && i > 0:
 			return now, &unknownOutcomeError{fmt.Errorf("a part of the edit is missing: %w", err)}
@@ -53,7 +53,8 @@ func withPartSuffix(i int) Option {
 	}
 }
 
-// splitEdit splits e into parts that each fit in a request, and returns them in the order in which they must be sent.
+// splitEdit splits a text edit into parts that each fit in a request, and returns them in the order in which they must
+// be sent.
 func splitEdit(key string, e Edit) []Edit {
 	middle := len(e.Insert) / 2
 	for middle > 0 && !utf8.RuneStart(e.Insert[middle]) {

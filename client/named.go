@@ -5,27 +5,27 @@ import (
 	"sync"
 )
 
-// maxNamedWrites limits how many finished writes named with Once a client remembers.
+// maxIdempotentWrites limits the number of idempotency keys (see Once) for which a client remembers the region.
 const maxNamedWrites = 10_000
 
-// namedWrites remembers where the most recent writes named with Once were sent. Only the region that performed a write
-// knows its idempotency key, so a retry must go to the same region.
+// idempotentWriteCache remembers to which region each recent write with an application-chosen idempotency key (see
+// Once) was sent. Regions do not share these keys, so a retry must go to the same region.
 type namedWrites struct {
 	mu     sync.Mutex
 	writes map[string]*namedWrite
-	idle   list.List // the names of the writes with no call in progress, least recently used first
+	idle   list.List // the idempotency keys with no call in progress, least recently used first
 }
 
-// namedWrite is the state of a write that the application has named with Once.
+// idempotentWrite is the state shared by all calls that use the same application-chosen idempotency key (see Once).
 type namedWrite struct {
-	lock   chan struct{} // held by the call that sends the write; concurrent calls could commit it in two regions
+	lock   chan struct{} // serializes calls with the same idempotency key, which could otherwise commit in two regions
 	sentTo destination   // where the write was or may have been committed; zero if it had no effect
 
 	pending bool // an attempt got no response, and may still arrive
 
-	// namedWrites.mu guards the following fields.
+	// The cache's mutex guards the following fields.
 	calls       int           // the number of calls that hold or wait for the lock
-	idleElement *list.Element // the write's element in namedWrites.idle; nil while calls > 0
+	idleElement *list.Element // the write's element in the cache's LRU list; nil while a call is active
 }
 
 // destination is a region and the endpoint through which the client reaches it.
@@ -34,7 +34,7 @@ type destination struct {
 	region   string // "" if no response has identified the region
 }
 
-// acquire returns the write with the given name, creating it if necessary. The caller must call release.
+// acquire returns the state for the idempotency key name, creating it if necessary. The caller must call release.
 func (n *namedWrites) acquire(name string) *namedWrite {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -53,8 +53,8 @@ func (n *namedWrites) acquire(name string) *namedWrite {
 	return w
 }
 
-// release ends a call that acquire began. After the last call, the write is remembered only if it may have taken
-// effect.
+// release undoes one acquire. When no call uses the idempotency key any more, its state stays cached only if the write
+// may have taken effect.
 func (n *namedWrites) release(name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

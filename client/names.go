@@ -17,7 +17,7 @@ func checkNames(names ...string) error {
 	return nil
 }
 
-// checkFields applies checkNames to the keys of fields, if fields is a map.
+// checkFieldNamesUTF8 returns an error if fields is a map with a key that is not valid UTF-8.
 func checkFields(fields any) error {
 	v := reflect.ValueOf(fields)
 	if v.Kind() != reflect.Map || v.Type().Key().Kind() != reflect.String {

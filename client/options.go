@@ -19,16 +19,17 @@ type options struct {
 	ifExists       bool
 }
 
-// Once names a write with an idempotency key of 1 to 256 bytes, so that repeating the write within 24 h has no effect.
-// Only the region that performed the write knows the key, so a client remembers that region for its last 10,000 named
-// writes. Without Once, each call is a new write.
+// Once gives a write an idempotency key of 1 to 256 bytes, so that repeating the write within 24 h has no effect. Only
+// the region that performed the write knows the key, so a client remembers that region for its last 10,000 keys.
+// Without Once, each call is a new write.
 func Once(name string) Option { return func(o *options) { o.idempotencyKey = name } }
 
 // With sets which regions must have stored this write, overriding Config.Ack.
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
 
 // Until sets the record's expiry, to the millisecond. From then on the record reads as deleted. A write without Until
-// leaves the expiry unchanged. The zero time means Forever. Until does not apply to Delete, handles or stock.
+// leaves the expiry unchanged. The zero time means Forever. Until does not apply to Delete, or to the classes handle
+// and stock.
 func Until(expiry time.Time) Option {
 	if expiry.IsZero() {
 		return Forever()
@@ -40,7 +41,7 @@ func Until(expiry time.Time) Option {
 func Forever() Option { return func(o *options) { o.expires = "never" } }
 
 // IfExists makes the write fail with ErrGone unless the record exists in the responding region. It does not apply to
-// handles or stock.
+// the classes handle and stock.
 func IfExists() Option { return func(o *options) { o.ifExists = true } }
 
 // with returns a copy of o with opts applied.
@@ -54,7 +55,7 @@ func (o options) with(opts []Option) options {
 // hasRecordOptions reports whether Until, Forever or IfExists is set.
 func (o options) hasRecordOptions() bool { return o.expires != "" || o.ifExists }
 
-// apply validates o and copies it into the write request r.
+// apply validates the options and copies them into the write request r.
 func (o options) apply(r *request.Request) error {
 	if len(o.idempotencyKey) > 256 || strings.ContainsFunc(o.idempotencyKey, unicode.IsControl) || !o.ack.valid() {
 		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.idempotencyKey, o.ack)

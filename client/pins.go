@@ -8,14 +8,15 @@ import (
 	"sync"
 )
 
-// pinCache holds the pinned key prefixes that the client has learned from responses.
+// pinnedPrefixCache remembers which key prefixes are pinned to (stored only in) which region, as learned from
+// responses.
 type pinCache struct {
 	mu    sync.Mutex
-	homes map[string]string // the home region of each prefix
+	homes map[string]string // the region to which each key prefix is pinned
 }
 
-// learn records the pinned prefix and the home region that problem names. It drops cached longer prefixes of the
-// request's keys, which the response shows to be stale.
+// updateFromProblem caches that problem.Prefix is pinned to the region problem.Home. Servers report the longest
+// matching prefix, so any longer cached prefix of the given keys is stale and is dropped.
 func (p *pinCache) learn(problem *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -30,8 +31,8 @@ func (p *pinCache) learn(problem *Problem, keys ...string) {
 	p.homes[problem.Prefix] = problem.Home
 }
 
-// home returns the home region of the first of keys that is known to be pinned, by longest prefix match, or "" if there
-// is none.
+// homeRegionOf returns the region to which one of the keys is pinned, or "" if none is known to be pinned. It uses the
+// first key with a cached prefix, and that key's longest prefix.
 func (p *pinCache) home(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -45,8 +46,8 @@ func (p *pinCache) home(keys ...string) string {
 	return ""
 }
 
-// pinnableKey returns the record key in a request path. It returns "" for a batch, and for a handle, which cannot be
-// pinned.
+// routingKeyFromPath returns the record key in a request path, for looking up the region to which the key is pinned. It
+// returns "" for a batch, and for a handle (a unique name), which is never pinned.
 func pinnableKey(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")

@@ -47,8 +47,8 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 	return records, err
 }
 
-// readRecords sends the multi-record read r, parses one record for each of refs, and caches the pins that the response
-// names.
+// readRecords sends a multi-record read, and returns one record for each of refs. If the response says that a key is
+// pinned to another region, it caches that region.
 func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
 	response, err := s.do(ctx, r)
 	if err != nil {
@@ -72,11 +72,12 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 	return records, nil
 }
 
-// pinnableKey returns r.Key, or "" for a handle, which cannot be pinned.
+// routingKey returns the key for looking up the region to which the record is pinned. It returns "" for a handle (a
+// unique name), which is never pinned.
 func (r Ref) pinnableKey() string { return pinnableKey(request.Read(string(r.Class), r.Key).Path) }
 
-// firstKnownHome returns the home region of the first of refs that is known to be pinned to a region in which the
-// client has an address. It returns "" if there is none.
+// firstKnownHomeRegion returns the first region to which one of the records is known to be pinned. It skips regions in
+// which the client has no address, and returns "" if it finds none.
 func (c *Client) firstKnownHome(refs []Ref) string {
 	tried := map[string]bool{"": true}
 	for _, ref := range refs {

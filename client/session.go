@@ -44,12 +44,13 @@ func (s *Session) Reset() {
 	s.seen = crdt.Vector{}
 }
 
-// do sends r with retries, and merges the version vector of the response into the session.
+// do sends the request with retries, and merges the version vector of the response into the session.
 func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (request.Response, error) {
 	return s.run(ctx, &call{request: r, keys: []string{pinnableKey(r.Path)}}, opts)
 }
 
-// run is like do, but takes a call that the caller has set up and can inspect afterwards.
+// runCall sends the call's request with retries, and merges the version vector of the response into the session. The
+// caller can inspect the call's retry state afterwards.
 func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Response, error) {
 	r := &t.request
 	if !r.IsRead() {
@@ -63,7 +64,7 @@ func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Resp
 	return response, err
 }
 
-// write sends r and asks for a minimal response without the record's new value, which may be large.
+// write sends a write request, and asks the server to omit the record's new value, which may be large.
 func (s *Session) write(ctx context.Context, r request.Request, opts ...Option) error {
 	r.Minimal = true
 	_, err := s.do(ctx, r, opts...)

@@ -7,7 +7,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Stock holds the unit counts of a stock, as known to the responding region.
+// Stock holds the unit counts of a stock (an inventory counter that never falls below 0), as known to the responding
+// region.
 type Stock struct {
 	Left   int64 `json:"left,omitempty"`   // unsold units in all regions, including frozen units
 	Here   int64 `json:"here,omitempty"`   // units that the responding region can sell without contacting another
@@ -16,10 +17,10 @@ type Stock struct {
 	// Only reads set the following fields.
 
 	Shares   map[string]int64 `json:"shares,omitempty"`    // the units that each region can sell
-	FrozenIn map[string]int64 `json:"frozen_in,omitempty"` // the frozen units, by the region that held them
+	FrozenIn map[string]int64 `json:"frozen_in,omitempty"` // the units withheld from sale until an operator releases them, by the region that held them
 }
 
-// Stock reads a stock. A stock that was never added to has no units.
+// Stock returns the unit counts of a stock (an inventory counter). They are 0 if units were never added.
 func (s *Session) Stock(ctx context.Context, key string) (Stock, error) {
 	return parseStock(s.do(ctx, request.Read(string(ClassStock), key)))
 }
@@ -29,9 +30,11 @@ func (s *Session) AddStock(ctx context.Context, key string, units int64, opts ..
 	return parseStock(s.do(ctx, request.AddStock(key, units), opts...))
 }
 
-// TakeStock takes all of the requested units or none. If it takes none, the error is ErrSoldOut, or
-// ErrEscrowUnavailable after every address has been tried. No unit is taken twice. After ErrUnknown the units may have
-// been taken, even if the error also matches ErrSoldOut.
+// TakeStock removes the requested number of units from a stock, as for a sale: all of them or none. No unit is sold
+// twice.
+//
+// If too few units are available, the error is ErrSoldOut, or ErrEscrowUnavailable after every address has been tried.
+// After ErrUnknown the units may have been removed, even if the error also matches ErrSoldOut.
 func (s *Session) TakeStock(ctx context.Context, key string, units int64, opts ...Option) (Stock, error) {
 	return parseStock(s.do(ctx, request.TakeStock(key, units), opts...))
 }
@@ -43,8 +46,8 @@ func parseStock(a request.Response, err error) (Stock, error) {
 // AddStock puts units on sale.
 func (b *Batch) AddStock(key string, units int64) { b.writeStock("stock.add", key, units) }
 
-// TakeStock takes all of the requested units or none. Session.Do does not retry a take that fails with
-// ErrEscrowUnavailable.
+// TakeStock appends a write that removes the requested number of units from a stock: all of them or none. If the write
+// fails with ErrEscrowUnavailable, Session.Do does not retry it in another region.
 func (b *Batch) TakeStock(key string, units int64) { b.writeStock("stock.take", key, units) }
 
 func (b *Batch) writeStock(op, key string, units int64) {

@@ -7,14 +7,15 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Text is a version of a text.
+// Text is the content of a collaborative text record at one version.
 type Text struct {
 	Text    string
 	Version string // pass it as Edit.Seen to edit this version
 }
 
-// Edit is a change to a text: it removes Delete characters at position At, and inserts Insert there. At and Delete
-// count Unicode code points in the version Seen, or in the current version if Seen is empty.
+// Edit is a change to a text: it removes Delete characters at the offset At, and inserts Insert there. Offsets and
+// lengths are in Unicode code points. They refer to the version of the text that the field Seen names, or to the
+// current version if Seen is empty.
 type Edit = request.Edit
 
 // End is the value of Edit.At for the position after the last character.
@@ -28,9 +29,10 @@ func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 
 // Splice edits a text and returns the new version. Concurrent edits are preserved.
 //
-// ErrOutdated means that the region no longer has the version on which the edit is based; nothing was written, unless
-// the error also matches ErrUnknown. With ErrNotAcknowledged the result lacks the text, so read it separately. A large
-// edit is sent in several parts: to repeat such an edit with Once, pass the same Seen.
+// ErrOutdated means that the region no longer has the version on which the edit is based. Nothing was written, unless
+// the error also matches ErrUnknown. After ErrNotAcknowledged the result lacks the text, so read it separately.
+//
+// A large edit is sent in several parts. To retry such an edit with the option Once, pass the same Edit.Seen.
 func (s *Session) Splice(ctx context.Context, key string, e Edit, opts ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
 	if size <= maxEditBytes {

@@ -16,8 +16,8 @@ import (
 // Change reports that a record was written or deleted. Read the record to get its new state.
 type Change struct {
 	Ref
-	// Start means that any record under the prefixes may have changed, so the application must read all of them again.
-	// Ref is then empty.
+	// Start means that any watched record may have changed, so the application must read all of them again. Ref is then
+	// empty.
 	Start bool
 	// Version can be passed to WatchAfter to resume after this change.
 	Version string
@@ -26,10 +26,11 @@ type Change struct {
 // Watch yields the changes of the records whose keys have one of up to 100 prefixes, or of all records if no prefix is
 // given. Each change is delivered at least once. A later read in the same session sees the change, in any region.
 //
-// The first Change has Start set. When a connection ends, Watch resumes from its position at any address. Start is set
-// again if no region still has the logs from that position, and on each new connection to the home region of watched
-// pinned keys. Only the home region reports changes of pinned keys, so Watch prefers it. If there are several such
-// regions, Watch follows only one.
+// The first Change has Start set, which asks the application to read all watched records. When a connection ends, Watch
+// resumes from its position at any address. Start is set again if no region still has the logs from that position.
+//
+// Changes of keys that are pinned to a region are reported only by that region. Watch therefore prefers that region,
+// and sets Start on each new connection to it. If watched keys are pinned to several regions, Watch follows only one.
 //
 // The iteration ends without an error when ctx ends. It ends with an error after a refusal such as ErrUnauthorized, or
 // if no address responds to the first request within Config.Timeout. Later connection failures are reported only to
@@ -38,8 +39,8 @@ func (s *Session) Watch(ctx context.Context, prefixes ...string) iter.Seq2[Chang
 	return s.WatchAfter(ctx, "", prefixes...)
 }
 
-// WatchAfter is like Watch, but resumes after version, which is the Version of a Change or a Record. It begins with a
-// Start only if changes may have been missed.
+// WatchAfter is like Watch, but resumes after version, which is the Version of a Change or a Record. The first Change
+// has Start set only if changes may have been missed.
 func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := &watchState{session: s, prefixes: prefixes, lastEventID: version, yield: yield}
@@ -59,7 +60,7 @@ type watchState struct {
 	yield    func(Change, error) bool
 
 	lastEventID string   // the id of the last event; "" if there is none
-	homes       []string // the home regions of pinned keys under the prefixes
+	homes       []string // the regions to which some of the watched keys are pinned
 }
 
 // run follows the feed, reconnecting with backoff, until ctx ends or an error is permanent.
@@ -85,7 +86,7 @@ func (w *watchState) run(ctx context.Context) error {
 	}
 }
 
-// follow yields the changes from f until the connection ends, and then closes f.
+// followFeed yields the changes from the feed connection until it ends, and then closes it.
 func (w *watchState) follow(f *feedConn) error {
 	defer f.close()
 	if w.lastEventID != "" && f.servesPinnedKeys && !w.emit(Change{Start: true, Version: w.lastEventID}, f.vector) {
@@ -114,7 +115,8 @@ func (w *watchState) follow(f *feedConn) error {
 	return nil
 }
 
-// emit merges vector into the session and yields c. It reports whether the caller wants more changes.
+// emit merges the version vector into the session and yields the change. It reports whether the caller wants more
+// changes.
 func (w *watchState) emit(c Change, vector string) bool {
 	w.session.mergeVector(vector)
 	return w.yield(c, nil)

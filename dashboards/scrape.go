@@ -18,8 +18,8 @@ var prometheusTemplate []byte
 //go:embed prometheus/alerts.yml
 var alerts []byte
 
-// WritePrometheusConfig writes the Prometheus configuration for t and the alert rules into dir. It returns the path of
-// the configuration file.
+// WritePrometheusConfig writes the Prometheus configuration for the topology, and the alert rules, into dir. It returns
+// the path of the configuration file.
 func WritePrometheusConfig(dir string, t *topology.Topology) (file string, err error) {
 	config, err := scrapeConfig(t)
 	if err != nil {
@@ -35,7 +35,7 @@ func WritePrometheusConfig(dir string, t *topology.Topology) (file string, err e
 	return file, os.WriteFile(file, config, 0o644)
 }
 
-// scrapeConfig returns prometheus.yml with the addresses of t as its targets.
+// scrapeConfig returns prometheus.yml with the topology's regions and routers as its targets.
 func scrapeConfig(t *topology.Topology) ([]byte, error) {
 	var config struct {
 		Jobs []map[string]any `yaml:"scrape_configs"`

@@ -20,7 +20,7 @@ type atomicity uint8
 
 const (
 	lineByLine         atomicity = iota
-	malformedAtomicity           // an older build would ignore the parameter, so a region that supports atomic batches must validate it
+	malformedAtomicity           // the parameter "atomic" is invalid; the request goes only to a region that is new enough to reject it
 	allOrNone
 )
 
@@ -48,7 +48,8 @@ func atomicityOf(uri []byte) atomicity {
 	return lineByLine
 }
 
-// handleOp returns the op of a batch line if the line claims or releases a handle, and otherwise "".
+// parseClaimOrReleaseOp returns the field "op" of one write in a batch, if the write claims or releases a handle (a
+// unique name). Otherwise it returns "".
 func handleOp(text []byte) string {
 	if !bytes.Contains(text, []byte("handle.")) && !bytes.Contains(text, []byte(`\u`)) {
 		return ""
@@ -62,14 +63,14 @@ func handleOp(text []byte) string {
 	return ""
 }
 
-// isGuardedByClaim reports whether the request is a write that can safely be retried in another region. That holds for
-// an atomic batch in which some handle's only line is a claim, because a second execution finds the handle taken. A
-// request with X-Only-Region does not qualify, because other regions refuse it.
+// hasDeduplicatingClaim reports whether the request is an atomic batch that claims a unique name and has no other write
+// of that name. Such a batch can safely be retried in another region, because a second execution finds the name taken.
+// A request with X-Only-Region does not qualify, because other regions refuse it.
 func (f *proxyRequest) isGuardedByClaim() bool {
 	if f.atomic != allOrNone || f.hasOnlyRegionHeader() {
 		return false
 	}
-	claimed := map[string]bool{} // by handle name, whether the handle's only line is a claim
+	claimed := map[string]bool{} // for each unique name, whether the batch claims it and has no other write of it
 	f.anyLine(func(text []byte) bool {
 		if op := handleOp(text); op != "" {
 			name, ok := api.BatchLineKey(text)
@@ -82,8 +83,9 @@ func (f *proxyRequest) isGuardedByClaim() bool {
 	return slices.Contains(slices.Collect(maps.Values(claimed)), true)
 }
 
-// isConclusive reports whether the response to a retry may be forwarded: it is a success, or names the holder of a
-// handle. Any other refusal would imply that nothing was written, although the earlier attempt may have committed.
+// resolvesUnknownOutcome reports whether the response to a retried atomic batch may be forwarded to the client. That is
+// so for a success, and for a conflict that identifies who holds the claimed name. Any other error would suggest that
+// nothing was written, although the earlier attempt may have committed.
 func (a *response) isConclusive() bool {
 	status := a.resp.StatusCode()
 	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.buffered).Name() == "taken"
@@ -111,15 +113,16 @@ func (f *proxyRequest) checkAtomicPins() bool {
 	return false
 }
 
-// lineProblem is an error response that identifies a line of an atomic batch.
+// batchLineProblem is an error response that identifies the refused write of an atomic batch by its line number.
 type lineProblem struct {
 	request.Problem
 	Line int    `json:"line"`
 	ID   string `json:"id,omitempty"`
 }
 
-// pinnedLines returns one problem for the first line with a pinned key, and one for the first line whose key is pinned
-// to a different region. Each is zero if there is no such line.
+// findPinnedKeyProblems scans a batch for keys that are pinned to a region. The result first describes the first such
+// write. The result other describes the first write that is pinned to a second region. Each is zero if there is no such
+// write.
 func (f *proxyRequest) pinnedLines() (first, other lineProblem) {
 	n := 0
 	f.anyLine(func(text []byte) bool {
@@ -130,7 +133,7 @@ func (f *proxyRequest) pinnedLines() (first, other lineProblem) {
 			return false
 		}
 		var line struct{ ID string }
-		_ = json.Unmarshal(text, &line) // an id that is not a string is not echoed
+		_ = json.Unmarshal(text, &line) // the error response omits the write's id unless that is a string
 		p := lineProblem{pinnedProblem(prefix, home), n, line.ID}
 		if first.Home == "" {
 			first = p

@@ -16,8 +16,8 @@ const (
 	maxBatchBytes = 8 << 20
 )
 
-// readBody reads the whole body: a request may have to be repeated, and slow clients must
-// not occupy a region.
+// readBody buffers the whole request body, so that the request can be retried and a slow client does not tie up a
+// connection to a region.
 func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	body, err := httpserver.ReadBody(req, nil, limit)
 	if err == nil {

@@ -24,7 +24,7 @@ type healthChecker struct {
 	client  http.Client
 	wake    chan struct{} // requests an immediate check
 
-	pinsDigest *string // the digest of the region's pins when they were last read; nil before the first read
+	pinsDigest *string // the hash of the region's pinned key prefixes when they were last fetched; nil before that
 }
 
 func newHealthChecker(w *regionTable, i int) *healthChecker {
@@ -37,7 +37,8 @@ func newHealthChecker(w *regionTable, i int) *healthChecker {
 	}
 }
 
-// A router that has had no request for idleAfter multiplies the check interval of ready regions by idleCheckFactor.
+// After routerIdleThreshold without a client request, health checks of ready regions become idleCheckIntervalFactor
+// times less frequent.
 const idleAfter, idleCheckFactor = 10 * time.Second, 12
 
 // run checks the region periodically until ctx ends. If a ready region fails a check, the next check follows

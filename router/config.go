@@ -18,16 +18,16 @@ const drainTimeout = 10 * time.Second
 // Config configures a Router. Only Region is required.
 type Config struct {
 	Region  string            // the name of the region in which the router and its clients are located
-	Policy  Policy            // how the distance to a region is determined; defaults to Static
+	Policy  Policy            // how the nearest region is determined; defaults to StaticDistance
 	Console Console           // serves /console and the paths below it
 	Trust   *trust.Trust      // the router's certificates and tokens, reloaded while it serves; defaults to none
 	Reloads *topology.Reloads // the reload state of topology.yaml, for the status page; defaults to none
 	Log     *slog.Logger      // defaults to slog.Default()
 
 	CheckInterval time.Duration // the time between health checks of a region; defaults to 250 ms
-	CheckSlack    time.Duration // a health check times out after the round trip plus this; defaults to 1 s, to allow for busy machines
-	HoldDown      time.Duration // how long a region is avoided after a move of clients to it was aborted; defaults to 5 s
-	Timeout       time.Duration // the time until a response must begin, with all retries, plus any Prefer: wait; defaults to 10 s
+	CheckSlack    time.Duration // added to a region's round-trip time to get the health check timeout; defaults to 1 s, for busy machines
+	HoldDown      time.Duration // how long a region is avoided after it proved too far behind to take over the clients; defaults to 5 s
+	Timeout       time.Duration // the time limit until a response begins, including retries; "Prefer: wait" extends it; defaults to 10 s
 	HeaderTimeout time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
 	BodyTimeout   time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
 	WriteTimeout  time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min

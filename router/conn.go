@@ -23,11 +23,11 @@ type conn struct {
 	socket     *socket.Conn
 	reader     *bufio.Reader
 	retryable  bool           // the current request may be retried in another region
-	expired    bool           // expire has aborted the current round trip
+	expired    bool           // the router has aborted the current round trip
 	writeErr   error          // the error that interrupted writing the request
 	sawEOF     bool           // Read has returned io.EOF
 	pendingEOF bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
-	format     format.Version // the format that the region advertised on this connection; 0 if unknown
+	format     format.Version // the data format version that the region advertised on this connection; 0 if unknown
 	idleSince  time.Time
 }
 
@@ -51,8 +51,8 @@ func (c *conn) Read(p []byte) (int, error) {
 // Close closes the socket directly, because sending the TLS close notification could block.
 func (c *conn) Close() error { return c.socket.Close() }
 
-// sendIfUsable writes request, unless the region has closed c or sent unexpected data, in which case it returns false.
-// The check must come first: after a failed write it is unknown whether the request took effect.
+// sendIfUsable writes request, or returns false if the region has closed the connection or sent unexpected data. It
+// checks before writing, because after a failed write it is unknown whether the request took effect.
 func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.writeErr = c.socket.SendAndWait(request)

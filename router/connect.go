@@ -8,16 +8,15 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// useTLS makes u connect with dial, and limits the number of concurrent handshakes, allowing more for a distant region.
-// A handshake costs as much CPU as dozens of requests, so thousands at once would make handshakes and requests time
-// out.
+// useTLS makes the pool connect with the given TLS dialer. It also limits concurrent handshakes, allowing more for a
+// distant region. A handshake costs as much CPU as dozens of requests, so thousands at once would cause timeouts.
 func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
 	u.dial, u.dialSlots, u.maxCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
 }
 
-// maxHandshakeCooldown caps the pause after a TLS handshake, which is otherwise four times the handshake's duration.
-// Slow handshakes indicate a shortage of CPU. Back-to-back handshakes would then slow requests, which would in turn
-// need even more connections.
+// maxHandshakeCooldown caps the pause between consecutive TLS handshakes. The pause is four times the last handshake's
+// duration, because slow handshakes indicate a shortage of CPU. Without a pause, handshakes would slow down requests,
+// and slower requests would need even more connections.
 const maxHandshakeCooldown = 100 * time.Millisecond
 
 // acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.
@@ -40,8 +39,8 @@ func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
 	}
 }
 
-// dialConn opens a connection and begins a round trip on it. It frees the caller's slot in dialSlots after the
-// cooldown.
+// dialConn opens a connection and begins a round trip on it. The caller must have acquired the semaphore dialSlots.
+// dialConn releases it after a delay, which limits the rate of TLS handshakes.
 func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
 	defer func(begun time.Time) {
 		time.AfterFunc(min(4*time.Since(begun), u.maxCooldown), func() { <-u.dialSlots })
@@ -59,8 +58,8 @@ func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
 	return c, err
 }
 
-// beginRoundTrip prepares c for a round trip. If c is nil it takes an idle connection, and returns nil if there is
-// none.
+// beginRoundTrip prepares the connection c for one request and response. If c is nil, it takes an idle connection from
+// the pool, and returns nil if there is none.
 func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safe bool) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

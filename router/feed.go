@@ -21,7 +21,8 @@ const (
 	// feedIdleTimeout is how long a region's feed may send nothing before the router drops it. It equals three
 	// heartbeat intervals.
 	feedIdleTimeout = 15 * time.Second
-	// feedRecheckInterval is the minimum time between checks of a feed's credentials and of its choice of region.
+	// feedRecheckInterval is the minimum time between checks that an open change feed still has valid credentials and
+	// uses the best region.
 	feedRecheckInterval = time.Second
 	// minResumeInterval is the minimum time between two attempts to resume the same feed.
 	minResumeInterval = 500 * time.Millisecond
@@ -48,8 +49,8 @@ func (f *proxyRequest) admitFeed() bool {
 	return f.wantsFeed
 }
 
-// simplifyQuery removes the query parameter "ticket" and renames "lastEventId" to "after", because regions of release
-// 528b526a refuse both.
+// rewriteQueryForOlderBuilds removes the query parameter "ticket" and renames "lastEventId" to "after", because regions
+// of an older release (528b526a) reject those two parameters.
 func (f *proxyRequest) simplifyQuery() {
 	_, query, _ := strings.Cut(string(f.uri), "?")
 	if prefixes, after, err := api.ParseChanges(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
@@ -57,7 +58,8 @@ func (f *proxyRequest) simplifyQuery() {
 	}
 }
 
-// serveTicket responds to GET /ticket. The router cannot forward it, because regions do not get the client's token.
+// serveFeedAuthTicket responds to GET /ticket with a credential that a browser can put in the URL of a change feed. The
+// router issues it itself, because regions never see the client's token.
 func (f *proxyRequest) serveTicket() {
 	if ticket, err := api.NewTicket(f.cfg.Trust, string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
 		refuse(f.req, refusal{400, "malformed", err.Error()})
@@ -74,11 +76,11 @@ type feedBody struct {
 	recheckedAt time.Time
 }
 
-// startFeed streams the feed that has begun in a to the client. For the request metrics the request ends now, because
-// the feed may last for hours.
+// startFeed streams the region's change feed response to the client. The latency metrics treat the request as finished
+// at this point, because the feed may last for hours.
 func (f *proxyRequest) startFeed(a *response) {
 	f.refs.Add(1)
-	f.table.activeRequests.Add(1) // an open feed keeps health checks at their full rate
+	f.table.activeRequests.Add(1) // count the feed as a request, so that the router does not slow its health checks as if idle
 	f.metrics.watchers.Inc()
 	f.req.Response.SetBodyStream(&feedBody{proxyRequest: f, source: a, recheckedAt: time.Now()}, -1)
 }
@@ -125,8 +127,8 @@ func lastEventID(events []byte) (id []byte) {
 	return id
 }
 
-// recheck returns an error if the feed must leave its region: an event overflows the buffer, the router is stopping,
-// the client's credentials are no longer valid, or another region is now preferred.
+// recheckAuthAndRegion returns an error if the change feed must disconnect from its region: an event overflows the
+// buffer, the router is stopping, the client's credentials are no longer valid, or another region is now preferred.
 func (p *feedBody) recheck() error {
 	if len(p.source.buffered) == len(p.source.buffer) {
 		return io.ErrShortBuffer
@@ -149,9 +151,10 @@ func (p *feedBody) recheck() error {
 	return nil
 }
 
-// resume requests the rest of the feed, and reports whether a region provides it within Config.Timeout. A feed that
-// includes pinned keys is never resumed, because the client must notice when changes of those keys start or stop
-// arriving.
+// resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.Timeout.
+//
+// It never resumes a feed with keys that are pinned to the old or the new region. Only one region reports changes of
+// such keys, so the client must notice the switch.
 func (p *feedBody) resume() bool {
 	if p.source.includesPinnedKeys() || len(p.lastEventID) == 0 {
 		return false
@@ -181,9 +184,9 @@ func (a *response) includesPinnedKeys() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 
-// appendResumeRequest appends to b a request for the events after the last event id. Of the client's headers it copies
-// only Accept: the client is already authorized, and its minimum version vector may include entries that were lost with
-// the previous region.
+// appendResumeRequest appends to the buffer b an HTTP request that resumes the change feed after the last event sent.
+// Of the client's headers it copies only Accept. In particular it omits the client's minimum version vector, which may
+// require writes that were lost with the previous region.
 func (f *proxyRequest) appendResumeRequest(b []byte, t destination) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
 	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
@@ -204,8 +207,8 @@ func (p *feedBody) Close() error {
 	return nil
 }
 
-// bindFeedsTo makes all feeds end when ctx ends. Their clients then reconnect, and reach the Router that has replaced
-// r.
+// setFeedContext makes all change feeds of this Router end when ctx ends. After a topology reload, their clients then
+// reconnect to the new Router.
 func (r *Router) bindFeedsTo(ctx context.Context) {
 	r.streamsCtx = ctx
 	context.AfterFunc(ctx, func() {

@@ -27,8 +27,9 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 		", and no other region can take the request. Repeat it when that region is upgraded."}
 }
 
-// requiredFormat returns the format that the request may need, and a description of that format's features. Erasures
-// and stock are included because an older region would respond with a misleading 404.
+// requiredFormat returns the data format version that a region may need for this request, and a description of that
+// version's features for error messages. It also covers routes that older regions lack, because their 404 would mislead
+// the client.
 func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	switch {
 	case request.IsErasurePath(f.path):
@@ -41,7 +42,8 @@ func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	return format.Deletion, "deletions, X-Expires or If-Match"
 }
 
-// checkFormat returns errOlderBuild if the region at the other end of c does not support the request.
+// checkFormatSupported returns errOlderBuild if the region at the other end of the connection is too old for the
+// request.
 //
 // A region can be downgraded between two health checks, but not without closing its connections. So the format is
 // queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
@@ -64,15 +66,16 @@ func (f *proxyRequest) checkFormat(u *upstream, c *conn) error {
 	return nil
 }
 
-// headersNeedDeletionFormat reports whether the method or a header of a write needs format.Deletion.
+// headersNeedDeletionFormat reports whether the request deletes a record or has X-Expires or If-Match. Regions older
+// than format.Deletion do not support these.
 func (f *proxyRequest) headersNeedDeletionFormat() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
 }
 
-// batchMayNeedDeletionFormat is a cheap substring search that avoids parsing most batches. If it returns false, no line
-// of the body needs format.Deletion.
+// batchMayNeedDeletionFormat reports whether a batch might contain a deletion, an expiry or an if_match condition. It
+// is a cheap substring search with false positives, which avoids parsing most batches.
 func (f *proxyRequest) batchMayNeedDeletionFormat() bool {
 	if f.path != "/batch" {
 		return false
@@ -81,8 +84,8 @@ func (f *proxyRequest) batchMayNeedDeletionFormat() bool {
 	return len(f.req.Request.Header.ContentEncoding()) > 0 || has(`.delete"`) || has(`xpires"`) || has(`_match"`) || has(`\u`)
 }
 
-// lineNeedsDeletionFormat reports whether a batch line needs format.Deletion. A line that is not a JSON object
-// does not, because every build refuses it.
+// lineNeedsDeletionFormat reports whether one write of a batch is a deletion, or has an expiry or an if_match
+// condition. It returns false for invalid JSON, which every build refuses.
 func lineNeedsDeletionFormat(text []byte) bool {
 	var members map[string]json.RawMessage
 	var op string
@@ -91,7 +94,7 @@ func lineNeedsDeletionFormat(text []byte) bool {
 	return strings.HasSuffix(op, ".delete") || members["expires"] != nil || members["if_match"] != nil
 }
 
-// queryFormat sets c.format with an extra round trip to the region's health route.
+// queryFormat asks the region for its data format version with GET /healthz, and stores the version in the connection.
 func (u *upstream) queryFormat(c *conn, deadline time.Time) error {
 	safe := c.retryable
 	if _, err := u.beginRoundTrip(c, deadline, true); err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
-// forwardResponse sends the region's response a to the client. A body that is not fully buffered, or that has trailers,
-// is streamed after the handler has returned, and a and f remain in use until then.
+// forwardResponse sends a region's response to the client. A body that is not fully buffered, or that has trailers, is
+// streamed after the handler has returned. The request and the response remain in use until the stream ends.
 func (f *proxyRequest) forwardResponse(a *response) {
 	out := &f.req.Response
 	hop := hopByHop(a.resp.Header.PeekAll("Connection"))

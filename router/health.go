@@ -25,9 +25,9 @@ const (
 	healthyThreshold   = 3 // this many consecutive passed checks make a region ready again
 )
 
-// afterCheck returns the health after one more check, which began at start. A refusal and the very first check take
-// effect at once. Timeouts and recoveries need several checks in a row, so that clients do not follow a flapping
-// region.
+// afterCheck returns the region's health after one more check, which began at start. The very first check, an error
+// response and a refused connection change readiness at once. Timeouts and successes must repeat several times, so that
+// clients do not follow a flapping region.
 func (h health) afterCheck(v checkResult, reason string, start time.Time) health {
 	first := h.lastCheck.IsZero()
 	h.lastCheck = start

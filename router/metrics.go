@@ -13,15 +13,15 @@ import (
 const (
 	moveFailover    = "failover"   // the current region was lost
 	moveFailback    = "failback"   // a nearer region is ready again
-	moveAborted     = "called_off" // the new region did not catch up in time
+	moveAborted     = "called_off" // the newly chosen region did not catch up in time with what clients had already read
 	moveDrain       = "drain"      // the current region was drained
 	moveToCloser    = "closer"     // health checks show that another region responds faster
 	moveAfterOutage = "regained"   // a region became ready after a period in which none was
 	moveInitial     = "start"      // the first choice of a region after startup
 )
 
-// moveKind returns the reason for a move between the regions at the indexes from and to. was is the state of the region
-// being left.
+// rerouteReason returns why clients are switched from one region to another. The parameters from and to are region
+// indexes, and the parameter was holds the state of the region being left.
 func moveKind(from, to int, was candidate) string {
 	switch {
 	case !was.ready:

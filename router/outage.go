@@ -6,8 +6,8 @@ import "time"
 // ended are zero.
 type outage struct {
 	Lost      time.Time `json:"lost"`                      // when the router stopped sending to the region
-	Detection float64   `json:"detection_seconds"`         // seconds from the region's last successful response to Lost
-	Reroute   float64   `json:"reroute_seconds,omitempty"` // seconds from Lost to another region's first response to a client
+	Detection float64   `json:"detection_seconds"`         // seconds from the region's last successful response until the outage was detected
+	Reroute   float64   `json:"reroute_seconds,omitempty"` // seconds from detecting the outage until another region first responded to a client
 	Return    float64   `json:"return_seconds,omitempty"`  // seconds from the region's first passed check until it counted as ready
 }
 
@@ -30,13 +30,13 @@ func (w *regionTable) recordServed(i int) {
 	w.metrics.rerouteTime.Observe(lost.outage.Reroute)
 }
 
-// beginOutage notes the loss of region i.
+// beginOutage records that the region at index i has stopped being ready, and how long that took to detect.
 func (w *regionTable) beginOutage(i int, now time.Time) {
 	r := w.regions[i]
 	sinceGood := max(0, now.Sub(w.createdAt)-time.Duration(r.lastSuccess.Load()))
 	r.outage = outage{Lost: now, Detection: sinceGood.Seconds()}
 	w.metrics.detectionTime.Observe(r.outage.Detection)
-	if i == w.current { // otherwise no clients need rerouting
+	if i == w.current { // only the loss of the current region causes a failover
 		w.failedOverFrom.Store(r)
 	}
 }

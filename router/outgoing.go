@@ -14,8 +14,8 @@ const (
 	minVersionVectorHeader = "X-Min-Version-Vector"
 )
 
-// appendRequestHeaders appends to b the request line and headers of r, for the region t and a body of length bytes. The
-// request target is copied unchanged.
+// appendRequestHeaders appends to the buffer b the request line and headers with which a client's request is forwarded
+// to a region. length is the size of the body. The path and query are copied unchanged.
 func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t destination) []byte {
 	b = append(append(b, r.Method()...), ' ')
 	b = append(append(b, r.RequestURI()...), " HTTP/1.1\r\n"...)
@@ -47,8 +47,8 @@ func appendField[T string | []byte](b []byte, name, value T) []byte {
 	return append(append(b, value...), "\r\n"...)
 }
 
-// raiseMinVector merges v into own, the client's X-Min-Version-Vector. It returns "" if the client's header must be
-// forwarded unchanged: when v is nil, or when own is invalid, which the region will report.
+// raiseMinVector returns the client's X-Min-Version-Vector (own) merged with the version vector v. It returns "" if the
+// header must be forwarded unchanged, because there is nothing to merge or the header is invalid.
 func raiseMinVector(own []byte, v crdt.Vector) string {
 	if v == nil {
 		return ""

@@ -21,7 +21,7 @@ import (
 func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
-			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest format that checkFormat knows
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest data format whose requests this router can recognize
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adaptHandler(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
@@ -57,9 +57,10 @@ func validateOwnRequest(req *fasthttp.RequestCtx) bool {
 	return err == nil
 }
 
-// isRegionOnlyPath reports whether path is a route of regions that the router must not forward. A snapshot holds a
-// transaction open and delays log truncation. Reserving a handle or receiving a stock transfer withholds it from other
-// clients. /freeze addresses one specific region, not the nearest.
+// isRegionOnlyPath reports whether path is an internal route of regions, which the router must not expose to clients.
+//
+// A client could do harm with these routes. /snapshot holds a transaction open and delays log truncation. /reserve and
+// /give withhold a unique name or stock from other clients. /freeze is meant for one specific region, not the nearest.
 func isRegionOnlyPath(path string) bool {
 	switch path {
 	case "/snapshot", "/reserve", "/settle", "/give", request.FreezePath:

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// findPin returns the pinned prefix that matches the key in path, and the name of its home region (I11). Both are "" if
-// the key is not pinned. It returns an error if the key cannot be unescaped.
+// findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
+// the region's name, or "" for both. It returns an error if the key cannot be unescaped.
 func findPin(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
-		return "", "", nil // these routes have no pinnable key; any other may have one, even with a misspelled class
+		return "", "", nil // these routes never contain a pinned key; every other path, even a misspelled one, might
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
@@ -31,8 +31,8 @@ func findPin(pins data.Pins, path string) (prefix, name string, err error) {
 	return prefix, name, err
 }
 
-// routesByShape returns the route patterns of the OpenAPI description, indexed by their pathShape, in which "{}"
-// replaces the key.
+// routesByPathTemplate returns the route patterns of the OpenAPI description. Each is indexed by its path with "{}" in
+// place of the record key, such as "/counter/{}/incr".
 func routesByShape() map[string]string {
 	var description struct{ Paths map[string]json.RawMessage }
 	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
@@ -51,9 +51,9 @@ func pathShape(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// checkPathPin restricts a request for a pinned key to the router's own region. If the key is pinned to another region,
-// it refuses the request and returns false. A request for an unknown route is restricted too, because it may contain
-// any key.
+// checkPathKeyResidency keeps a key that is pinned to a region from being sent elsewhere. If the key in the path is
+// pinned to another region, it refuses the request and returns false. If the key is pinned to the router's own region,
+// it restricts the request to that region. It does the same for an unknown route, whose path may contain any key.
 func (f *proxyRequest) checkPathPin() bool {
 	if len(f.Pins()) == 0 {
 		return true
@@ -89,8 +89,8 @@ func (f *proxyRequest) restrictToOwnRegion() {
 	}
 }
 
-// bodyHasPinnedKey reports whether the body contains, or may contain, a pinned key. Such a request may go only to the
-// router's own region, because otherwise the key or its value would cross a region boundary.
+// bodyHasPinnedKey reports whether the body may contain a key that is pinned to a region. Such a request may go only to
+// the router's own region, because pinned data must not cross a region boundary.
 func (f *proxyRequest) bodyHasPinnedKey() bool {
 	switch {
 	case len(f.Pins()) == 0:
@@ -120,14 +120,14 @@ func (f *proxyRequest) erasesPinned() bool {
 	})
 }
 
-// mustAvoid reports whether sending this list or feed request to region would move pinned keys across a region
-// boundary.
+// wouldViolateResidency reports whether sending this listing or change feed request to the given region would carry
+// region-pinned keys across a region boundary.
 func (f *proxyRequest) mustAvoid(region string) bool {
 	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
 }
 
-// watchesPinned reports whether the request is a feed whose query contains a pinned key, or in which region would
-// report pinned keys.
+// watchesPinnedKeys reports whether the request is a change feed that involves region-pinned keys: a watched prefix is
+// itself pinned, or includes keys that are pinned to the given region.
 func (f *proxyRequest) watchesPinned(region string) bool {
 	if f.path != request.ChangesPath {
 		return false
@@ -139,8 +139,8 @@ func (f *proxyRequest) watchesPinned(region string) bool {
 	})
 }
 
-// listsPinned reports whether the request is a list whose query contains a pinned key, or for which region would return
-// pinned keys.
+// listsPinnedKeys reports whether the request is a listing that involves region-pinned keys: the query contains such a
+// key, or the range includes keys that are pinned to the given region.
 func (f *proxyRequest) listsPinned(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {

@@ -12,12 +12,13 @@ import (
 	data "github.com/pangea-db/pangea/region"
 )
 
-// Pins returns the pinned prefixes of topology.yaml together with those that the regions report, so that a stale file
-// cannot leak pinned data to another region (I11).
+// Pins returns the key prefixes that are pinned to a region. It combines topology.yaml with what the regions report, so
+// that a stale file cannot leak pinned data to another region (I11).
 func (r *Router) Pins() data.Pins { return *r.table.pins.Load() }
 
-// refreshPins fetches the pins of the checked region if their digest has changed. The health check passes only after
-// this has succeeded, so the router knows a region's pins before it sends requests there.
+// refreshPinnedPrefixes fetches the region's list of pinned key prefixes, if the list's digest has changed. The health
+// check passes only after this has succeeded, so the router knows the data residency rules before it sends requests
+// there.
 func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 	if p.pinsDigest != nil && *p.pinsDigest == digest {
 		return nil
@@ -44,8 +45,9 @@ func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 	return nil
 }
 
-// mergePins recomputes w.pins. If regions disagree about the home of a prefix, the nearest region wins. A pin that
-// topology.yaml removes remains in force only while its home region still reports it.
+// mergePinnedPrefixes recomputes which key prefixes are pinned to which region, from the regions' reports and
+// topology.yaml. If reports disagree, the nearest region's report wins. A prefix that topology.yaml unpins stays pinned
+// as long as the region that stores its keys still reports it.
 func (w *regionTable) mergePins() {
 	var all data.Pins
 	for _, r := range w.regions {

@@ -10,13 +10,13 @@ import (
 // candidate holds the properties of a region on which the routing choice depends.
 type candidate struct {
 	ready    bool
-	heldDown bool // a move of clients to the region was recently aborted
+	heldDown bool // the region is avoided, because it was recently too far behind to take over the clients
 	drained  bool
-	cost     time.Duration // the distance to the region, according to the Policy
+	cost     time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
 }
 
-// chooseRegion returns the index of the nearest ready region that is not in tried, or -1. Drained regions rank after
-// the others. Held-down regions rank last, because they lag behind what clients have seen.
+// chooseRegion returns the index of the nearest ready region that has not been tried, or -1. A drained region is chosen
+// only as a fallback. The last resort is a held-down region, one that recently lagged behind what clients had read.
 func chooseRegion(regions []candidate, tried []int) int {
 	best := -1
 	for i, r := range regions {
@@ -48,13 +48,13 @@ func (v candidate) rank() int {
 type Policy string
 
 const (
-	// Static uses the distances in the topology.
+	// StaticDistance ranks regions by the round-trip times configured in the topology.
 	Static Policy = "static"
-	// Measured uses the round-trip times of health checks.
+	// MeasuredDistance ranks regions by the round-trip times of health checks.
 	Measured Policy = "measured"
 )
 
-// smoothRTT returns the smoothed round-trip time after the sample next, as in RFC 6298.
+// smoothRTT returns the moving average of the round-trip time after one more sample, as in RFC 6298.
 func smoothRTT(before, next time.Duration) time.Duration {
 	if before == 0 {
 		return next
@@ -66,16 +66,17 @@ func smoothRTT(before, next time.Duration) time.Duration {
 // prevents flapping between two equally distant regions.
 func switchMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
 
-// outcome is how one attempt at one region ended. Of two attempts, the client gets the result with the higher outcome.
+// attemptOutcome is how one attempt at one region ended. The values are ordered by priority: after several attempts,
+// the client gets the result with the greatest value.
 type outcome int
 
 const (
 	outcomeNotSent           outcome = iota // nothing of the request was sent: no effect
-	outcomeNotReady                         // 503 not-ready: no effect
-	outcomeOlderBuild                       // not sent, because the region's build would misinterpret it: no effect
-	outcomeNotCaughtUp                      // 503 not-caught-up: no effect
-	outcomeUnavailable                      // any other 503 of a region, except the problem "reserved": no effect
-	outcomeEscrowUnavailable                // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
+	outcomeNotReady                         // 503, the region is not ready; the request had no effect
+	outcomeOlderBuild                       // the request was not sent, because the region's older build would misinterpret it
+	outcomeNotCaughtUp                      // 503, the region is behind the required version vector; the request had no effect
+	outcomeUnavailable                      // 503 for another reason that may be specific to the region; the request had no effect
+	outcomeEscrowUnavailable                // 503, the region is healthy but holds too few stock units; the request had no effect
 	outcomeGatewayTimeout                   // 504: the request may have taken effect
 	outcomeBroken                           // a lost connection or a timeout: the request may have taken effect
 	outcomeFinal
@@ -88,9 +89,9 @@ var outcomeNames = [...]string{
 
 func (o outcome) String() string { return outcomeNames[o] }
 
-// mayRetry reports whether a request whose attempt ended with o may be sent to another region. After an error response,
-// only one more region is tried, because the cause is often global: a handle whose owner is unreachable is unavailable
-// everywhere.
+// mayRetry reports whether a request may be sent to another region after an attempt with the given outcome. After an
+// error response, only one more region is tried, because the cause often affects all regions, as an unreachable leader
+// does.
 func mayRetry(o outcome, safe bool, errorResponses int) bool {
 	switch o {
 	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:

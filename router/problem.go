@@ -16,7 +16,7 @@ type refusal struct {
 	name, detail string
 }
 
-// refuse writes r as a problem response (RFC 9457).
+// refuse writes the router's own error response as problem details (RFC 9457).
 func refuse(req *fasthttp.RequestCtx, r refusal) {
 	refuseWith(req, r.status, request.Problem{Status: r.status, Type: "/problems/" + r.name, Title: http.StatusText(r.status), Detail: r.detail})
 }

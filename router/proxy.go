@@ -24,7 +24,7 @@ type proxyRequest struct {
 	atomic              atomicity
 	guardedByClaim      bool          // the write commits at most once, even if it is sent to several regions
 	deadline            time.Time     // the time by which the response must begin
-	responseIdleTimeout time.Duration // the longest gap allowed within the response; a batch queues and commits between its parts
+	responseIdleTimeout time.Duration // the longest pause allowed while the region sends the body; a large batch pauses for each commit
 	preferredWait       time.Duration // the duration from the client's Prefer: wait header
 	preferredRegion     string        // the region to try next, if it is ready
 	tried               []int         // the indexes of the regions that were tried or are excluded
@@ -35,8 +35,8 @@ type proxyRequest struct {
 
 	wantsFeed   bool   // the request is a GET /changes
 	lastEventID []byte // the id of the last feed event sent to the client
-	credentials []byte // the client's Authorization header, for feeds and tickets
-	uri         []byte // the feed's original URI, including its ticket
+	credentials []byte // the client's Authorization header; kept only for /changes and /ticket
+	uri         []byte // the change feed's URI as the client sent it, which may contain a credential
 }
 
 // proxy reads and checks the request, sends it to a region, and forwards the response.
@@ -52,7 +52,7 @@ func (f *proxyRequest) proxy() {
 	if !f.checkPathPin() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
 		return
 	}
-	if strings.HasPrefix(f.path, "/release/") { // only one region may release stock; another region's 421 would hide why that one failed
+	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen stock, so a retry elsewhere would just hide the real error
 		f.restrictToOwnRegion()
 	}
 	limit := maxBodyBytes
@@ -86,8 +86,8 @@ func (f *proxyRequest) dispatch() {
 	}
 }
 
-// minClientTimeout is the shortest time after which a client is assumed to hang up. Faster requests skip the check for
-// a disconnect.
+// disconnectCheckThreshold is the request duration above which the router checks whether the client has disconnected.
+// Clients are assumed not to time out sooner.
 const minClientTimeout = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
@@ -137,14 +137,14 @@ func (f *proxyRequest) tryRegions() *response {
 	}
 }
 
-// minTimeForRetry returns the time that must remain before the deadline for another attempt. A write that was refused
-// late, or was queued for long, would probably time out in an equally busy region. That would turn a definite refusal
-// into an unknown outcome.
+// minTimeForRetry returns how much time must remain before the deadline for a retry to be worthwhile. A write that is
+// retried late under overload would probably time out. The client would then get an unknown outcome instead of a
+// definite refusal.
 func (f *proxyRequest) minTimeForRetry(ended outcome) time.Duration {
 	switch {
 	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.overloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
-	case ended == outcomeEscrowUnavailable: // the next region may wait just as long for a stock transfer
+	case ended == outcomeEscrowUnavailable: // the next region may also have to wait for stock units from its peers
 		return f.cfg.Timeout*2/3 + f.preferredWait
 	}
 	return 0
@@ -155,8 +155,8 @@ func (f *proxyRequest) hasOnlyRegionHeader() bool {
 	return len(f.req.Request.Header.Peek("X-Only-Region")) > 0
 }
 
-// selectResponse returns the better of best and a, and releases the other. Once a write may have committed, only a
-// conclusive response replaces that unknown outcome.
+// selectResponse chooses between the best response so far and a new one, and releases the other. If an earlier attempt
+// may have committed the write, the new response is chosen only if it resolves that uncertainty.
 func (f *proxyRequest) selectResponse(best, a *response) *response {
 	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
 		return betterResponse(best, a)
@@ -169,7 +169,8 @@ func (f *proxyRequest) selectResponse(best, a *response) *response {
 	return betterResponse(best, a)
 }
 
-// betterResponse returns the response with the higher outcome, or best on a tie, and releases the other.
+// betterResponse returns the response whose outcome has the higher priority, or the earlier response on a tie. It
+// releases the other response.
 func betterResponse(best, a *response) *response {
 	if best == nil {
 		return a

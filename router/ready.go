@@ -14,9 +14,9 @@ type readyResponse struct {
 	body   []byte
 }
 
-// serveCachedReady responds to /readyz with the current region's last passed health check, and reports whether it did.
-// A forwarded request would queue behind client requests, and a load balancer would mistake a busy router for a dead
-// one.
+// serveCachedReadiness responds to /readyz with the cached response of the current region's last successful health
+// check, and reports whether it did. A forwarded request would queue behind client requests, and a load balancer would
+// mistake a busy router for a dead one.
 func (f *proxyRequest) serveCachedReady() bool {
 	if f.path != readyPath || !f.req.IsGet() && !f.req.IsHead() {
 		return false

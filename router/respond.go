@@ -6,7 +6,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// respond forwards the region's response a to the client, or writes the router's own error if the attempt has no usable
+// respond forwards a region's response to the client, or writes the router's own error if the attempt got no usable
 // response.
 func (f *proxyRequest) respond(a *response) {
 	switch a.outcome {
@@ -25,9 +25,9 @@ func (f *proxyRequest) respond(a *response) {
 	a.release()
 }
 
-// recordResponseVector records the version vector that the client is about to receive in a. It skips responses about
-// handles, including the 409 of an atomic batch: their vector is that of the handle's owner, not of the responding
-// region.
+// recordResponseVector records the version vector of a response that the client is about to receive, to keep later
+// reads monotonic. It skips responses about unique names, including the 409 of an atomic batch. Their vector describes
+// the name's leader region, not the responding region.
 func (f *proxyRequest) recordResponseVector(a *response) {
 	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == allOrNone && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.vector(); v != nil && !owners {

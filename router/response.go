@@ -29,7 +29,7 @@ type response struct {
 	pool        *sync.Pool
 }
 
-// fetch sends the request f to the region, and reads as much of the response as fits the buffer.
+// fetch sends the client's request to the region, and reads as much of the response as fits the buffer.
 func (a *response) fetch(f *proxyRequest) (err error) {
 	if err := a.upstream.acquireBytes(len(f.body)); err != nil {
 		return err
@@ -85,8 +85,8 @@ func (a *response) readNextPart() error {
 	return a.readMore()
 }
 
-// classify returns the outcome of the response. A 503 without problem details comes from a proxy in front of the
-// region, which may have forwarded the request.
+// classify returns the outcome of the attempt from the HTTP response. A 503 without a problem+json body counts as a
+// broken connection: it comes from an intermediate proxy, so the request may have reached the region.
 func (a *response) classify() outcome {
 	switch a.resp.StatusCode() {
 	case http.StatusServiceUnavailable:
@@ -98,10 +98,10 @@ func (a *response) classify() outcome {
 			return outcomeNotReady
 		case "not-caught-up":
 			return outcomeNotCaughtUp
-		case "reserved": // the region is healthy, and every other region would respond the same way
+		case "reserved": // another batch has reserved the unique name, so every region would respond the same way
 			return outcomeFinal
 		case "rights-away":
-			if p.Frozen == p.Left { // no region has a unit to sell
+			if p.Frozen == p.Left { // all remaining stock is withheld from sale, so no other region could sell it
 				return outcomeFinal
 			}
 			return outcomeEscrowUnavailable

@@ -30,7 +30,7 @@ type Router struct {
 	metrics      *metrics
 	pages        map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
 	origins      httpserver.Origins
-	routes       map[string]string // the route patterns of regions, by pathShape
+	routes       map[string]string // the route patterns of the regions' API, by path with "{}" in place of the key
 	tracer       *trace.Tracer
 	console      fasthttp.RequestHandler
 	responsePool sync.Pool // holds *response values
@@ -43,8 +43,8 @@ type Router struct {
 	streamsCtx   context.Context // canceled by stopStreams
 }
 
-// New returns a router for the clients near cfg.Region in the world of top. Its
-// metrics go to reg, labelled with the region, and /metrics shows all of reg.
+// New returns a router for the clients near cfg.Region, which forwards to the regions of the topology. It registers its
+// metrics in reg, labelled with the region, and serves the whole registry at /metrics.
 func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router, error) {
 	cfg = cfg.withDefaults()
 	if cfg.Policy != Static && cfg.Policy != Measured {
@@ -109,8 +109,9 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	}
 }
 
-// isBrowserNavigation reports whether req comes from a browser that is opening a page. The Accept header of Java's
-// HttpURLConnection also begins with text/html, and is recognized by its image/gif.
+// isBrowserNavigation reports whether req comes from a browser that is opening a page, judging by an Accept header that
+// begins with text/html. Java's HttpURLConnection sends such a header too, and is excluded because it also lists
+// image/gif.
 func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 	accept := string(req.Request.Header.Peek("Accept"))
 	html := accept == "text/html" || strings.HasPrefix(accept, "text/html,") && !strings.Contains(accept, "image/gif")

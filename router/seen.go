@@ -2,13 +2,13 @@ package router
 
 import "github.com/pangea-db/pangea/crdt"
 
-// seenVectors holds, by region name, the highest X-Version-Vector that each region has returned to clients. It keeps
-// reads monotonic when clients move between two live regions (I13): requests to one region require the vectors seen
-// from the others, until that region's own responses cover them. A late response from the old region renews the
-// requirement.
+// seenVectors holds, by region name, the highest version vector that each region has returned to clients. It keeps
+// reads monotonic when clients are switched between two live regions (I13). Requests to the new region carry the old
+// region's vector as a minimum, until a response shows that the new region has caught up.
 type seenVectors map[string]crdt.Vector
 
-// requiredFor returns the version vector that a response from region must cover, or nil if there is no requirement.
+// requiredFor returns the minimum version vector for requests to region: everything that clients have read from other
+// regions. It returns nil if there is no such minimum.
 func (s seenVectors) requiredFor(region string) crdt.Vector {
 	var v crdt.Vector
 	for other, w := range s {
@@ -24,7 +24,8 @@ func (s seenVectors) requiredFor(region string) crdt.Vector {
 	return v
 }
 
-// record notes that region responded with v, and drops the vectors of other regions that are now covered.
+// record notes that region has returned the version vector v to a client. It drops the vector of each other region with
+// which this region has now caught up.
 func (s seenVectors) record(region string, v crdt.Vector) {
 	if s[region] == nil {
 		s[region] = v.Clone()
@@ -38,5 +39,6 @@ func (s seenVectors) record(region string, v crdt.Vector) {
 	}
 }
 
-// discard drops the vector of a lost region, whose last entries may never reach the other regions.
+// discard stops requiring the version vector that clients have seen from a lost region, because that region's last
+// writes may never reach the others.
 func (s seenVectors) discard(region string) { delete(s, region) }

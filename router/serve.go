@@ -12,15 +12,15 @@ import (
 	"github.com/pangea-db/pangea/internal/loopback"
 )
 
-// Run calls Serve with r as the only router.
+// Run serves clients on the listener until ctx ends, without topology reloads.
 func (r *Router) Run(ctx context.Context, ln net.Listener) error { return Serve(ctx, ln, r, nil) }
 
-// Serve serves clients on ln until ctx ends, first with r and then with each router received from next. A new router
-// checks every region once before it takes over. The previous router finishes its requests and is then closed. Serve
-// closes ln.
+// Serve serves clients on the listener until ctx ends, and then closes the listener. It starts with the router r, and
+// switches to each router that arrives on the channel next. A new router checks every region once before it takes over.
+// The previous router finishes its requests and is then closed.
 func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router) error {
 	g, ctx := errgroup.WithContext(ctx)
-	open, closed := context.WithCancel(context.WithoutCancel(ctx)) // requests under way outlast ctx
+	open, closed := context.WithCancel(context.WithoutCancel(ctx)) // a separate context, so that requests in progress can finish after ctx ends
 	s := &server{group: g, loopbackOnly: loopback.IsAddress(ln.Addr())}
 	s.switchTo(ctx, open, r)
 	g.Go(func() error {
@@ -45,12 +45,12 @@ type server struct {
 	group        *errgroup.Group
 	loopbackOnly bool // the server listens on a loopback address
 
-	mu      sync.RWMutex // makes reading current and taking a reference to it atomic
+	mu      sync.RWMutex // makes loading the current Router and incrementing its reference count one atomic step
 	current *Router
 }
 
-// switchTo makes r the current router after checking each region once. The health checks of r continue until open ends,
-// or until r has been replaced and has finished its last request.
+// switchTo checks each region once, and then directs new requests to the router r. That router's health checks run
+// until the context open ends, or until the router has been replaced and has finished its last request.
 func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	previous := s.current
 	if previous != nil {
@@ -71,7 +71,7 @@ func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	s.current = r
 	s.mu.Unlock()
 	if previous != nil {
-		previous.stopStreams() // browsers reconnect, and reach the console of r
+		previous.stopStreams() // browsers then reconnect, and reach the new router's console
 		previous.unref()
 	}
 }
@@ -98,8 +98,8 @@ func (s *server) busy() bool {
 	return s.current.refs.Load() > 1
 }
 
-// unref drops a reference to r, at the end of a request or when r is replaced. Dropping the last reference stops the
-// health checks.
+// unref decrements the router's reference count, at the end of a request or when the router is replaced. At zero it
+// stops the health checks.
 func (r *Router) unref() {
 	if r.refs.Add(-1) == 0 {
 		r.stopChecks()

@@ -12,7 +12,7 @@ import (
 type sharedState struct {
 	mu           sync.Mutex
 	seen         seenVectors
-	lastRecorded servedVector    // the most recent update of seen, for skipping duplicates
+	lastRecorded servedVector    // the last version vector recorded, kept to avoid parsing the same vector again
 	drained      map[string]bool // the names of the drained regions, which new requests avoid if possible
 }
 
@@ -41,7 +41,8 @@ func newSharedState() *sharedState {
 	return &sharedState{seen: seenVectors{}, drained: map[string]bool{}}
 }
 
-// inherit takes over the state of the previous table after a topology reload. w must not be in use yet.
+// inheritState copies the state of the previous table after a topology reload. It must be called before the new table
+// is used.
 func (w *regionTable) inherit(previous *regionTable) {
 	w.sharedState = previous.sharedState
 	w.mu.Lock()
@@ -54,7 +55,7 @@ func (w *regionTable) inherit(previous *regionTable) {
 	for i, r := range w.regions {
 		j := previous.index(r.name)
 		if j < 0 {
-			delete(w.drained, r.name) // drop a stale drain of an earlier region with the same name
+			delete(w.drained, r.name) // a newly added region must not inherit the drained flag of a removed region with the same name
 			continue
 		}
 		r.observedState = previous.regions[j].observedState

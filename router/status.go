@@ -15,7 +15,7 @@ type status struct {
 	Region  string         `json:"region"`  // the region in which the router is located
 	Current string         `json:"current"` // the region to which clients are sent, or "none"
 	Policy  Policy         `json:"policy"`  // how distance is determined: static or measured
-	Regions []regionStatus `json:"regions"` // nearest first, by the topology
+	Regions []regionStatus `json:"regions"` // all regions, sorted by configured round-trip time
 
 	Problems []data.Problem `json:"problems,omitempty"`
 }
@@ -28,12 +28,12 @@ type regionStatus struct {
 	SmoothedRTT    float64   `json:"smoothed_rtt_seconds"`
 	Ready          bool      `json:"ready"`
 	Reason         string    `json:"reason,omitempty"` // why the region is not ready
-	HeldDown       bool      `json:"held,omitempty"`   // the region is avoided after an aborted move
+	HeldDown       bool      `json:"held,omitempty"`   // the region is avoided, because it was recently too far behind to take over the clients
 	Drained        bool      `json:"drained"`
 	InFlight       int       `json:"requests_under_way"`
 	Failures       int       `json:"consecutive_failures"`
 	LastCheck      time.Time `json:"last_check"`
-	RequiredVector string    `json:"demanded,omitempty"` // the version vector that the region's responses must cover
+	RequiredVector string    `json:"demanded,omitempty"` // the minimum version vector that the router adds to requests for this region
 	Outage         *outage   `json:"last_outage,omitempty"`
 }
 

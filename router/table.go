@@ -18,7 +18,7 @@ type region struct {
 	addr         string        // the address of the region, or of the simulated link to it
 	distance     time.Duration // the round-trip time according to the topology
 	upstream     *upstream
-	feedUpstream *upstream    // a separate pool for feeds, so that they do not use up request slots
+	feedUpstream *upstream    // a separate connection pool for change feeds, so that they cannot starve ordinary requests
 	lastSuccess  atomic.Int64 // the time of the last successful response, in nanoseconds after regionTable.createdAt
 
 	lastReadyResponse atomic.Pointer[readyResponse] // the response to the last passed health check
@@ -34,24 +34,24 @@ type observedState struct {
 	smoothedRTT   time.Duration // the smoothed round-trip time of all passed checks
 	heldDownUntil time.Time
 	outage        outage
-	pins          data.Pins // the pinned prefixes that the region enforces
+	pins          data.Pins // the region-pinned key prefixes, as reported by this region
 }
 
 // regionTable holds the state of all regions of one topology, and the choice of the current region.
 type regionTable struct {
 	cfg            Config
 	topology       *topology.Topology
-	pins           atomic.Pointer[data.Pins] // the value that Router.Pins returns
+	pins           atomic.Pointer[data.Pins] // the key prefixes that are pinned to a region, merged from the topology and all regions
 	metrics        *metrics
 	createdAt      time.Time
 	lastRequest    atomic.Int64           // the time of the last client request, in nanoseconds after createdAt
 	activeRequests atomic.Int64           // the number of requests and feeds in progress
-	failedOverFrom atomic.Pointer[region] // the previous current region, from its loss until another region has served a client
+	failedOverFrom atomic.Pointer[region] // the lost region during a failover; nil again once another region has served a client
 
 	*sharedState             // sharedState.mu also guards the following fields
 	regions        []*region // sorted by distance, starting with the router's own region
 	current        int       // the index of the region that gets new requests; -1 while none is ready
-	everChosen     bool      // a current region has been chosen at least once
+	everChosen     bool      // distinguishes the first choice of a region at startup from a recovery after a total outage
 	removedRegions []string  // the regions of previous topologies that this topology lacks
 }
 
@@ -82,12 +82,13 @@ func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
 type destination struct {
 	*region
 	index     int
-	isCurrent bool        // the region is the current region, not a fallback for this request only
-	minVector crdt.Vector // the version vector that the response must cover; nil if there is none
+	isCurrent bool        // the region is the router's choice for all clients, not a fallback for this request only
+	minVector crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
 }
 
-// pick chooses a region that is not in tried. It takes the preferred region if that is ready, or else the current
-// region, and falls back to the nearest ready one. It returns false if no region is left.
+// pickRegion chooses the region for the next attempt: the preferred region if that is ready, or else the current
+// region. If that choice was already tried, it takes the nearest ready region that was not. It returns false if no
+// region is left.
 func (w *regionTable) pick(preferred string, tried []int) (destination, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -132,8 +133,8 @@ func (w *regionTable) recordSeen(t destination, vector []byte) {
 	}
 }
 
-// abortMove aborts a planned move to a region that has not caught up in time, and avoids that region for
-// Config.HoldDown.
+// abortReroute cancels a planned switch of clients to a region that has not caught up with their earlier reads in time.
+// The region is then avoided for Config.HoldDown.
 func (w *regionTable) abortMove(t destination) {
 	if !t.isCurrent || t.minVector == nil {
 		return
@@ -143,13 +144,13 @@ func (w *regionTable) abortMove(t destination) {
 	defer w.mu.Unlock()
 	t.heldDownUntil = now.Add(w.cfg.HoldDown)
 	for _, name := range w.removedRegions {
-		w.discardVector(name) // the remaining regions may never receive the last entries of a removed region
+		w.discardVector(name) // stop waiting for a removed region's last writes, which may never arrive
 	}
 	w.updateCurrent(now)
 }
 
-// recordCheck records the result of a health check of region i that began at start, or of a failed request that counts
-// as a check. It reports whether the region is suspect: it failed the check, but still counts as ready.
+// recordHealthCheck updates the health of the region at index i from a health check, or from a failed client request.
+// start is when the check began. The result suspect is true if the region failed the check but still counts as ready.
 func (w *regionTable) recordCheck(i int, v checkResult, reason string, start time.Time) (suspect bool) {
 	now := time.Now()
 	w.mu.Lock()
@@ -187,8 +188,8 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 	}
 }
 
-// updateCurrent moves all clients if there is now a better region. It does nothing until each region has been checked
-// once.
+// updateCurrentRegion switches all clients to the best ready region, if that has changed. It does nothing until each
+// region has had one health check.
 func (w *regionTable) updateCurrent(now time.Time) {
 	if slices.ContainsFunc(w.regions, func(r *region) bool { return r.lastCheck.IsZero() }) {
 		return

@@ -21,7 +21,7 @@ func (f *proxyRequest) traceResponse(status int) {
 	if !f.trace.Logged() {
 		return
 	}
-	by := f.routeAttr(f.req) // for the router's own response, log the route, since no attempt may have logged it
+	by := f.routeAttr(f.req) // if the router itself responded, the trace may not show the route yet
 	if f.servedBy >= 0 {
 		by = slog.String("by", f.table.regions[f.servedBy].name)
 	}

@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	maxConns         = 4096             // per region; 3,000 requests/s at a round trip of 150 ms need 450 connections
-	maxInFlightBytes = 64 << 20         // the total size of small bodies awaiting a response; a region could not process more in time
-	queueTimeout     = time.Second      // how long a request may wait for capacity under the two limits above
+	maxConns         = 4096             // the connection limit per region; 3,000 requests/s at a round trip of 150 ms need 450
+	maxInFlightBytes = 64 << 20         // the limit on request bodies of 4 to 64 KiB in flight to a region, which could not process more in time
+	queueTimeout     = time.Second      // how long a request may wait while maxConns or maxInFlightBytes is reached
 	idleConnTimeout  = 30 * time.Second // shorter than the idle timeout of regions, so that the router closes first
 )
 
@@ -41,16 +41,16 @@ var errOverloaded = fmt.Errorf("too many requests are in flight: %w", os.ErrDead
 // errConnClosed means that the region closed a connection before a request was written to it.
 var errConnClosed = io.EOF
 
-// upstream is a pool of connections to one region. A request is written at most once.
+// upstream is a pool of connections to one region. Unlike http.Transport, it never resends a request by itself.
 type upstream struct {
 	addr          string
-	dial          trust.Dial          // shared with the health checks, which keep its DNS cache filled
+	dial          trust.Dial          // opens connections; the health checks use it too, which keeps its DNS cache warm
 	slots         chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
 	dialSlots     chan struct{}       // a semaphore for connections that are being opened
-	maxCooldown   time.Duration       // the longest time for which a dial slot remains taken after dialing
-	connFreed     chan struct{}       // signals a request that waits for a dial slot that a connection became idle
+	maxCooldown   time.Duration       // the maximum pause after opening a connection, which limits the rate of TLS handshakes
+	connFreed     chan struct{}       // wakes a request that is waiting to dial when an existing connection becomes idle
 	bytesInFlight *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
-	format        atomic.Int64        // the region's format, from its last passed health check
+	format        atomic.Int64        // the newest data format that the region supports, from its last passed health check
 
 	mu          sync.Mutex
 	unreachable bool
@@ -69,8 +69,9 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 	}
 }
 
-// sendRequest sends request, and returns the connection from which to read the response. The round trip is aborted at
-// deadline, or earlier by markUnreachable. It first checks that the region supports the format of f, unless f is nil.
+// sendRequest sends the encoded request, and returns the connection from which to read the response. The round trip is
+// aborted at deadline, or earlier by markUnreachable. If the client request f is not nil, sendRequest first checks that
+// the region's build supports it.
 func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f *proxyRequest) (*conn, error) {
 	if err := u.acquireSlot(deadline); err != nil {
 		return nil, notSentError{err}
@@ -91,7 +92,7 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f 
 	}
 }
 
-// send writes a request to c. After an error, nothing of it was written.
+// send writes a request to the connection. An error means that no byte of the request was written.
 func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
 	if f != nil {
 		if err := f.checkFormat(u, c); err != nil {
@@ -150,14 +151,15 @@ func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 	}
 }
 
-// releaseConn ends the round trip on c and frees its request slot. clean means that c can be reused: the response was
-// read completely, and the region keeps the connection open.
+// releaseConn ends the round trip on the connection and frees its request slot. The parameter clean says that the
+// connection can be reused: the response was read completely, and the region keeps the connection open.
 func (u *upstream) releaseConn(c *conn, clean bool) {
 	u.endRoundTrip(c, clean && c.reader.Buffered() == 0)
 	<-u.slots
 }
 
-// endRoundTrip returns c to the idle pool if keep is set and the region is reachable, and otherwise closes c.
+// endRoundTrip returns the connection to the idle pool if keep is set and the region is reachable. Otherwise it closes
+// the connection.
 func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -173,8 +175,9 @@ func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	}
 }
 
-// markUnreachable aborts the retryable round trips, or all round trips if all is set, and refuses new ones until
-// markReachable is called. It also closes the idle connections, which may have died silently.
+// markUnreachable makes the pool refuse requests until markReachable is called. It aborts the requests in flight that
+// can be retried elsewhere, or every request if the parameter all is true. It also closes the idle connections, which
+// may be dead.
 func (u *upstream) markUnreachable(all bool) {
 	u.mu.Lock()
 	u.unreachable = true
@@ -194,7 +197,7 @@ func (u *upstream) markReachable() {
 	u.unreachable = false
 }
 
-// closeIdle closes the connections that have been idle for limit.
+// closeIdle closes the connections that have been idle for at least the given duration.
 func (u *upstream) closeIdle(limit time.Duration) {
 	since := time.Now().Add(-limit)
 	u.mu.Lock()
@@ -207,7 +210,7 @@ func (u *upstream) closeIdle(limit time.Duration) {
 	u.idle = slices.Delete(u.idle, 0, n)
 }
 
-// drop closes c. The caller holds mu.
+// dropConn closes the connection and removes it from the pool. The caller holds mu.
 func (u *upstream) drop(c *conn) {
 	delete(u.conns, c)
 	c.Close()

@@ -8,7 +8,7 @@ import (
 
 // Config describes a Shipper.
 type Config struct {
-	RenewEvery time.Duration // minimum time after a rebuild before a healthy stream is replaced, for example for an erasure
+	RenewEvery time.Duration // minimum time between rebuilds of a healthy stream, such as those that remove erased data
 	CheckEvery time.Duration // time between two checks of the stream. Defaults to 5 s
 	RetryMin   time.Duration // initial backoff after an error. Defaults to 100 ms
 	RetryMax   time.Duration // maximum backoff. Defaults to 5 s

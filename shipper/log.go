@@ -13,15 +13,15 @@ type Log struct {
 	Origin crdt.Origin
 	Outbox Outbox
 	Stream Stream
-	New    bool // the log began empty under this process, so a missing stream is normal
+	New    bool // this process created the log, so it is normal that the stream does not exist yet
 }
 
-// Outbox is the log in the region's database.
+// Outbox is the database table that holds the region's committed log entries.
 type Outbox interface {
 	// ReadAfter returns about maxBytes of consecutive entries after seq, and at least one if any exists. It returns
 	// region.ErrTrimmed if entry seq+1 was deleted.
 	ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error)
-	// Bounds returns the range of entries that the stream should hold.
+	// Bounds returns the range of log entries in the outbox, and the positions of the peers.
 	Bounds(ctx context.Context) (Bounds, error)
 }
 

@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// skipTrimmed rebuilds the stream when its next entry was already deleted from the outbox, and returns the new next
-// sequence. It fails if a registered peer may still need that entry.
+// skipTrimmedEntries handles the case that the next entry to publish was already deleted from the outbox. It rebuilds
+// the stream from the oldest retained entry, and returns the next sequence number to publish. It fails if a peer may
+// still need the deleted entry.
 func (s *Shipper) skipTrimmed(ctx context.Context, next uint64) (uint64, error) {
 	bounds, err := s.log.Outbox.Bounds(ctx)
 	if err != nil {
@@ -25,17 +26,18 @@ func (s *Shipper) skipTrimmed(ctx context.Context, next uint64) (uint64, error) 
 	return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{causeDiverged, why})
 }
 
-// mayRenew reports whether Config.RenewEvery has passed since the last rebuild, so that a healthy stream may be
-// replaced. Without this limit, a series of erasures would leave the stream incomplete most of the time.
+// rebuildIntervalElapsed reports whether Config.MinRebuildInterval has passed since the stream was last rebuilt.
+// Erasing user data requires a rebuild, so without this limit frequent erasures would leave the stream incomplete most
+// of the time.
 func (s *Shipper) mayRenew() bool { return time.Since(s.lastRebuild) >= s.cfg.RenewEvery }
 
 // rebuildStart returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
 func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
 	switch {
-	case f == nil && tail.OverHalfFull: // JetStream would evict the earlier entries again
+	case f == nil && tail.OverHalfFull: // the stream is large, so its size limit would evict the older entries again
 		return max(bounds.FirstRetained, tail.First)
-	case f != nil && tail.Refilling && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
+	case f != nil && tail.Refilling && s.refusals > 0 && tail.Last.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
 		half := (tail.Last.Seq - tail.First) / 2
 		s.oldestFittingSeq = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
 		return s.oldestFittingSeq
@@ -43,8 +45,8 @@ func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect)
 	return bounds.FirstRetained
 }
 
-// rebuild replaces the stream with one that begins at first, and returns the next sequence to publish. head is the last
-// entry of the log. f is the defect of the old stream, or nil if that is healthy.
+// rebuildStream replaces the stream with a new one that begins at the sequence number first, and returns the next
+// sequence number to publish. head is the last entry of the log. The defect f is nil if the old stream is healthy.
 func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
 	s.defect = cmp.Or(s.defect, f) // keep the original defect, not one that a failed rebuild has caused
 	if err := s.checkHead(ctx, head); err != nil {
@@ -65,8 +67,9 @@ func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefe
 	return s.publish(ctx, first, records)
 }
 
-// checkHead returns an error if the outbox ends before head. The database was then restored under the running process,
-// the writer has not noticed that yet, and the stream may have the only copy of the later entries.
+// checkOutboxNotRolledBack returns an error if the outbox ends before the sequence number head. That happens when the
+// database was restored from a backup while this process was running. The stream must then be kept, because it may have
+// the only copy of the later entries.
 func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 	if head == 0 {
 		return nil
@@ -81,8 +84,8 @@ func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 	return err
 }
 
-// logRebuild counts, logs and clears the defect that caused a rebuild, if there is one. Creating the first stream of a
-// new log does not count.
+// logRebuild reports the reason for a stream rebuild, if any, in the log and the metrics, and clears that reason. The
+// initial creation of a stream is not reported.
 func (s *Shipper) logRebuild(first, head uint64) {
 	f := s.defect
 	if s.defect = nil; f == nil || f.cause == causeAbsent && s.log.New {

@@ -9,11 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// A streamDefect explains why a stream must be rebuilt: cause is the metric label, and why is the text for the log.
+// A streamDefect is a reason to rebuild the stream. cause is the metric label, and description is the log message.
 type streamDefect struct{ cause, why string }
 
-// resume checks the stream, rebuilds it if necessary, and returns the next sequence to publish. suspect is an
-// additional entry to check, or 0.
+// checkAndRepairStream checks the stream, rebuilds it if necessary, and returns the next sequence number to publish.
+// suspect is the sequence number of an entry that a peer failed to receive, or 0.
 func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	tail, err := s.log.Stream.Tail(ctx)
 	if err != nil {
@@ -45,12 +45,12 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 		return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, nil)
 	}
 	s.expunge.setOldest(s.log.Origin, tail.InitialSeq)
-	s.logRebuild(tail.Next, bounds.Head) // an earlier rebuild may have succeeded although its response was lost
+	s.logRebuild(tail.Next, bounds.Head) // report an earlier rebuild that succeeded although JetStream's response was lost
 	return tail.Next, nil
 }
 
-// findDefect returns the first defect found in the stream, or nil. It reads only the last entry, the entry that each
-// peer needs next, and suspect.
+// findStreamDefect spot-checks the stream, and returns the first defect found, or nil. It reads the last entry, the
+// entry that each peer needs next, and the entry whose sequence number is suspect.
 func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
 	switch {
 	case tail.Next == 0:
@@ -84,8 +84,9 @@ func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bound
 	return nil, nil
 }
 
-// lacksOldestEntries reports whether a healthy stream lacks the first entries of the outbox although they would fit,
-// for example after a purge. Peers can read those entries from /log, but a restored database would find a gap.
+// lacksOldestEntries reports whether the stream lacks the oldest entries of the outbox although it has space for them,
+// for example after a purge. This matters because a database that is restored from a backup replays the stream to
+// recover its later writes.
 func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
 	if tail.Last.Seq == 0 {
 		return tail.Next > bounds.FirstRetained
@@ -93,8 +94,8 @@ func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
 	return tail.First > bounds.FirstRetained && !tail.OverHalfFull
 }
 
-// checkEmpty returns the defect of an empty stream, or nil if the stream is new or no peer needs the entries that it
-// held.
+// emptyStreamDefect returns a defect if an empty stream should hold entries. It returns nil if the stream is new or
+// being refilled, or if no peer needs the missing entries.
 func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
 	within := bounds.FirstNeeded <= tail.Next && tail.Next <= bounds.Head+1
 	if tail.Next == 1 || bounds.FirstRetained <= tail.Next && tail.Next <= bounds.FirstNeeded || tail.Refilling && within {
@@ -103,9 +104,11 @@ func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
 	return &streamDefect{causeEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, bounds.FirstRetained, bounds.Head)}
 }
 
-// checkTruncated returns a defect if a peer has stored entries beyond the end of the stream. Entries from next on do
-// not count, because this process has not published them, so the peer read them from /log. If next is 0 (unknown), all
-// entries count.
+// truncatedStreamDefect returns a defect if the stream has lost its newest entries, which shows when a peer has stored
+// entries beyond the stream's end.
+//
+// next is the first unpublished sequence number, or 0 if unknown. Unpublished entries are ignored, because a peer may
+// have read them over HTTP.
 func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect {
 	held := bounds.Head
 	if next > 0 {
@@ -119,8 +122,9 @@ func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect 
 	return nil
 }
 
-// compareWithOutbox returns a defect if the stream's record r differs from the outbox. Only the stream's last entry
-// must be known to the outbox. Earlier entries may have been deleted after every peer applied them.
+// compareWithOutbox returns a defect if the stream's entry r differs from the same entry in the outbox. An entry that
+// the outbox lacks is a defect only if it is the stream's last, because retention deletes older entries from the
+// outbox.
 func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bounds Bounds, r region.EncodedEntry) (*streamDefect, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {

@@ -33,12 +33,12 @@ type Shipper struct {
 	backoff    time.Duration
 
 	trimFailed       bool      // the last attempt to delete old entries has failed
-	oldestFittingSeq uint64    // oldest entry that fitted on the disk when a refill last ran out of space
+	oldestFittingSeq uint64    // where the stream was made to begin after a rebuild last ran out of disk space
 	lastRebuild      time.Time // when the stream was last replaced
 }
 
-// New returns a shipper that is not running. The writer sends each committed entry to commits, or
-// drops it if the channel is full: the shipper then reads it from the outbox.
+// New returns a shipper that is not running. The channel commits delivers each newly committed log entry. The sender
+// may drop an entry if the channel is full, and the shipper then reads that entry from the outbox.
 func New(cfg Config, commits <-chan region.EncodedEntry, reg prometheus.Registerer) (*Shipper, error) {
 	if cap(commits) == 0 {
 		return nil, errors.New("shipper: the channel of commits must have a buffer")
@@ -73,8 +73,8 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 	return nil
 }
 
-// failuresBeforeWarning is the number of consecutive errors at which a warning is logged. A slow publish causes a few
-// harmless errors, because its entries arrive while they are being published again.
+// failuresBeforeWarning is the number of consecutive errors at which a warning is logged. A few errors are harmless: a
+// publish that timed out may still succeed, and then conflicts with its own retry.
 const failuresBeforeWarning = 4
 
 // backOff counts err, warns if errors persist, and sleeps for the current backoff.
@@ -94,8 +94,8 @@ func (s *Shipper) resetBackoff() {
 	s.failures, s.backoff = 0, s.cfg.RetryMin
 }
 
-// ship publishes the outbox's unpublished entries, and then each new commit. It returns when the stream must be checked
-// again. The result is the entry that a peer has missed, or 0.
+// ship publishes the outbox's unpublished entries, and then each new commit, until the stream is due for another check.
+// It returns the sequence number of an entry that a peer failed to receive, or 0.
 func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 	next, err := s.resume(ctx, suspect)
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 	return s.publishCommits(ctx, next)
 }
 
-// catchUp publishes the entries of the outbox from next on.
+// catchUp publishes all entries of the outbox, starting at the sequence number next.
 func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 	for {
 		records, err := s.log.Outbox.ReadAfter(ctx, next-1, batchBytes)
@@ -136,8 +136,8 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 	}
 }
 
-// publishCommits publishes commits as they arrive. It returns without an error after a missed commit, after a call of
-// CheckEntry, and after Config.CheckEvery.
+// publishCommits publishes log entries as they are committed. It returns nil when the stream must be checked again: an
+// entry was dropped from the channel, CheckEntry was called, or Config.StreamCheckInterval has passed.
 func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint64, err error) {
 	check := time.NewTimer(s.cfg.CheckEvery)
 	defer check.Stop()
@@ -158,9 +158,9 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint
 	}
 }
 
-// collectBatch returns r and the queued commits as a consecutive batch that starts at next, skipping entries that are
-// already published. missed means that the outbox must be read, because there is a gap, or because the channel was full
-// and the writer may have dropped a commit.
+// collectBatch batches the entry r with the entries queued in s.commits. The batch is consecutive and starts at the
+// sequence number next. missed reports that an entry may have been dropped from the channel, so the caller must read
+// the outbox.
 func (s *Shipper) collectBatch(next uint64, r region.EncodedEntry) (batch []region.EncodedEntry, missed bool) {
 	for size := 0; ; r = <-s.commits {
 		missed = missed || len(s.commits) >= cap(s.commits)-1
@@ -200,8 +200,8 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 	return next, nil
 }
 
-// setNextSeq records the next sequence to publish. It resets the backoff only on new progress, not while a rebuilt
-// stream is being refilled.
+// setNextSeq records the next sequence number to publish. It resets the retry backoff only if that number is a new
+// maximum, because republishing old entries to a rebuilt stream is not progress.
 func (s *Shipper) setNextSeq(next uint64) {
 	s.nextSeq = next
 	if next > s.maxNextSeq {

@@ -9,11 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// expungeState tracks which entries may remain in the stream's files on disk, and which entries an erasure requires to
-// be removed from them.
+// diskErasureState tracks the physical removal of erased user data from the stream's files: the oldest log entry that
+// may still be on disk, and the last entry that must be removed.
 type expungeState struct {
 	mu         sync.Mutex
-	oldest     region.Position // oldest entry that the files may contain; they contain no entry of another log
+	oldest     region.Position // oldest log entry that the stream's files may still contain; they hold no other epoch's entries
 	deleteUpTo region.Position
 }
 
@@ -23,8 +23,9 @@ func (f *expungeState) setOldest(log crdt.Origin, first uint64) {
 	f.oldest = region.Position{Origin: log, Seq: first}
 }
 
-// Expunge reports whether the stream's files contain no entry up to last, and none of an earlier epoch. If they still
-// may, the shipper replaces the stream once retention has deleted those entries from the outbox.
+// Expunge requests that all log entries up to the position last, including earlier epochs, be physically removed from
+// the stream's files. It reports whether they are gone. The shipper removes them in the background by rebuilding the
+// stream, once retention has deleted them from the outbox.
 func (s *Shipper) Expunge(last region.Position) (done bool) {
 	f := &s.expunge
 	f.mu.Lock()
@@ -35,8 +36,8 @@ func (s *Shipper) Expunge(last region.Position) (done bool) {
 	return f.oldest.Origin == last.Origin && f.oldest.Seq > last.Seq
 }
 
-// needsRebuildToDelete reports whether the stream or its files have entries that must be deleted, and that trim cannot
-// remove.
+// needsRebuildToDelete reports whether old entries can be deleted only by rebuilding the stream. That is so if erased
+// data must be removed from the stream's files, or if the stream does not permit trimming.
 func (s *Shipper) needsRebuildToDelete(tail stream.Tail, bounds Bounds) bool {
 	s.expunge.mu.Lock()
 	unwanted := s.expunge.deleteUpTo

@@ -14,24 +14,24 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Reply is a region's response to a request made for the page. Error responses are Replies too, and the page shows
-// them.
+// RegionReply is a region's response, successful or not, to a request that the console made on behalf of the browser.
 type Reply struct {
 	Region  string          `json:"region"`
 	Status  int             `json:"status"`
 	Seconds float64         `json:"seconds"`           // the duration of the request
 	Body    json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
-	Expires string          `json:"expires,omitempty"` // the header X-Expires
+	Expires string          `json:"expires,omitempty"` // the record's expiry, from the header X-Expires
 }
 
 const (
-	maxRegionRequests = 16      // the number of page requests that may wait for regions at once
+	maxRegionRequests = 16      // the maximum number of browser requests that wait for regions at once
 	maxReplyBytes     = 4 << 20 // the size limit of a region's response
 	replyTimeout      = 10 * time.Second
 	readTimeout       = 3 * time.Second // short, so that a hung region does not delay the results of the others
 )
 
-// callRegion sends r directly to a region's address, which works even while the region's links are cut.
+// callRegion sends the request directly to a region. It bypasses the simulated network, so it works during an injected
+// partition.
 func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.Request) Reply {
 	timeout := replyTimeout
 	if r.IsRead() {
@@ -70,7 +70,8 @@ func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 	return results
 }
 
-// guardAndLimit wraps next with guard, and responds with 503 while maxRegionRequests requests are in progress.
+// withAccessCheckAndLimit adds the checks of withAccessCheck to a handler, and responds with 503 while too many
+// requests are in progress.
 func (c *Console) guardAndLimit(next http.HandlerFunc) http.Handler {
 	return c.guard(func(w http.ResponseWriter, r *http.Request) {
 		select {

@@ -14,19 +14,20 @@ const (
 	EventUp             = "back"   // a region or a router responds or serves again
 	EventRerouted       = "moved"  // a router switched its clients to another region
 	EventConverged      = "agreed" // all regions hold the same data again
-	EventDiverged       = "wrong"  // regions differ at a common version vector
+	EventDiverged       = "wrong"  // regions hold different data although they have applied the same writes
 )
 
-// changeDetector derives events by comparing each snapshot with the last known state. A value that is temporarily
-// unknown is compared once it is known again.
+// changeDetector produces events, such as "link cut", by comparing each snapshot of the cluster with the last known
+// state. A value that a snapshot lacks produces no event, and is compared when it is available again.
 type changeDetector struct {
 	regions []Region
 	routers []Router
 	links   []Link
-	verdict string // the last verdict of a comparison that was neither partial nor unknown
+	verdict string // the last conclusive result of comparing the regions' data
 }
 
-// detect returns the events between the last known state and now, and updates that state.
+// detect returns an event for each difference between the last known state and the given snapshot, and remembers the
+// new state.
 func (l *changeDetector) detect(now *Snapshot) []Event {
 	events := []Event{}
 	emit := func(kind, format string, args ...any) {

@@ -9,22 +9,25 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// comparison compares regions at their common version vector. Under load, regions never have the same vector, because
-// each is ahead in its own log. But a record that no entry beyond the common vector has written still has the value
-// that it had at that vector, in every region. So hash buckets without recently written records must be equal, and in
-// the remaining buckets all other keys must be equal.
+// digestComparison checks that regions hold the same data while writes continue. Under load, each region has applied
+// some recent writes that the others have not. But every record that those writes did not touch must be equal in all
+// regions.
+//
+// So hash buckets without recently written keys are compared by digest. The other buckets are compared key by key,
+// skipping the recently written keys.
 type comparison struct {
 	sources             []*regionPoller // the regions that responded
-	round               int             // the number of this comparison, which selects the busy bucket to compare key by key
+	round               int             // counts comparisons, so that each one examines a different recently written hash bucket
 	previousDifferences []Difference    // the differences that the previous comparison found
 }
 
 const (
-	maxBucketsByKey = 4  // per class; comparing a bucket key by key costs a scan of the class
-	maxDifferences  = 20 // the number of differences that are listed
+	maxBucketsByKey = 4  // the limit of hash buckets compared key by key, per record class; each costs a full scan
+	maxDifferences  = 20 // the maximum number of differing records that are reported
 )
 
-// compareAll compares every class, and sets the fields Compared, Differences and Skipped of a.
+// compareAllClasses compares the records of every class (data type) across regions. It stores the differences, the
+// compared fraction and the skipped classes in the given Convergence.
 func (c comparison) compareAll(ctx context.Context, a *Convergence) {
 	var rows, compared float64
 	for _, class := range region.Classes() {
@@ -53,8 +56,8 @@ func (c comparison) compareAll(ctx context.Context, a *Convergence) {
 	}
 }
 
-// compareClass compares the buckets of class. It returns the fraction of the buckets that could be compared, and the
-// differences.
+// compareClass compares the records of one class (data type) across regions. It returns the fraction of the hash
+// buckets that could be compared, and the differing records.
 func (c comparison) compareClass(ctx context.Context, class region.Class) (share float64, found []Difference) {
 	differing, busy, ok := c.compareBuckets(ctx, class)
 	if !ok {
@@ -75,8 +78,8 @@ func (c comparison) compareClass(ctx context.Context, class region.Class) (share
 	return 1 - float64(skipped)/region.DigestBuckets, found
 }
 
-// compareBuckets returns the buckets whose digests differ: in differing those without recent writes, and in busy those
-// with recent writes.
+// compareBuckets returns the hash buckets whose digests differ between regions, in two lists. The list busy has the
+// buckets with recent writes, which may explain the difference. The list differing has the others.
 func (c comparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
 	digests, written, ok := c.digestsAndWrites(ctx, class, "?class="+name)
@@ -99,8 +102,9 @@ func (c comparison) compareBuckets(ctx context.Context, class region.Class) (dif
 	return differing, busy, true
 }
 
-// chooseBusyBuckets selects the busy buckets to compare key by key: those with a difference in the previous round, and
-// one more in rotation. Otherwise a constantly written key would hide the other keys of its bucket forever.
+// sampleRecentlyWrittenBuckets selects which recently written hash buckets to compare key by key: those that differed
+// in the previous comparison, and one more in rotation. Otherwise the keys that share a bucket with a constantly
+// written key would never be compared.
 func (c comparison) chooseBusyBuckets(class region.Class, busy []int) (chosen []int) {
 	for i, b := range busy {
 		suspect := slices.ContainsFunc(c.previousDifferences, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
@@ -111,7 +115,7 @@ func (c comparison) chooseBusyBuckets(class region.Class, busy []int) (chosen []
 	return chosen
 }
 
-// compareKeys returns the records of bucket that differ and have no recent writes.
+// compareKeys returns the records in one hash bucket that differ between regions, ignoring recently written records.
 func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
 	name := class.String()
 	digests, written, ok := c.digestsAndWrites(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
@@ -130,8 +134,8 @@ func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket 
 	return found, true
 }
 
-// digestsAndWrites fetches a digest from all regions concurrently, and finds the keys of class that were written after
-// their common version vector.
+// fetchDigestsAndRecentWrites fetches a data digest from all regions concurrently. It also returns the keys of the
+// class with writes that only some of the digests include.
 func (c comparison) digestsAndWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
 	results := forEachRegion(c.sources, func(s *regionPoller) *region.Digest { return s.digest(ctx, query) })
 	if slices.Contains(results, nil) {

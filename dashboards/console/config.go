@@ -16,7 +16,7 @@ import (
 type Config struct {
 	Trust  *trust.Trust // the credentials for requests to regions; defaults to none
 	Title  string       // defaults to "all regions"
-	Region string       // the region in which the console runs, the only one whose pinned records it shows; defaults to none
+	Region string       // the region in which the console runs, if any; records pinned to other regions are not shown
 	Log    *slog.Logger // defaults to slog.Default()
 
 	Interval          time.Duration // the time between snapshots; defaults to 1 s
@@ -24,19 +24,21 @@ type Config struct {
 	DigestInterval    time.Duration // the minimum time between comparisons of all rows; defaults to 3 s
 	MaxDigestInterval time.Duration // the maximum time between comparisons, however slow they are; defaults to 5 min
 
-	// Links asks toxiproxy for the state of the links. If it is nil, only the regions' connections are known.
+	// FetchProxyLinks asks toxiproxy for the state of the simulated network links. If it is nil, the console shows only
+	// whether regions are connected to each other.
 	Links func(context.Context) ([]ProxyLink, error)
 
 	// Chaos is the path of the fault injection program that the page's buttons run. If it is empty, there are no such
 	// buttons.
 	Chaos        string
 	Root         string        // the directory with the topology.yaml of the stack into which faults are injected
-	FaultTimeout time.Duration // defaults to 10 min, because a fault may wait for the stack's lock and for a region to catch up
-	Listener     net.Addr      // the address on which the console is served; required with Chaos and Load
+	FaultTimeout time.Duration // the time limit for injecting a fault; defaults to 10 min, because a restarted region may have to catch up
+	Listener     net.Addr      // the address on which the console is served; required for fault injection and load generation
 
-	// Load generates load on the stack until its context ends. If it is nil, the page cannot start load.
+	// GenerateLoad sends test traffic to the local cluster until its context ends. If it is nil, the page cannot start
+	// load.
 	Load func(context.Context) error
-	// Pins returns the pins that the router knows. Defaults to those of the topology.
+	// PinnedPrefixes returns the key prefixes that are pinned to a region. Defaults to the prefixes in the topology.
 	Pins func() region.Pins
 }
 
@@ -44,7 +46,7 @@ type Config struct {
 type ProxyLink struct {
 	From, To    string
 	RTT, Jitter time.Duration
-	State       string // Healthy, or the kind of failure
+	State       string // LinkHealthy, or the kind of failure
 }
 
 // Healthy is the State of a ProxyLink that carries data.
@@ -61,7 +63,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// dialer returns the dial function for connections to the regions of top.
+// dialer returns the dial function for connections to the regions of the topology.
 func (c Config) dialer(top *topology.Topology) trust.Dial {
 	return c.Trust.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return top })
 }

@@ -18,9 +18,9 @@ import (
 
 // Limits on the conflicts (lost writes) that the console reads and shows.
 const (
-	maxConflicts         = 8   // the number of conflicts shown per snapshot or per record
-	maxValueBytes        = 200 // the displayed length of a value, which may have up to 64 KiB
-	maxFields            = 8   // the number of differing fields shown per conflict
+	maxConflicts         = 8   // the maximum number of conflicts shown per snapshot or per record
+	maxValueBytes        = 200 // longer values are truncated for display
+	maxFields            = 8   // the maximum number of differing fields shown per conflict
 	conflictPageSize     = 25  // the number of conflicts that one request reads
 	maxConflictsSearched = 500 // how many of a region's newest conflicts are searched for one record
 )
@@ -60,13 +60,14 @@ func truncate(text string) string {
 	return text[:end] + "…"
 }
 
-// newestConflicts sorts all by time, and returns the newest maxConflicts of them. The result is never nil.
+// newestConflicts sorts the conflicts by time, and returns at most maxConflictsShown of the newest. The result is never
+// nil.
 func newestConflicts(all []Conflict) []Conflict {
 	slices.SortStableFunc(all, func(a, b Conflict) int { return b.At.Compare(a.At) })
 	return append([]Conflict{}, all[:min(len(all), maxConflicts)]...)
 }
 
-// serveConflicts responds with the lost writes of one record.
+// serveConflicts responds with the writes to one record that were overwritten by concurrent writes.
 func (c *Console) serveConflicts(w http.ResponseWriter, r *http.Request) {
 	class, ok := parseClassParam(w, r)
 	if !ok {
@@ -98,7 +99,7 @@ func (c *Console) findConflicts(ctx context.Context, in topology.Region, class, 
 	return found
 }
 
-// serveRestore asks the region that made a lost write to write it again.
+// serveRestoreLostWrite reapplies a write that lost a conflict, in the region that originally accepted the write.
 func (c *Console) serveRestore(w http.ResponseWriter, r *http.Request) {
 	id, err := region.ParseConflictID(r.PathValue("id"))
 	if err != nil {

@@ -21,12 +21,12 @@ type Console struct {
 	hub          *hub
 	routes       http.Handler
 	faultSlots   chan struct{} // a semaphore for fault commands in progress
-	requestSlots chan struct{} // a semaphore for page requests that wait for regions
-	client       *http.Client  // sends the page's requests to regions
+	requestSlots chan struct{} // a semaphore that limits the browser requests waiting for regions
+	client       *http.Client  // sends requests to regions on behalf of the browser
 	load         *loadRunner
 }
 
-// New validates cfg and returns a console for the regions of top.
+// New validates cfg and returns a console for the regions of the topology.
 func New(cfg Config, top *topology.Topology) (*Console, error) {
 	cfg = cfg.withDefaults()
 	if (cfg.Chaos != "" || cfg.Load != nil) && !loopback.IsAddress(cfg.Listener) {
@@ -49,7 +49,7 @@ func (c *Console) Run(ctx context.Context) error {
 	defer c.hub.close()
 	g := newGatherer(c.cfg, c.top)
 	defer g.close()
-	_ = poll.Until(ctx, c.cfg.Interval, func() (bool, error) { // ends only with ctx
+	_ = poll.Until(ctx, c.cfg.Interval, func() (bool, error) { // the only possible error is the end of ctx
 		for !c.hub.hasWatchers() {
 			select {
 			case <-c.hub.wake:

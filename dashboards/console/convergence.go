@@ -15,11 +15,11 @@ type Convergence struct {
 	Verdict string          `json:"verdict"`
 	At      time.Time       `json:"at"`      // when the digests were requested
 	Digests []region.Digest `json:"digests"` // the digests of the regions that responded; only these regions are compared
-	// Compared is the fraction of the keys that were compared, from 0 to 1. The other keys share a hash bucket with a
-	// key that was being written.
+	// ComparedFraction is the fraction of all keys that were compared, from 0 to 1. Keys are skipped if they share a
+	// hash bucket with a key that was being written.
 	Compared    float64      `json:"compared"`
 	Differences []Difference `json:"differences"`
-	Skipped     []string     `json:"skipped,omitempty"` // classes that could not be compared
+	Skipped     []string     `json:"skipped,omitempty"` // the record classes (data types) that could not be compared
 }
 
 // Difference is a record that regions hold differently, although each has applied all writes to it.
@@ -35,13 +35,13 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%s %q", d.Class, d.Key)
 }
 
-// The verdicts of a comparison.
+// The possible results of comparing the regions' data.
 const (
 	VerdictUnknown  = "unknown" // fewer than two regions responded
-	VerdictEqual    = "equal"   // all regions responded, and hold the same data at their common version vector
+	VerdictEqual    = "equal"   // all regions responded, and hold the same data apart from writes in transit
 	VerdictPartial  = "partly"  // the regions that responded hold the same data, but not all responded
 	VerdictBehind   = "behind"  // no difference was found, but a region is lagging or a class could not be compared
-	VerdictDiverged = "broken"  // regions differ at their common version vector, which violates I7
+	VerdictDiverged = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
 )
 
 // verdict summarizes the comparison. regions is the total number of regions, and late reports whether any of them is
@@ -74,14 +74,15 @@ type comparer struct {
 
 type comparisonResult struct {
 	convergence Convergence
-	took        time.Duration // excludes the wait for regions that did not respond
+	took        time.Duration // the duration of the comparison, without the wait for regions that did not respond
 }
 
 // digestTimeout limits each of the two phases of a comparison: the scan of all classes, and the search for differing
 // keys.
 const digestTimeout = time.Minute
 
-// poll returns the latest result. If the next comparison is due, poll starts it for the sources that are responding.
+// poll returns the result of the latest comparison of the regions' data. If the next comparison is due, poll starts it
+// in the background for the regions that are responding.
 func (c *comparer) poll(ctx context.Context, responding []bool, late bool) Convergence {
 	select {
 	case last := <-c.done:
@@ -98,9 +99,9 @@ func (c *comparer) poll(ctx context.Context, responding []bool, late bool) Conve
 	return c.latest
 }
 
-// compare fetches the digests of all classes, and examines the classes that differ.
+// compare fetches each region's data digests, and searches for the differing records wherever the digests disagree.
 func (c *comparer) compare(ctx context.Context, run comparison, responding []bool, late bool) comparisonResult {
-	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
+	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // empty slices, so that they encode as [] and not as null
 	digests, took := c.fetchDigests(ctx, responding)
 	for i, d := range digests {
 		if d != nil {

@@ -4,10 +4,10 @@
 //
 //	regions /status /metrics /digest /log /conflicts ┐
 //	routers /router/status                           ├─▶ gatherer ─▶ Snapshot ─▶ hub ─▶ watchers (server-sent events)
-//	toxiproxy, by Config.Links                       ┘   once a second, while a page is open
+//	toxiproxy, by Config.FetchProxyLinks             ┘   once a second, while a page is open
 //
-//	browser ── /console/faults, /console/load ─▶ guard ─▶ the program chaos, Config.Load
-//	browser ── /console/record, /console/note, … ─▶ guard ─▶ a region, or each
+//	browser ── /console/faults, /console/load ─▶ access check ─▶ the program chaos, Config.GenerateLoad
+//	browser ── /console/record, /console/note, … ─▶ access check ─▶ a region, or each
 //
 // The console contacts regions directly, not over the simulated links, so that both sides of a partition remain
 // visible. All open pages share one gatherer. The console never requests records that are pinned to another region

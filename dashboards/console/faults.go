@@ -18,13 +18,13 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// faultRequest is the body of POST /console/faults: a chaos verb and its arguments.
+// faultRequest is the body of POST /console/faults: a subcommand of the fault injection tool chaos, and its arguments.
 type faultRequest struct {
 	Verb string   `json:"verb"`
 	Args []string `json:"words"`
 }
 
-// allowedVerbs are the chaos verbs that the page may use. None of them deletes data.
+// allowedChaosVerbs are the fault injection subcommands that the browser may run. None of them deletes data.
 var allowedVerbs = []string{"partition", "heal", "latency", "kill", "start"}
 
 const (
@@ -35,8 +35,9 @@ const (
 	usageExitCode = 2                // the exit code of the chaos command for invalid arguments
 )
 
-// guard refuses cross-origin requests and, on a loopback listener, requests for other host names. It also checks the
-// caller's role again, against the decoded path, because regions give the console's own requests the role operator.
+// withAccessCheck wraps a handler so that it refuses cross-origin requests and, on a loopback listener, requests for
+// other host names. It also checks the caller's role against the decoded path. Regions cannot make that check, because
+// the console contacts them with operator credentials.
 func (c *Console) guard(next http.HandlerFunc) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	origin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -73,7 +74,7 @@ func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d faults are being done: wait for one of them.", maxFaults))
 		return
 	}
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.cfg.FaultTimeout + killAfter + sendTimeout)) // not every writer has deadlines
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.cfg.FaultTimeout + killAfter + sendTimeout)) // not every ResponseWriter supports deadlines
 	said, status := c.runChaos(r.Context(), asked)
 	if status != http.StatusOK {
 		problem.Write(w, status, "not-done", said)
@@ -94,8 +95,8 @@ func (r faultRequest) validate() string {
 	return ""
 }
 
-// runChaos runs the chaos command for r, and returns its message and an HTTP status. The command continues if the
-// browser disconnects, because an interrupted fault might be partly applied.
+// runChaos runs the requested fault injection command, and returns its message and an HTTP status. The command
+// continues if the browser disconnects, because an interrupted fault might be partly applied.
 func (c *Console) runChaos(ctx context.Context, r faultRequest) (said string, status int) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.cfg.FaultTimeout)
 	defer cancel()

@@ -17,8 +17,8 @@ type gatherer struct {
 	cfg      Config
 	top      *topology.Topology
 	client   *http.Client
-	sources  []*regionPoller // one source per region, in the order of the topology
-	heads    []headHistory   // the recent heads of each region's current log
+	sources  []*regionPoller // one poller per region, in the order of the topology
+	heads    []headHistory   // for each region, the end positions of its log at recent polls
 	growth   []logGrowth     // the recent growth of each region's current log
 	comparer *comparer
 	detector changeDetector
@@ -128,8 +128,8 @@ func (g *gatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyL
 	return all
 }
 
-// setNetworkState sets the link's state, RTT and jitter to the worst values among its proxy links, of which there is
-// one per protocol.
+// setNetworkState sets the link's state, RTT and jitter from toxiproxy. A link has one proxy per protocol, and the
+// worst values are used.
 func (l *Link) setNetworkState(wires []ProxyLink) {
 	var rtt, jitter time.Duration
 	for _, w := range wires {
@@ -144,8 +144,8 @@ func (l *Link) setNetworkState(wires []ProxyLink) {
 	}
 }
 
-// setBacklog sets the numbers of entries and writes that the receiving region has not applied. If that region did not
-// respond, it uses the region's last report to the sender.
+// setBacklog sets the numbers of log entries and writes that the receiving region has not applied. If the receiver did
+// not respond to the console, the numbers come from the sending region's status.
 func (l *Link) setBacklog(ends crdt.Vector, written *headHistory, from, to pollResult) {
 	switch {
 	case to.err == nil:

@@ -13,7 +13,8 @@ type message struct {
 	data []byte
 }
 
-// hub sends each message to all watchers, and the recent ones to new watchers.
+// broadcastHub sends each snapshot to all subscribed browsers (watchers), and replays the recent snapshots to new
+// subscribers.
 type hub struct {
 	wake chan struct{} // signals that a watcher has subscribed
 
@@ -22,7 +23,7 @@ type hub struct {
 	recent      []message
 	recentBytes int // the total size of the messages in recent
 	closed      bool
-	lastPoll    time.Time // when a page last polled for messages
+	lastPoll    time.Time // when a browser last polled for snapshots
 }
 
 const (
@@ -30,15 +31,15 @@ const (
 	maxRecent      = 300              // five minutes of snapshots
 	maxRecentBytes = 8 << 20          // kept small, because the console shares the router's memory
 	maxUnread      = 8                // a watcher with more unread messages is dropped
-	pollTimeout    = 70 * time.Second // browsers run the timers of a hidden tab as rarely as once a minute
+	pollTimeout    = 70 * time.Second // how long a polling browser counts as watching; a hidden tab may poll only once a minute
 )
 
 func newHub() *hub {
 	return &hub{wake: make(chan struct{}, 1), watchers: map[chan message]struct{}{}}
 }
 
-// subscribe returns the recent messages after the id last, and a channel for future messages. The channel is closed if
-// the watcher falls behind. ok is false if there are too many watchers or the hub is closed.
+// subscribe returns the buffered snapshots whose id is greater than last, and a channel for future snapshots. The
+// channel is closed if the subscriber falls behind. ok is false if there are too many subscribers or the hub is closed.
 func (h *hub) subscribe(last int64) (missed []message, next chan message, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -77,14 +78,15 @@ func (h *hub) hasWatchers() bool {
 	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollTimeout
 }
 
-// notePoll makes the hub count as watched for pollTimeout.
+// recordBrowserPoll records that a browser has polled, so that snapshots are gathered for another pollTimeout even
+// without a subscriber.
 func (h *hub) notePoll() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.lastPoll = time.Now()
 }
 
-// publish sends m to all watchers, and drops those that have fallen behind.
+// publish sends the snapshot to all subscribers, and disconnects those that have fallen behind.
 func (h *hub) publish(m message) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -11,17 +11,17 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// logHead is the end of a log at some moment: seq counts its entries, and ordinal its writes.
+// logHead is the length of a log at some moment, in entries (seq) and in writes. One entry can hold many writes.
 type logHead struct{ seq, ordinal uint64 }
 
-// headHistory holds the past heads of one log in ascending order. It converts a number of entries into a number of
-// writes, because regions report their progress only in entries.
+// logHeadHistory holds the past lengths of one log, in ascending order. It is used to estimate how many writes a range
+// of log entries contains, because regions report their progress only in entries.
 type headHistory struct {
 	origin crdt.Origin
 	past   []logHead
 }
 
-// maxHeads bounds the memory: half an hour of snapshots.
+// maxLogHeadHistory is the maximum number of past log positions kept per region: half an hour at one per second.
 const maxHeads = 1800
 
 func (h *headHistory) add(o crdt.Origin, now logHead) {
@@ -37,7 +37,8 @@ func (h *headHistory) add(o crdt.Origin, now logHead) {
 	h.past = append(h.past, now)
 }
 
-// writesAfter counts the writes in the entries after seq, interpolating between two heads.
+// writesAfter estimates the number of writes in the log entries after seq, by interpolating between recorded log
+// lengths.
 func (h *headHistory) writesAfter(seq uint64) uint64 {
 	if len(h.past) == 0 {
 		return 0
@@ -67,17 +68,17 @@ func (p *logGrowth) add(at time.Time, seq uint64) {
 	*p = logGrowth{at: at, seq: seq, newEntries: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
 }
 
-// estimateAge estimates the age in seconds of the oldest of the log's last n entries, assuming that they are evenly
-// spaced. The receiving region cannot report the lag of entries in transit, because it learns of them no sooner than
-// they arrive.
+// estimateBacklogSeconds estimates how long ago the log's nth-last entry was written, assuming a constant write rate.
+// This gives the lag of entries in transit, which the receiving region does not know about yet.
 func (p logGrowth) estimateAge(n uint64) float64 {
-	if p.seconds > lagThresholdSeconds { // The snapshots are too far apart.
+	if p.seconds > lagThresholdSeconds { // The last two polls are too far apart for a useful write rate.
 		return 0
 	}
 	return p.seconds * min(1, float64(n)/float64(p.newEntries+1))
 }
 
-// missingEntries returns how many entries of the logs of region from are covered by ends but not by applied.
+// countMissingEntries returns how many log entries of the sending region (from) a receiver has not applied. The vector
+// ends holds the last entry of each log, and the vector applied holds the receiver's progress.
 func missingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
 	for o, seq := range ends {
 		if have := applied[o]; o.Region == from && have < seq {
@@ -87,8 +88,8 @@ func missingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
 	return entries
 }
 
-// setLag sets the age of the oldest write that the receiving region lacks, and the relaying region if any, from the
-// receiver's status. The age equals the metric pangea_lag_seconds.
+// setLag copies the replication lag from the receiving region's status: the age of the oldest write that the receiver
+// lacks, as in the metric pangea_lag_seconds. It also records whether a third region relays the writes.
 func (l *Link) setLag(to region.Status, relay topology.Relay) {
 	l.LagSeconds = new(0.0)
 	for origin, lag := range to.Lag {
@@ -115,8 +116,8 @@ func (l Link) isLagging() bool {
 	return l.Entries > 0 && l.LagSeconds != nil && *l.LagSeconds > lagThresholdSeconds
 }
 
-// markDown returns a copy of links in which the links of unreachable regions have the state Down, unless they are also
-// cut.
+// markLinksOfDownRegions returns a copy of links in which each link from or to an unreachable region has the state
+// LinkRegionDown. A link with an injected network fault keeps its state.
 func markDown(links []Link, regions []Region) []Link {
 	marked := slices.Clone(links)
 	for i, l := range marked {

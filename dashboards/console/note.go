@@ -30,8 +30,8 @@ func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
 	c.forwardNoteRequest(w, r, splice)
 }
 
-// forwardNoteRequest sends a request to the region named in the path, and copies the response. It contacts the region
-// directly, which works even while the region's links are cut.
+// forwardDemoTextRequest sends a request to the region named in the path, and copies the response. It bypasses the
+// simulated network, so it works during an injected partition.
 func (c *Console) forwardNoteRequest(w http.ResponseWriter, r *http.Request, asked request.Request) {
 	region, err := c.top.Region(r.PathValue("region"))
 	if err != nil {

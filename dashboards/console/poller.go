@@ -23,7 +23,7 @@ type regionPoller struct {
 
 	samples            sampleWindow
 	lastConflictCount  float64 // the region's conflict counter when conflicts were last listed; -1 initially
-	lastConflictNumber int64   // the number of the newest conflict listed so far
+	lastConflictNumber int64   // the sequential id of the newest conflict fetched so far
 }
 
 // pollResult holds the responses of a region and its router to one poll.
@@ -88,7 +88,7 @@ func (s *regionPoller) newConflicts(ctx context.Context) []Conflict {
 		latest = page.Conflicts[0].ID.Number
 	}
 	if latest < s.lastConflictNumber {
-		s.lastConflictNumber = 0 // the numbers went back, so the database was replaced
+		s.lastConflictNumber = 0 // conflict ids have decreased, so the region's database was replaced
 	}
 	var found []Conflict
 	for _, c := range page.Conflicts {

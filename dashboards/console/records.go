@@ -18,8 +18,8 @@ import (
 // pageSize is the number of records in a page of a list.
 const pageSize = 12
 
-// serveList responds with a page of records from the first region that can serve it. It skips a remote region if the
-// query contains a pinned key, or if that region would return its own pinned records (I11).
+// serveList responds with a page of records from the first region that can serve it. Keys that are pinned to a region
+// must not leave that region (I11). So a remote region is skipped if the query or the result could contain such a key.
 func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 	class, ok := parseClassParam(w, r)
 	if !ok {
@@ -49,8 +49,8 @@ func (c *Console) regionsOwnFirst() []topology.Region {
 	return regions
 }
 
-// serveRecord responds with each region's copy of a record. Handles are read from the local copies, not from their
-// owner.
+// serveRecord responds with each region's copy of a record. Even for a handle (a unique name), each region reads its
+// own copy instead of asking the name's leader.
 func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 	class, ok := parseClassParam(w, r)
 	if !ok {
@@ -73,8 +73,8 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 	}))
 }
 
-// refusePinned returns a refusal and true for a pinned key, unless both the console and the target region are in the
-// key's home region (I11).
+// refuseIfPinnedElsewhere keeps a key that is pinned to a region from leaving that region (I11). For such a key it
+// returns an error reply and true, unless the console runs in that region and the request goes there.
 func (c *Console) refusePinned(class region.Class, key string, in topology.Region) (Reply, bool) {
 	_, home := c.cfg.Pins().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
@@ -101,8 +101,8 @@ func (l batchLine) stringMember(name string) (s string) {
 	return s
 }
 
-// request returns a batch request with this line only. A handle uses its own route instead, because only an atomic
-// batch accepts handles, and that would reserve the name.
+// toRequest returns a request that performs this one write, normally as a batch. The claim or release of a unique name
+// uses the /handle route instead, because in a batch it would need an atomic two-phase commit.
 func (l batchLine) request() request.Request {
 	switch l.stringMember("op") {
 	case "handle.put":
@@ -135,7 +135,7 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 		reply = c.callRegion(r.Context(), in, asked.request())
 	}
 	if own := (struct{ Status int }{}); json.Unmarshal(reply.Body, &own) == nil && own.Status != 0 {
-		reply.Status = own.Status // report the status of the line, not of the batch
+		reply.Status = own.Status // report the status of the single write, not of the batch that carried it
 	}
 	writeJSON(w, reply)
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/pangea-db/pangea/internal/problem"
 )
 
-// files holds the page's assets. The folder page is served unchanged; `task console` builds dist from charts/.
+// pageAssets holds the files of the web page. The directory page/ is hand-written, and `task console` builds dist/ from
+// charts/.
 //
 //go:embed page dist/charts.js dist/charts.css dist/land.svg
 var files embed.FS
@@ -28,7 +29,7 @@ func (c *Console) mux() http.Handler {
 	for pattern, handler := range c.routeTable() {
 		mux.Handle(pattern, handler)
 	}
-	mux.HandleFunc("GET /{$}", serveIndex) // routers send only browsers here
+	mux.HandleFunc("GET /{$}", serveIndex) // the router passes "/" to the console only for requests from browsers
 	mux.HandleFunc("GET /console/{$}", serveIndex)
 	mux.HandleFunc("/console", c.serveUnmatched)
 	mux.HandleFunc("/console/", c.serveUnmatched)
@@ -112,9 +113,9 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.routes.ServeHTTP(w, r)
 }
 
-// serveEvents streams the World and then one Snapshot per second as server-sent events. With ?follow=false it ends
-// after the buffered snapshots. The page polls in this way, because all tabs of a browser share six connections to a
-// host.
+// serveEvents streams the ClusterInfo and then one Snapshot per second as server-sent events. With ?follow=false it
+// ends after the buffered snapshots. The web page polls in that mode, because open streams in several tabs would
+// exhaust a browser's six connections per host.
 func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 	last, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
 	missed, next, ok := c.hub.subscribe(last)
@@ -130,7 +131,7 @@ func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)
 	emit := func(format string, args ...any) bool {
-		_ = out.SetWriteDeadline(time.Now().Add(sendTimeout)) // not every writer has deadlines
+		_ = out.SetWriteDeadline(time.Now().Add(sendTimeout)) // the error is ignored, because not every ResponseWriter supports deadlines
 		_, err := fmt.Fprintf(w, format, args...)
 		return err == nil && out.Flush() == nil
 	}

@@ -13,13 +13,13 @@ import (
 // sample is a region's counters at one moment.
 type sample struct {
 	at            time.Time
-	reads, writes scrape.Histogram // request latencies, excluding handles, whose owner may be another region
+	reads, writes scrape.Histogram // request latencies, excluding requests for unique names, which may wait for another region
 	committed     float64          // the number of committed client writes
 	failed        float64          // the number of 5xx responses
 	lostWrites    float64          // the number of the region's own writes that lost a conflict
 }
 
-// The metrics of a region that a sample is made of.
+// The names of the Prometheus metrics that the console scrapes from each region.
 const (
 	requestSeconds  = "pangea_request_seconds"
 	requestsTotal   = "pangea_requests_total"
@@ -30,7 +30,7 @@ const (
 // samplePath requests only the metrics that a sample needs.
 const samplePath = "/metrics?name[]=" + requestSeconds + "&name[]=" + requestsTotal + "&name[]=" + committedEvents + "&name[]=" + verdictsTotal
 
-// readSample parses a region's /metrics, which was scraped at the time at.
+// parseMetricsSample parses the output of a region's /metrics, and stamps the sample with the given time.
 func readSample(at time.Time, text io.Reader) (sample, error) {
 	metrics, err := scrape.Read(text)
 	if err != nil {
@@ -73,7 +73,8 @@ func (s *sampleWindow) add(now sample, window time.Duration) {
 	}
 }
 
-// setTraffic sets the rates and quantiles of r from the difference between the first and the last sample.
+// fillTrafficStats sets the region's request rates and latency quantiles from the difference between the first and the
+// last sample.
 func (s sampleWindow) setTraffic(r *Region) {
 	if len(s) < 2 {
 		return

@@ -15,10 +15,10 @@ type World struct {
 	Load    bool              `json:"load"`          // the page can start load
 	Role    string            `json:"role"`          // the role of the viewer
 	Relay   float64           `json:"relay_seconds"` // seconds without contact after which a third region relays writes; 0 if relaying is off
-	Pins    map[string]string `json:"pins"`          // the home region of each pinned prefix
+	Pins    map[string]string `json:"pins"`          // the region to which each key prefix is pinned
 }
 
-// Pair is two regions and the round trip between them, by the topology.
+// RegionPair is two regions and the round-trip time between them, as configured in the topology.
 type Pair struct {
 	A   string  `json:"a"`
 	B   string  `json:"b"`
@@ -44,7 +44,7 @@ type Region struct {
 	Error     string                `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
 	Ready     bool                  `json:"ready"`
 	Reason    string                `json:"reason,omitempty"`  // why the region is not ready
-	Recovery  region.RecoveryStatus `json:"recovery,omitzero"` // absent for a region of an older build
+	Recovery  region.RecoveryStatus `json:"recovery,omitzero"` // the progress of the region's recovery; older builds do not report it
 	Isolated  bool                  `json:"isolated"`
 	Vector    string                `json:"version_vector"`
 	BlockedOn map[string]string     `json:"blocked_on,omitempty"`
@@ -76,16 +76,16 @@ type Traffic struct {
 type Link struct {
 	From       string   `json:"from"`
 	To         string   `json:"to"`
-	State      string   `json:"state"`          // the ProxyLink's state, or "unknown"; Down if the link is not cut but a region is unreachable
-	RTT        *float64 `json:"rtt_seconds"`    // null while the state is unknown
-	Jitter     *float64 `json:"jitter_seconds"` // null while the state is unknown
-	Up         bool     `json:"up"`             // To is connected to From's stream
-	Entries    uint64   `json:"entries"`        // the entries of From's logs that To has not applied
-	Writes     uint64   `json:"writes"`         // the estimated number of writes in those entries
-	LagSeconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if To is unreachable
-	NoContact  bool     `json:"silent"`         // neither To nor its reachable peers reach From; LagSeconds is the time since the last contact
-	Via        string   `json:"via,omitempty"`  // the third region through which To learns of From's entries while From is unreachable
-	Relayed    bool     `json:"relayed"`        // the region Via also relays the entries
+	State      string   `json:"state"`          // toxiproxy's state of the link, "unknown", or LinkRegionDown
+	RTT        *float64 `json:"rtt_seconds"`    // null while toxiproxy's state of the link is unknown
+	Jitter     *float64 `json:"jitter_seconds"` // null while toxiproxy's state of the link is unknown
+	Up         bool     `json:"up"`             // the receiving region is connected to the sender's stream
+	Entries    uint64   `json:"entries"`        // the number of the sender's log entries that the receiver has not applied
+	Writes     uint64   `json:"writes"`         // the estimated number of the sender's writes that the receiver has not applied
+	LagSeconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if the receiver is unreachable
+	NoContact  bool     `json:"silent"`         // neither the receiver nor its peers reach the sender; LagSeconds is then the time since the last contact
+	Via        string   `json:"via,omitempty"`  // a third region that still reaches the sender while the receiver does not
+	Relayed    bool     `json:"relayed"`        // the receiver fetches the sender's log entries through ViaRegion
 }
 
 // Down is the State of a link from or to a region that does not respond.
@@ -112,8 +112,8 @@ type Conflict struct {
 	Fields []FieldDiff  `json:"fields,omitempty"` // the fields that differ, if both values are JSON objects
 }
 
-// FieldDiff is a JSON member in which the two values of a conflict differ. Lost and Won hold JSON, truncated for
-// display, and are empty if the member is missing.
+// FieldDiff is a JSON field in which the two values of a conflict differ. The values are JSON, truncated for display,
+// and are empty if the field is missing.
 type FieldDiff struct {
 	Name string `json:"name"`
 	Lost string `json:"lost"`

@@ -14,11 +14,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxEntryGap is the largest number of entries of one log by which regions may differ and still be compared.
+// maxComparableEntryLag is the largest replication lag, in entries of one log, at which the regions' data is still
+// compared.
 const maxEntryGap = 5000
 
-// recentlyWrittenKeys returns the keys of class that were written by entries that some digests include and others do
-// not. It reads each log from the region that has applied the most of it.
+// recentlyWrittenKeys returns the keys of the class with writes that only some regions had applied when they computed
+// their digests. It finds these keys by reading each log from the region that is furthest ahead.
 func recentlyWrittenKeys(ctx context.Context, sources []*regionPoller, digests []region.Digest, class region.Class) (map[string]bool, error) {
 	vectors, all := make([]crdt.Vector, len(digests)), crdt.Vector{}
 	for i, d := range digests {

@@ -52,7 +52,8 @@ func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 	return n.addresses, nil
 }
 
-// refresh queries the name servers for host and updates n. A temporary failure keeps the cached addresses.
+// refresh queries the name servers for host and updates the cache entry. A temporary failure keeps the cached
+// addresses.
 func (d *Dialer) refresh(ctx context.Context, host string, n *cacheEntry) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

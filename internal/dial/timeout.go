@@ -13,7 +13,7 @@ import (
 func WithSoftTimeout(ctx context.Context, limit time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		const steps = 10 // more passes through the run queue than handling a response needs
+		const steps = 10 // each step waits in the run queue, so ten steps are delayed more than the handling of a response is
 		for range steps {
 			select {
 			case <-time.After(limit / steps):

@@ -18,28 +18,32 @@ type Version byte
 
 // The numbers are stored, and must never change.
 const (
-	// Initial has the classes profile, counter, tags, prefs and handle. Every release reads it.
+	// Initial is the first format. It has the record classes profile, counter, tags, prefs and handle. Every release
+	// reads it.
 	Initial Version = 1
 
-	// Text adds the class text, and placeholders for the events of pinned keys. Release 210faf3 is the first to read it.
+	// Text adds collaborative text records. It also adds the placeholders that replace writes to region-pinned keys in
+	// the replicated log. Release 210faf3 is the first to read it.
 	Text Version = 2
 
 	// Deletion adds the deletion and expiry of records. Builds without it ignore the headers X-Expires and If-Match.
 	// Release 528b526a is the first to read it.
 	Deletion Version = 3
 
-	// Atomic adds handle reservations for atomic batches. Builds without it write the lines of an atomic batch one by one.
-	// Release 528b526a is the first to read it.
+	// Atomic adds atomic batches, which can reserve unique names. Older builds would commit the writes of such a batch
+	// one by one. Release 528b526a is the first to read it.
 	Atomic Version = 4
 
-	// Erasure adds erasures, and the garbage collection of released handles. Release 528b526a is the first to read it.
+	// Erasure adds the permanent erasure of user data, and the garbage collection of released unique names. Release
+	// 528b526a is the first to read it.
 	Erasure Version = 5
 
-	// Stock adds the class stock. Release 528b526a is the first to read it.
+	// Stock adds stock records (inventory counters that never fall below 0). Release 528b526a is the first to read it.
 	Stock Version = 6
 
-	// Generation makes an expiry begin a new generation of a record in every class, and lets a deletion hide rows that are
-	// dropped later. The release after 528b526a is the first to read it.
+	// Generation makes a write after a record's expiry start a fresh record (a new generation), for every data type. It
+	// also lets a deletion hide a record's rows at once and remove them later. The release after 528b526a is the first
+	// to read it.
 	Generation Version = 7
 )
 

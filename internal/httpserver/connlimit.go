@@ -18,13 +18,14 @@ const (
 	// minIdleForEviction is how long a connection must have been idle before it may be closed to admit a new one. A
 	// recently used connection may be about to carry a request, whose outcome the client then could not know.
 	minIdleForEviction = time.Second
-	// evictionSamples is the number of connections among which the longest idle one is evicted.
+	// evictionSampleSize is how many connections are examined to find one to evict. The one that has been idle longest
+	// is closed.
 	evictionSamples = 32
 )
 
-// admit registers the new connection c. At the connection limit it evicts an idle connection or, if there is none,
-// marks c so that its request is refused. At 25 % over the limit it returns false, and c must be closed without a
-// response. The caller holds mu.
+// admit registers a new connection. At the connection limit it evicts an idle connection or, if there is none, marks
+// the new one so that its request is refused. At 25 % over the limit it returns false, and the caller must close the
+// connection without a response. The caller holds mu.
 func (cs *listener) admit(c *conn) (ok bool) {
 	limit := cmp.Or(cs.server.MaxConns, MaxConns)
 	if len(cs.open) >= limit && !cs.evictIdle() {

@@ -34,7 +34,7 @@ type listener struct {
 
 	mu      sync.Mutex
 	open    map[*conn]struct{}
-	streams map[*conn]struct{} // the connections that BeginStream has moved out of open
+	streams map[*conn]struct{} // the connections with open-ended responses, which do not count toward MaxConns
 	closed  bool
 }
 
@@ -42,7 +42,7 @@ type listener struct {
 type conn struct {
 	net.Conn
 	plain         net.Conn     // the accepted connection without wrappers; safe for concurrent reads
-	socket        *socket.Conn // the same connection with fast system calls; nil unless it uses TCP
+	socket        *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
 	listener      *listener
 	receivedData  bool        // the client has sent at least one byte
 	sawEOF        bool        // the client has closed its side of the connection
@@ -77,7 +77,7 @@ func (cs *listener) Accept() (net.Conn, error) {
 	}
 }
 
-// add registers c, and reports whether it may be served.
+// add registers a new connection, and reports whether it may be served.
 func (cs *listener) add(c *conn) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -151,8 +151,8 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// lingerAndClose discards incoming data for up to lingerTimeout, and then closes c. It reads from c.plain, because a
-// server that is shutting down may still be reading from c.
+// lingerAndClose discards incoming data for up to lingerTimeout, and then closes the connection. It reads from the raw
+// connection, which allows concurrent reads, because a server that is shutting down may still be reading too.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
 	if c.plain.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {

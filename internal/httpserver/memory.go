@@ -11,12 +11,12 @@ import (
 // ErrNoMemory means that other requests and responses have exhausted the server's memory budget for bodies.
 var ErrNoMemory = errors.New("there is no memory for the body now")
 
-// DefaultMemoryBudget limits the total size of the large request and response bodies that a server holds. Small request
-// bodies have a separate budget of a quarter of this size. Tiny bodies are not counted.
+// DefaultMemoryBudget limits the total size of the request and response bodies over 64 KiB that a server holds. Request
+// bodies of 4 to 64 KiB have a separate budget of a quarter of this size. Smaller bodies are not counted.
 const DefaultMemoryBudget = 256 << 20
 
-// smallBodyLimit is the boundary between small and large bodies. A buffer of up to this size is allocated before the
-// body arrives.
+// smallBodyLimit is the size above which a body counts as large, and is charged to Server.MemoryBudget. A buffer of up
+// to this size is allocated before the body arrives.
 const smallBodyLimit = 64<<10 + 1 // one extra byte to detect the end of the body
 
 // TinyBodyLimit is the size up to which a body costs less memory than its connection, and is not charged to any budget.
@@ -40,8 +40,8 @@ func (c *conn) reserveSmall(n int) error {
 	return nil
 }
 
-// grow extends the capacity of b for n more bytes, and charges a large buffer to the memory budget. If c is nil,
-// nothing is charged.
+// growBuffer extends the capacity of the buffer b by at least n bytes, and charges a large buffer to the memory budget.
+// On a nil connection, nothing is charged.
 func (c *conn) grow(b []byte, n int) ([]byte, error) {
 	had := cap(b)
 	b = slices.Grow(b, n)
@@ -63,8 +63,9 @@ func ReserveResponse(req *fasthttp.RequestCtx, n int) error {
 	return nil
 }
 
-// memoryLimit returns the server-wide memory use up to which c may reserve or keep memory. For a request that has held
-// memory for longer than BodyTimeout it is half of the budget, so that slow clients cannot starve fast ones.
+// memoryLimit returns the limit on the server's total body memory that applies to this connection's request. Normally
+// that is the whole budget. It is halved once the request has held memory for longer than BodyTimeout, so that slow
+// clients cannot starve fast ones.
 func (c *conn) memoryLimit() int64 {
 	if time.Since(c.reservedSince) > c.listener.server.BodyTimeout {
 		return c.listener.server.MemoryBudget / 2

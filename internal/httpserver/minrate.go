@@ -9,7 +9,8 @@ import (
 // Server.BodyTimeout or Server.WriteTimeout.
 const minBytesPerSecond = 1 << 10
 
-// minBytesIn returns how many bytes a client must transfer within limit to have its deadline extended.
+// minBytesPerWindow returns how many bytes a client must transfer within the given duration to have its deadline
+// extended.
 func minBytesIn(limit time.Duration) int { return max(1, int(limit.Seconds()*minBytesPerSecond)) }
 
 // maxUnsentBytes limits how much unsent response data the kernel buffers. With the default of several megabytes, the

@@ -38,7 +38,7 @@ func (o Origins) Check(req *fasthttp.RequestCtx) error {
 
 func (o Origins) has(origin []byte) bool { return slices.Contains(o, string(origin)) }
 
-// SetCORSHeaders lets the page that sent req read the response, if its origin is in o.
+// SetCORSHeaders lets the web page that sent req read the response, if the page's origin is allowed.
 func (o Origins) SetCORSHeaders(req *fasthttp.RequestCtx) {
 	if len(o) == 0 {
 		return
@@ -54,7 +54,7 @@ func (o Origins) SetCORSHeaders(req *fasthttp.RequestCtx) {
 	}
 }
 
-// IsPreflight reports whether req is a CORS preflight request from an origin in o.
+// IsPreflight reports whether req is a CORS preflight request from an allowed origin.
 func (o Origins) IsPreflight(req *fasthttp.RequestCtx) bool {
 	head := &req.Request.Header
 	return req.IsOptions() && o.has(head.Peek("Origin")) && head.Peek("Access-Control-Request-Method") != nil

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// redactQuoted cuts a fasthttp error message at the first quotation from the request, which may contain a token.
+// redactQuoted truncates a fasthttp error message at its first double quote. The quoted text comes from the request,
+// and may contain an access token.
 func redactQuoted(message string) string {
 	before, _, _ := strings.Cut(message, `"`)
 	return strings.TrimRight(before, " :=,")

@@ -21,8 +21,9 @@ import (
 const (
 	// MaxHeaderBytes limits the size of a client's request line and headers.
 	MaxHeaderBytes = 16 << 10
-	// MaxForwardedHeaderBytes is the header limit of a region, which allows for what a router adds: a version vector (2
-	// KiB for a hundred logs), and a space after each colon where the client sent none.
+	// MaxForwardedHeaderBytes is the header size limit of a region. It exceeds MaxHeaderBytes because a router enlarges
+	// the requests that it forwards: it adds a version vector (2 KiB for a hundred logs), and a space after each
+	// header's colon.
 	MaxForwardedHeaderBytes = MaxHeaderBytes + 8<<10
 	// IdleTimeout exceeds the idle timeout of load balancers (up to 600 s), which could otherwise send a request just
 	// as the server closes the connection. Pangea's own clients close idle connections within a minute.
@@ -35,7 +36,7 @@ const (
 // which wakes an otherwise idle process.
 const workerIdleTimeout = 5 * time.Second
 
-// Server is an HTTP server with a timeout for every phase of a request. All fields except Accept, MaxConns and
+// Server is an HTTP server with a timeout for every phase of a request. All fields except WrapConn, MaxConns and
 // MaxStreams are required.
 type Server struct {
 	Handler func(*fasthttp.RequestCtx)
@@ -44,8 +45,8 @@ type Server struct {
 	// Accept wraps each accepted connection, for example with TLS.
 	Accept func(net.Conn) net.Conn
 
-	MaxConns       int           // defaults to the constant MaxConns
-	MaxStreams     int           // defaults to the constant MaxStreams
+	MaxConns       int           // the limit of open connections; defaults to the constant MaxConns
+	MaxStreams     int           // the limit of open-ended responses; defaults to the constant MaxStreams
 	MaxHeaderBytes int           // the size limit of the request line and headers, and of each connection's read buffer
 	HeaderTimeout  time.Duration // the time allowed for sending the headers, and for the first request on a connection
 	BodyTimeout    time.Duration // the window over which a request body must arrive at minBytesPerSecond

@@ -22,13 +22,13 @@ func newLogger(c *cli.Command) (*slog.Logger, error) {
 	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else a write to a closed stderr ends the process
 	out := &logWriter{dest: c.Root().ErrWriter}
-	c.Root().ErrWriter = out // Run prints the final error here
+	c.Root().ErrWriter = out // so that the command's final error also goes through the non-blocking writer
 	log.SetOutput(out)       // libraries print through the standard logger
 	return slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: level})), nil
 }
 
 const (
-	maxBufferedLogBytes = 1 << 20                // the limit of log output that is buffered for a stalled reader
+	maxBufferedLogBytes = 1 << 20                // the limit of log output that is buffered while stderr is blocked
 	logWriteTimeout     = 100 * time.Millisecond // how long a log call waits for its line to be written
 	logFlushTimeout     = time.Second            // how long an exiting program waits for buffered lines
 )
@@ -90,12 +90,12 @@ func (o *logWriter) wait(limit time.Duration) {
 
 func (o *logWriter) drain() {
 	for lines := o.takeBuffered(); len(lines) > 0; lines = o.takeBuffered() {
-		_, _ = o.dest.Write(lines) // there is no other place to report it
+		_, _ = o.dest.Write(lines) // a failure to write the log cannot be reported anywhere
 	}
 }
 
-// takeBuffered removes and returns the buffered lines. If there are none, it wakes the waiting callers, and drain must
-// return.
+// takeBuffered removes and returns the buffered log lines. If there are none, it wakes the callers that wait for a
+// flush, and the writing goroutine must exit.
 func (o *logWriter) takeBuffered() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -23,8 +23,8 @@ func Main(command *cli.Command) { os.Exit(Run(command, os.Args, os.Stdout, os.St
 func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	// A second Ctrl-C ends the program at once. The first may arrive twice, from the
-	// terminal and from a task runner, so the second counts only a while later.
+	// A second Ctrl-C ends the program at once. Signals within a second of the first are ignored, because one Ctrl-C
+	// may be delivered twice: by the terminal and by a task runner.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
 	command.Writer, command.ErrWriter = stdout, stderr
 	if len(args) > 1 && args[1] == "help" && len(command.Commands) > 0 { // `pangea help up` is `pangea up -help`

@@ -117,8 +117,8 @@ type Parts struct {
 	startedAt           time.Time
 }
 
-// StartParts returns a bar for the given number of services. Each service reports the note first when it begins, and
-// the note last when it is done.
+// StartServiceBar returns a progress bar for the given number of services. The parameters first and last are the status
+// texts that a service reports when it begins and when it is done.
 func StartParts(out io.Writer, parts int, first, last string) *Parts {
 	return &Parts{Bar: Start(out, "parts", parts), firstNote: first, lastNote: last, startedAt: time.Now()}
 }

@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// ChangesPath is the route of the feed.
+// ChangesPath is the route of the change feed.
 const ChangesPath = "/changes"
 
-// Changes returns a request for the change feed of the keys with the given prefixes. The feed starts after the event id
-// after, or now if after is "".
+// Changes returns a request for the change feed of the keys with the given prefixes. The parameter after is the id of
+// the last event received. If it is "", the feed starts now.
 func Changes(prefixes []string, after string) Request {
 	query := url.Values{"prefix": prefixes}
 	if after != "" {

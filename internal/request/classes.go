@@ -11,23 +11,23 @@ import (
 
 // Response is the parsed response to a successful request. The data class determines which fields are set.
 type Response struct {
-	Value    json.RawMessage `json:"value"` // the value of a profile, a counter or prefs
+	Value    json.RawMessage `json:"value"` // the value of a record of class profile, counter or prefs
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"` // the holder of a handle
-	Owner    string          `json:"owner"`    // the region that owns the handle
+	Claimant string          `json:"claimant"` // the holder of a handle (a unique name)
+	Owner    string          `json:"owner"`    // the leader region for the requested unique name
 	Vector   string          `json:"version_vector"`
 
-	Level                     // the unit counts of a stock
+	Level                     // the inventory counts of a stock record
 	Shares   map[string]int64 `json:"shares"`    // the units that each region can sell; set by reads of a stock
-	FrozenIn map[string]int64 `json:"frozen_in"` // the frozen units, by the region that held them
+	FrozenIn map[string]int64 `json:"frozen_in"` // the stock units withheld from sale, by the region that held them
 
-	Items      json.RawMessage   `json:"items"` // the records of a list; the next three fields also belong to lists
+	Items      json.RawMessage   `json:"items"` // the records of one page of a listing
 	Next       string            `json:"next"`
 	NextRegion string            `json:"next_region"`
 	Pinned     map[string]string `json:"pinned"`
 
-	HeaderVector string        `json:"-"` // the X-Version-Vector header, which is shorter than Vector if there are very many logs
+	HeaderVector string        `json:"-"` // the X-Version-Vector header; unlike the vector in the body, it is abbreviated if it is very long
 	Lines        []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
 	Region       string        `json:"-"` // the region that responded, if any
 	RetryAfter   time.Duration `json:"-"` // how long to wait before retrying
@@ -45,7 +45,8 @@ func (a Response) Content() string {
 	return cmp.Or(string(a.Value), a.Text, a.Claimant)
 }
 
-// ReadHandleLocally returns a request that reads a handle from the responding region's own copy, which may be stale.
+// ReadHandleLocally returns a request that reads a handle (a unique name) from the responding region's own copy, which
+// may be stale.
 func ReadHandleLocally(name string) Request {
 	return Request{Method: http.MethodGet, Path: recordPath("handle", name) + "?consistency=eventual"}
 }
@@ -55,7 +56,7 @@ func PutProfile(key string, value []byte) Request {
 	return Request{Method: http.MethodPut, Path: recordPath("profile", key), Body: value}
 }
 
-// Add returns a request that adds by, which may be negative, to a counter.
+// Add returns a request that changes a counter by the given amount, which may be negative.
 func Add(key string, by int64) Request {
 	action := "/incr"
 	if by < 0 {
@@ -74,8 +75,9 @@ func RemoveTag(key, tag string) Request {
 	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/remove", Body: jsonObject("tag", tag)}
 }
 
-// Edit is a change to a text. At and Delete count Unicode code points in the version Seen, or in the current version if
-// Seen is empty.
+// Edit is a change to a text: it removes Delete characters at the offset At, and inserts Insert there. Offsets and
+// lengths are in Unicode code points. They refer to the version of the text that the field Seen names, or to the
+// current version if Seen is empty.
 type Edit struct {
 	At     int // the position of the edit, or End to append
 	Delete int
@@ -99,17 +101,18 @@ func Splice(key string, e Edit) Request {
 	return Request{Method: http.MethodPost, Path: recordPath("text", key) + "/splice", Body: body}
 }
 
-// PatchPrefs returns a request that sets the members of the JSON object fields, and removes those that are null.
+// PatchPrefs returns a request that updates a prefs record (a map) from the JSON object fields. A null value removes
+// its field.
 func PatchPrefs(key string, fields []byte) Request {
 	return Request{Method: http.MethodPatch, Path: recordPath("prefs", key), Body: fields}
 }
 
-// Claim returns a request that assigns a handle to claimant, unless another claimant holds it.
+// Claim returns a request that assigns a handle (a unique name) to claimant, unless another claimant holds it.
 func Claim(name, claimant string) Request {
 	return Request{Method: http.MethodPut, Path: recordPath("handle", name), Body: jsonObject("claimant", claimant)}
 }
 
-// Release returns a request that frees a handle held by claimant.
+// Release returns a request that frees a handle (a unique name) held by claimant.
 func Release(name, claimant string) Request {
 	return Request{Method: http.MethodDelete, Path: recordPath("handle", name) + "?claimant=" + url.QueryEscape(claimant)}
 }

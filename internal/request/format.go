@@ -9,9 +9,10 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Older builds ignore the headers X-Expires and If-Match, and write anyway. So a request that needs a format is sent
-// only to a region or router that advertises the format in the FormatHeader of its response to HealthPath. A router
-// serves that path itself; on any other path it may forward the header of a region that is newer than the router.
+// A server advertises its data format version in the FormatHeader of its response to HealthPath. Clients check it
+// before using a newer feature, because older builds ignore headers such as X-Expires and write anyway.
+//
+// Only HealthPath shows a router's own version. On other paths, a router may forward the header of a newer region.
 const (
 	FormatHeader = "X-Format"
 	HealthPath   = "/healthz"
@@ -23,13 +24,13 @@ func ParseFormat(header string) format.Version {
 	return format.Version(min(max(n, 0), math.MaxUint8))
 }
 
-// DeletesRecord reports whether a request deletes a record. The release of a handle, which every build supports, does
-// not count.
+// DeletesRecord reports whether a request deletes a record, which older builds do not support. DELETE /handle/… does
+// not count: it releases a unique name, and every build supports it.
 func DeletesRecord(method, path string) bool {
 	return method == http.MethodDelete && !strings.HasPrefix(path, "/handle/")
 }
 
-// RequiredFormat returns the oldest format that supports r, or 0 if every build supports r.
+// RequiredFormat returns the oldest data format version that supports the request, or 0 if every build supports it.
 func (r Request) RequiredFormat() format.Version {
 	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
 		return max(r.LineFormat, format.Deletion)

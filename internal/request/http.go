@@ -16,7 +16,7 @@ import (
 // maxResponseBytes exceeds the size of the largest possible response, which is a set of tags.
 const maxResponseBytes = 64 << 20
 
-// Send sends r once to the region or router at base, and returns the response and its whole body.
+// Send sends the request once to the region or router at the URL base, and returns the response and its whole body.
 func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http.Response, []byte, error) {
 	resp, err := r.Open(ctx, via, base)
 	if err != nil {
@@ -58,7 +58,7 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	return via.Do(req)
 }
 
-// Do sends r once and parses the response. An error response is returned as a *Problem.
+// Do sends the request once and parses the response. An error response is returned as a *Problem.
 func Do(ctx context.Context, via *http.Client, base string, r Request) (Response, error) {
 	resp, body, err := r.Send(ctx, via, base)
 	if err != nil {

@@ -15,14 +15,14 @@ type Request struct {
 	Path   string // the escaped path, including the query
 	Body   []byte
 
-	LineFormat format.Version // the oldest format that supports all lines of a batch; 0 if every format does
+	LineFormat format.Version // the oldest format version that supports all writes of a batch; 0 if every version does
 
 	// The following fields are sent as headers unless they are zero.
 
 	Ack            string // X-Ack: which regions must have stored a write: local, peer or all
 	MinVector      string // X-Min-Version-Vector: the oldest state that the response may reflect
 	IdempotencyKey string // Idempotency-Key: a repeat in the same region has no effect
-	Region         string // X-Only-Region: any other region refuses the write
+	Region         string // X-Only-Region: the only region that may perform the write
 	Wait           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
 	Minimal        bool   // Prefer: return=minimal: the response to a write may omit the body
 	Expires        string // X-Expires: the record's expiry in RFC 3339 format, or "never"
@@ -59,7 +59,8 @@ func Batch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: batchPath, Body: lines}
 }
 
-// Atomic is like Batch, but all lines commit or none. The lines may claim and release handles.
+// Atomic returns a request for a batch whose writes all commit or all fail. The writes may claim and release unique
+// names.
 func Atomic(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: format.Atomic}
 }

@@ -16,15 +16,15 @@ type Problem struct {
 	Type     string `json:"type"` // "/problems/" followed by a stable name
 	Title    string `json:"title"`
 	Detail   string `json:"detail"`             // how to fix the problem
-	Claimant string `json:"claimant,omitempty"` // the current holder of the requested handle
+	Claimant string `json:"claimant,omitempty"` // the current holder of the requested handle (unique name)
 	Owner    string `json:"owner,omitempty"`
 	Home     string `json:"home,omitempty"`           // the region to which the key is pinned
-	Prefix   string `json:"prefix,omitempty"`         // the pinned prefix that matches the key
-	Text     string `json:"text,omitempty"`           // the current text, after an edit of an outdated version
-	ID       string `json:"id,omitempty"`             // the id of an unacknowledged erasure, or of a batch line
+	Prefix   string `json:"prefix,omitempty"`         // the key prefix by which the key is pinned to a region
+	Text     string `json:"text,omitempty"`           // the record's current text, if an edit was refused because its base version is too old
+	ID       string `json:"id,omitempty"`             // the id of the erasure, or of the write in a batch, that the error concerns
 	Vector   string `json:"version_vector,omitempty"` // the version vector of the state that the response reflects
-	Region   string `json:"region,omitempty"`         // the region that holds the missing units of a stock, or that has reserved a handle
-	Level           // the stock's unit counts, after a refused take
+	Region   string `json:"region,omitempty"`         // the region that blocks the request: it holds the needed stock units, or has reserved the unique name
+	Level           // the stock's unit counts, if a purchase was refused
 }
 
 // Name returns the stable name of the problem, such as "taken".
@@ -71,7 +71,8 @@ func parseRetryAfter(header string) time.Duration {
 	return 0
 }
 
-// ParseBody parses the body of a response to r. It returns a *Problem unless status is a success and the body is valid.
+// ParseBody parses the body of a response to the request. It returns a *Problem unless status is a success and the body
+// is valid.
 func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 	p := &Problem{}
 	switch {

@@ -5,20 +5,22 @@ import (
 	"strconv"
 )
 
-// Level holds the unit counts of a stock, as known to the responding region.
+// Level holds the unit counts of a stock (an inventory counter), as known to the responding region.
 type Level struct {
 	Left   int64 `json:"left,omitempty"`   // unsold units in all regions, including frozen units
 	Here   int64 `json:"here,omitempty"`   // units that the responding region can sell without contacting another
 	Frozen int64 `json:"frozen,omitempty"` // units that no region sells until an operator releases them
 }
 
-// Reasons for refusing to take stock. Both problems include a Level, and mean that nothing was written.
+// Reasons for refusing a purchase of stock. In both cases nothing was written, and the error response includes the
+// current unit counts.
 const (
 	SoldOut           Reason = "sold-out"    // fewer units are left than were requested
-	EscrowUnavailable Reason = "rights-away" // enough units are left, but Problem.Region holds them or they are frozen
+	EscrowUnavailable Reason = "rights-away" // enough units are left, but another region holds them or they are withheld from sale
 )
 
-// FreezePath is the route that makes a region close its escrow account, which freezes the account's units.
+// FreezeStockPath is the route that freezes a region's share of all stock. Frozen units are not sold until an operator
+// releases them.
 const FreezePath = "/freeze"
 
 // AddStock returns a request that puts units on sale.
@@ -26,18 +28,19 @@ func AddStock(key string, units int64) Request {
 	return postAmount(recordPath("stock", key)+"/add", units)
 }
 
-// TakeStock returns a request that takes all of the given units or none.
+// TakeStock returns a request that removes the given number of units from a stock, as for a sale: all of them or none.
 func TakeStock(key string, units int64) Request {
 	return postAmount(recordPath("stock", key)+"/take", units)
 }
 
-// ReleaseStock returns a request that puts the given number of frozen units back on sale, and discards the other frozen
-// units.
+// ReleaseFrozenStock returns a request that puts the given number of frozen (withheld) units back on sale. The stock's
+// remaining frozen units are written off.
 func ReleaseStock(key string, units int64) Request {
 	return postAmount(recordPath("release", key), units)
 }
 
-// Freeze returns a request that makes region close its escrow account. Any other region refuses the request.
+// FreezeStock returns a request that withholds the given region's share of all stock from sale. Any other region
+// refuses the request.
 func Freeze(region string) Request {
 	return Request{Method: http.MethodPost, Path: FreezePath, Region: region}
 }

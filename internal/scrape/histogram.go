@@ -15,7 +15,7 @@ type Histogram struct {
 	sum    float64
 }
 
-// Add adds the observations of d to h.
+// Add adds the observations of a scraped Prometheus histogram.
 func (h *Histogram) Add(d *dto.Histogram) {
 	buckets := d.GetBucket()
 	if n := len(buckets); n == 0 || !math.IsInf(buckets[n-1].GetUpperBound(), 1) {
@@ -43,7 +43,8 @@ func (h Histogram) Count() uint64 {
 // Mean returns the exact mean of the observations, or NaN if there are none.
 func (h Histogram) Mean() float64 { return h.sum / float64(h.Count()) }
 
-// Since returns the observations added since the scrape earlier. If the process has restarted in between, it returns h.
+// Since returns the observations that were added after an earlier scrape. If the process has restarted in between, it
+// returns all current observations.
 func (h Histogram) Since(earlier Histogram) Histogram {
 	if len(earlier.counts) != len(h.counts) || earlier.Count() > h.Count() {
 		return h

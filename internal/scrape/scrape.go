@@ -33,7 +33,7 @@ func (m Metrics) Sum(name string, match func(*dto.Metric) bool) (total float64) 
 	return total
 }
 
-// Label returns the value of the label name of m, or "" if m has no such label.
+// Label returns the value of the metric's label with the given name, or "" if there is no such label.
 func Label(m *dto.Metric, name string) string {
 	for _, l := range m.GetLabel() {
 		if l.GetName() == name {

@@ -3,9 +3,9 @@ package shrink
 
 import "slices"
 
-// Steps returns a failing subsequence of steps from which no single step can be removed. It tries removing halves
-// first, then smaller chunks (delta debugging, Zeller and Hildebrandt, 2002). The full sequence must fail. If the
-// failure is not deterministic, fails may repeat its trial.
+// MinimizeSteps returns a failing subsequence of steps from which no single step can be removed. It tries removing
+// halves first, then smaller chunks (delta debugging, Zeller and Hildebrandt, 2002). The full sequence must fail. For a
+// flaky failure, the callback fails can run the steps several times.
 func Steps[T any](steps []T, fails func([]T) bool) []T {
 	for size := (len(steps) + 1) / 2; size > 0; {
 		smaller, found := removeChunk(steps, size, fails)
@@ -21,8 +21,8 @@ func Steps[T any](steps []T, fails func([]T) bool) []T {
 	return steps
 }
 
-// removeChunk looks for a chunk of size steps without which the sequence still fails, and returns the remaining steps.
-// Later chunks are tried first, because steps after a failure cannot have caused it.
+// removeChunk looks for a run of consecutive steps, of the given size, without which the sequence still fails. It
+// returns the remaining steps. Later runs are tried first, because steps after a failure cannot have caused it.
 func removeChunk[T any](steps []T, size int, fails func([]T) bool) (rest []T, found bool) {
 	for end := len(steps); end > 0; end -= size {
 		rest := slices.Concat(steps[:max(0, end-size)], steps[end:])

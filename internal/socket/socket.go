@@ -27,7 +27,7 @@ type Conn struct {
 	pending pendingRequest
 }
 
-// New returns c, which must not be nil, as a Conn.
+// New wraps a connection, which must not be nil, so that it uses raw system calls.
 func New(c Stream) *Conn {
 	raw, _ := c.SyscallConn() // fails only for a nil connection
 	conn := &Conn{Stream: c, raw: raw}
@@ -65,7 +65,7 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 type ioOp struct {
 	call     func(fd uintptr, p []byte) (int, error)
 	wait     func(ready func(fd uintptr) bool) error
-	callback func(fd uintptr) bool // the bound method trySyscall
+	callback func(fd uintptr) bool // the method trySyscall, bound once to avoid an allocation per call
 
 	mu  sync.Mutex // held for a whole Read, Write or SendAndWait
 	p   []byte

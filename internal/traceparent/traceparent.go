@@ -8,8 +8,8 @@ type Headers struct {
 	State  string // "" if there is none
 }
 
-// Size limits in bytes. They leave a region enough space to forward both headers with the largest request that a router
-// accepts.
+// Size limits of the trace headers. They are small enough that a region can add both headers to a forwarded request of
+// maximum size.
 const (
 	maxParentBytes = 512 // allows for future versions with more fields
 	maxStateBytes  = 4096
