@@ -34,22 +34,26 @@ type Writer interface {
 // Positions reports the replication progress of this region and its peers.
 type Positions interface {
 	Vector() crdt.Vector
-	// Replacements counts how often the database was replaced by one that lacks entries covered by Vector.
+	// Replacements counts how often the region's database was replaced by a stale copy, such as a restored backup,
+	// that lacks log entries that the region had already applied.
 	Replacements() uint64
-	// Shorten compacts a vector with very many logs to a shorter one that is equivalent as a read precondition.
+	// Shorten compacts a version vector that lists very many logs. A read that waits for the shorter vector sees the
+	// same writes as a read that waits for v.
 	Shorten(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	Reachable(region string) bool
 	// RegionExists returns false if no region of that name is known.
 	RegionExists(region string) bool
-	// WorldClock returns the time against which expiries are checked.
+	// WorldClock returns the cluster-wide time, which determines whether a record has expired.
 	WorldClock() time.Time
 	Ready() (ok bool, reason string)
 }
 
-// AuditReader reads the region's digests, ledger and conflicts. In Digest, class 0 selects all classes, and bucket -1
-// selects no bucket.
+// AuditReader reads the data with which operators verify replication: hashes of the stored records (digests), counts of
+// writes by outcome (the ledger), and writes that lost a conflict.
+//
+// For Digest, class 0 selects all data classes, and bucket -1 omits the per-key hashes.
 type AuditReader interface {
 	Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error)
 	Ledger(ctx context.Context) ([]region.LedgerRow, error)
@@ -79,7 +83,7 @@ type Config struct {
 	ChunkTimeout time.Duration
 	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
 	MaxConcurrentBatches int
-	// OnGap, if set, is called when a peer reports that entry seq is missing from this region's stream.
+	// OnGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
 	OnGap func(seq uint64)
 	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
 	Registerer prometheus.Registerer
@@ -123,16 +127,17 @@ type Backends struct {
 	Snapshot    func(ctx context.Context, peer string, w io.Writer) error
 	Status      func(context.Context) (region.Status, error)
 	World       func() region.WorldStatus
-	StallReason func() string // returns why merges keep failing, or ""; may be nil
+	StallReason func() string // returns why applying replicated entries keeps failing, or ""; may be nil
 	// Erasure returns the progress of the erasure with the given ID.
 	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
-	// Erasures returns the first unfinished erasures, and reports whether there are more.
+	// Erasures returns the first page of the erasures that are still in progress, and reports whether there are more.
 	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
-	// CountMatches counts the records and handles that an erasure would match in this region.
+	// CountMatches counts the records and handles (unique names) in this region that an erasure request would delete.
 	CountMatches func(context.Context, region.Subject) (region.Matched, error)
-	// Releaser returns the name of the region that may release frozen stock.
+	// Releaser returns the name of the only region that may put frozen (blocked) stock back on sale.
 	Releaser func() string
-	// Freeze freezes this region's escrow account, and returns the name of the frozen account.
+	// Freeze stops all sales from this region's current share of the stock (its escrow account), and returns the name
+	// of that account.
 	Freeze func(context.Context) (crdt.Origin, error)
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// smallBatchBytes is the body size up to which an atomic batch needs no batch slot. Parsed lines take about twenty
-// times as much memory as the body.
+// smallBatchBytes is the body size up to which an atomic batch is exempt from the limit on concurrent batches. Larger
+// batches are limited because a parsed batch takes about twenty times as much memory as its body.
 const smallBatchBytes = 4 << 10
 
 // isAtomic reports whether the batch request has ?atomic=true.
@@ -29,7 +29,7 @@ func (c *call) isAtomic() (bool, error) {
 	return atomic, nil
 }
 
-// serveAtomic commits all lines in one log entry, or rejects them all (I15).
+// serveAtomic commits all writes of the batch in one log entry, or rejects them all (I15).
 func (b *batch) serveAtomic() error {
 	if len(b.unparsed) > smallBatchBytes {
 		if err := b.acquireSlot(); err != nil {
@@ -50,7 +50,9 @@ func (b *batch) serveAtomic() error {
 		return err
 	})
 	if err == nil {
-		err = b.waitForAck(&result) // Needed even with handles: with a witness, their quorum may include no peer.
+		// Wait for peers even if the batch claimed a handle (unique name). The quorum for that claim may consist of
+		// this region and the witness, which stores no data.
+		err = b.waitForAck(&result)
 	}
 	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {
 		return b.lineProblem(refusal.Line, refusal.Err)
@@ -69,7 +71,8 @@ func (b *batch) serveAtomic() error {
 	return nil
 }
 
-// atomicWrite combines the lines into one write. It fails if any line is invalid or cannot be written in this region.
+// atomicWrite combines the batch's lines into one write. It fails if any line is invalid or cannot be written in this
+// region.
 func (b *batch) atomicWrite() (region.Write, error) {
 	b.hashRequestAs("POST /batch?atomic=true")
 	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Idempotency: b.options.idempotency, Awaited: b.options.ack.needsPeers()}
@@ -127,7 +130,7 @@ func (b *batch) commitAtomic(all region.Write) (region.Result, error) {
 	return b.api.Writer.Do(b.ctx, all)
 }
 
-// lineProblem returns the problem for an atomic batch whose line i (zero-based) failed with err.
+// lineProblem returns the error response for an atomic batch whose line i (zero-based) failed with err.
 func (b *batch) lineProblem(i int, err error) *problem {
 	if denied, ok := errors.AsType[*region.HandleDeniedError](err); ok {
 		shown := b.api.Positions.Vector().Clone()

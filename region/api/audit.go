@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// getDigest serves GET /digest: the digests of all classes, of one class by bucket, or of one bucket by key.
+// getDigest serves GET /digest, which returns hashes of the stored data for comparing regions. Depending on the query,
+// there is one hash per data class, per bucket of keys within a class, or per key within a bucket.
 func (c *call) getDigest(query url.Values) error {
 	class, bucket, err := parseDigestScope(query)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 const (
 	maxBatchBytes = 8 << 20 // size limit of a batch's body
 	maxBatchLines = 100_000
-	// linesPerChunk is the number of lines that are committed together. Their results are sent before the next chunk is
-	// committed.
+	// linesPerChunk is the number of batch lines that are committed together as one chunk. A chunk's results are sent
+	// before the next chunk is committed.
 	linesPerChunk = 1000
 )
 
@@ -57,12 +57,13 @@ func (c *call) checkBatch() error {
 type batch struct {
 	*call
 	atomic   bool        // whether the lines are written all or nothing
-	unparsed []byte      // remainder of the body
+	unparsed []byte      // part of the request body that is not parsed yet
 	parsed   int         // number of lines parsed so far
-	lines    []batchLine // lines of the current chunk
+	lines    []batchLine // the group of batch lines that is being committed
 }
 
-// nextChunk parses up to n non-blank lines into b.lines, and reports whether there were any.
+// nextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
+// were any.
 func (b *batch) nextChunk(n int) bool {
 	b.lines = b.lines[:0]
 	for len(b.unparsed) > 0 && len(b.lines) < n {
@@ -92,9 +93,11 @@ func (b *batch) acquireSlot() error {
 	}
 }
 
-// streamResults sends the results of the first chunk, which is already committed, and then commits and sends each
-// further chunk. The X-Version-Vector header is set only for a batch of one chunk. The trailer of that name and the
-// last line always cover the whole batch.
+// streamResults sends the results of the batch's first chunk of lines, which is already committed. It then commits each
+// further chunk and sends that chunk's results.
+//
+// The version vector of the whole batch is known only at the end, so it is sent in the last result line and as the HTTP
+// trailer X-Version-Vector. Only a batch of one chunk also has it as a header.
 func (b *batch) streamResults(w io.Writer) error {
 	for {
 		if _, err := w.Write(b.out); err != nil {
@@ -123,7 +126,8 @@ func (b *batch) setVersionTrailer() error {
 	return nil
 }
 
-// commitChunk commits the current chunk, encodes its results, and releases the batch slot.
+// commitChunk commits the parsed lines, encodes their results, and releases the semaphore that limits concurrent batch
+// commits.
 func (b *batch) commitChunk() {
 	defer func() { <-b.api.batchSlots }()
 	writes := make([]region.Write, 0, len(b.lines))
@@ -173,7 +177,8 @@ func (b *batch) commit(writes []region.Write) {
 	}
 }
 
-// appendResult appends the result of l to the response. Its version vector also covers all earlier lines.
+// appendResult appends the result of the batch line l to the response. The version vector in that result includes the
+// writes of all earlier lines too.
 func (b *batch) appendResult(l *batchLine) {
 	out := append(b.out, '{')
 	if l.err != nil {

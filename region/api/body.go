@@ -76,7 +76,7 @@ func requestMemoryProblem() error {
 	return problemBusy.withDetail("Nothing was written: other requests fill the memory, try again in a second.")
 }
 
-// responseMemoryProblem returns the problem for a request that was executed, but whose response exceeds the server's
+// responseMemoryProblem returns the error for a request that was executed, but whose response exceeds the server's
 // memory budget.
 func (c *call) responseMemoryProblem() error {
 	if c.op.kind < kindBatch {

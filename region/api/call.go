@@ -33,7 +33,7 @@ type call struct {
 	claim        claim
 	options      requestOptions
 	version      *encodedVector // X-Version-Vector, once known
-	replacements uint64         // value of Positions.Replacements before any data was read
+	replacements uint64         // how often the database had been replaced before this request read any data
 	streaming    bool           // whether the response is streamed; closing the stream then ends the call
 	cleanup      func()         // called when the call ends; may be nil
 
@@ -128,7 +128,9 @@ func (c *call) run() error {
 
 // checkReady returns an error if the operation needs a ready region and the region is not ready.
 func (c *call) checkReady() error {
-	c.replacements = c.api.Positions.Replacements() // Read this first: Ready already accounts for any earlier replacement.
+	// Read the count of database replacements before checking readiness, so that no rollback is missed: an earlier
+	// rollback fails the readiness check, and a later one changes the count.
+	c.replacements = c.api.Positions.Replacements()
 	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return problemNotReady.withDetail("Try another region, or this one later: %s.", reason)
@@ -151,7 +153,7 @@ func (c *call) receiveBody() error {
 	return c.checkReady()
 }
 
-// failIfRolledBack returns not-ready if the database was rolled back during a read, and err otherwise.
+// failIfRolledBack returns a 503 "not-ready" error if the database was rolled back during a read, and err otherwise.
 func (c *call) failIfRolledBack(err error) error {
 	if c.rolledBack() {
 		return problemNotReady.withDetail("The region's database was rolled back during the request: try another region, or this one later.")
@@ -208,8 +210,8 @@ func isJSONType(contentType []byte) bool {
 	return strings.HasPrefix(media, "application/") && strings.HasSuffix(media, "+json")
 }
 
-// waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region in the
-// vector is an error only after the wait, because a newly added region may not have reported yet.
+// waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region name in that
+// vector is an error only after the wait, because a newly added region may make itself known in the meantime.
 func (c *call) waitForMinVector() error {
 	if c.options.minVector == nil || c.api.Positions.Vector().Covers(c.options.minVector) {
 		return nil

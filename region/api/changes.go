@@ -120,7 +120,8 @@ func (c *call) pinsUnder(prefixes []string) region.Pins {
 	return pins
 }
 
-// describeFeed sets X-Pinned-To to the home regions of pins, and returns the data of the feed's "start" event.
+// describeFeed returns the data of the change feed's "start" event. If some of the watched keys are pinned to (stored
+// only in) particular regions, it also lists those regions in the header X-Pinned-To.
 func (c *call) describeFeed(pins region.Pins) []byte {
 	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
@@ -129,8 +130,11 @@ func (c *call) describeFeed(pins region.Pins) []byte {
 	return append(c.appendRemotePins(start, pins), '}')
 }
 
-// recheckWatch returns an error if a running feed must end: the pins under its prefixes have changed, the caller is no
-// longer authorized, or the region is not ready.
+// recheckWatch returns an error if a running change feed must end for one of these reasons:
+//
+//   - A watched key prefix was pinned to a region, or unpinned.
+//   - The caller is no longer authorized.
+//   - The region is not ready.
 func (c *call) recheckWatch(prefixes []string, pins region.Pins) error {
 	if !maps.Equal(pins, c.pinsUnder(prefixes)) {
 		return errors.New("the pins have changed")

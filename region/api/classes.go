@@ -15,7 +15,8 @@ type Reader interface {
 	Counter(ctx context.Context, key string) (value string, err error)
 	Tags(ctx context.Context, key string) ([]string, error)
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
-	// Text returns a text and its version vector. No applied entry beyond that vector has edited the text.
+	// Text returns the content of a collaborative text, and the version vector of that content. The content is current:
+	// the region has applied no later edit of this text.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
 	Stock(ctx context.Context, key string) (crdt.Stock, error)
 	Expires(ctx context.Context, ref region.Ref) (region.Expiry, error)
@@ -48,8 +49,8 @@ func classRoutes() []route {
 	}
 }
 
-// Indexes of the JSON members of a batch line, in the order of parseLineMembers. No other request object has more
-// members.
+// These constants index the JSON members of one line of POST /batch, in the order in which parseLineMembers lists them.
+// Their count also sizes memberValues, because no other request object has more members.
 const (
 	lineID = iota
 	lineKey
@@ -74,8 +75,8 @@ func parseLineMembers(doc []byte) (memberValues, error) {
 // lineOps lists the operations that parseOp accepts, for error messages.
 const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete"
 
-// parseOp builds the write for a batch line's operation, and removes the members that it uses from in. w.Op is 0 if op
-// is unknown.
+// parseOp builds the write for a batch line's operation. It clears each JSON member that it uses, so that the caller
+// can reject the leftover members. w.Op is 0 if op is unknown.
 func parseOp(op []byte, in *memberValues) (w region.Write, err error) {
 	switch string(op) {
 	case `"counter.incr"`, `"counter.decr"`:
@@ -143,8 +144,8 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	panic("appendItem lacks the class " + item.Class.String())
 }
 
-// absentProblem returns the 404 problem for a record that does not exist, or nil if such a record of its class reads as
-// empty.
+// absentProblem returns the 404 error for a record that does not exist. It returns nil for data classes, such as
+// counters, in which a missing record reads as empty.
 func (c *call) absentProblem(ref region.Ref) error {
 	switch ref.Class {
 	case region.Profile:
@@ -159,7 +160,8 @@ func (c *call) absentProblem(ref region.Ref) error {
 	return nil
 }
 
-// reapplyLostWrite submits the losing write of a conflict as a new write. A lost text is appended to the current text.
+// reapplyLostWrite submits the losing write of a conflict as a new write. For a text record, the losing content is
+// appended to the current content.
 func (c *call) reapplyLostWrite(lost region.Conflict) error {
 	switch region.ClassNamed(lost.Class) {
 	case region.Profile:

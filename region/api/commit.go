@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// commit performs w, and waits for the acknowledgements that the client asked for.
+// commit commits the write w, and waits until as many peers have stored it as the client's X-Ack header requires.
 func (c *call) commit(w region.Write) (region.Result, error) {
 	result, err := c.commitLocally(w)
 	if err != nil {
@@ -16,7 +16,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 	return result, c.waitForAck(&result)
 }
 
-// commitLocally commits w in this region, without waiting for peers.
+// commitLocally commits the write w in this region, without waiting for peers.
 func (c *call) commitLocally(w region.Write) (region.Result, error) {
 	w.Key, w.Idempotency, w.Awaited = c.key, c.options.idempotency, c.options.ack.needsPeers()
 	w.Expires, w.MustExist = c.options.expires, c.options.mustExist
@@ -46,9 +46,11 @@ func (c *call) setCommitHeaders(v crdt.Vector, replayed bool) {
 	}
 }
 
-// addRequiredEntries adds to v the log entries that peers must store for r to survive the loss of this region. Normally
-// that is the write's own entry. A no-op, such as removing an absent tag, has no entry but may depend on any earlier
-// local write, so all of this region's entries are required. Entries from other regions already exist at their origin.
+// addRequiredEntries extends the vector v by the log entries that peers must store for the write's result r to survive
+// the loss of this region. Normally that is the write's own entry.
+//
+// A no-op, such as removing an absent tag, has no entry. Its result may depend on any earlier local write, so all of
+// this region's entries are added. Other regions' entries are left out, because those regions already store them.
 func (c *call) addRequiredEntries(v crdt.Vector, r *region.Result) {
 	if p := r.Position; p != (region.Position{}) {
 		v[p.Origin] = max(v[p.Origin], p.Seq)
@@ -61,7 +63,7 @@ func (c *call) addRequiredEntries(v crdt.Vector, r *region.Result) {
 	}
 }
 
-// waitStored waits until the peers required by X-Ack have stored all entries up to v.
+// waitStored waits until the peers required by X-Ack have stored all log entries up to the version vector v.
 func (c *call) waitStored(v crdt.Vector) error {
 	if !c.options.ack.needsPeers() {
 		return nil
@@ -81,8 +83,8 @@ func (c *call) waitStored(v crdt.Vector) error {
 	return nil
 }
 
-// commitAndRespond commits w and calls respond with the result. If the client prefers a minimal response, it sends
-// that instead.
+// commitAndRespond commits the write w and calls respond with the result. If the client sent "Prefer: return=minimal",
+// it responds with 204 instead.
 func (c *call) commitAndRespond(w region.Write, respond func(region.Result) error) error {
 	result, err := c.commit(w)
 	if err != nil {

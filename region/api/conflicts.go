@@ -8,13 +8,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Bounds of ?limit= of /conflicts.
+// Default and maximum page size (?limit=) of GET /conflicts.
 const (
 	defaultConflicts = 100
 	maxConflicts     = 1000
 )
 
-// getConflicts lists lost writes, newest first. A client gets the next page by passing the last ID as ?before=.
+// getConflicts lists the writes that lost a conflict, newest first. A client gets the next page by passing the last ID
+// as ?before=.
 func (c *call) getConflicts(query url.Values) error {
 	before, limit, err := c.parseConflictsPage(query)
 	if err != nil {
@@ -59,8 +60,8 @@ func (c *call) restoreConflict() error {
 	return c.reapplyLostWrite(lost)
 }
 
-// lostFields returns the prefs field that lost a conflict or, if the write lost to a deletion, all fields of that
-// write.
+// lostFields returns the fields to write in order to restore the losing write to a prefs (map) record. That is normally
+// the one conflicting field. If the write lost to a deletion of the record, it is all fields of the write.
 func lostFields(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
 		return []region.Field{fieldOf(lost.Field, lost.Lost.Value)}

@@ -16,7 +16,7 @@ func parseExpiry(name, value string) (region.Expiry, error) {
 	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {
 		return "", problemMalformed.withDetail("Send %s as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
 	}
-	if t.Unix() < 0 { // such as the zero time of Go
+	if t.Unix() < 0 { // A time before 1970 is probably an unset value, such as Go's zero time.
 		return "", problemMalformed.withDetail("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
 	}
 	return region.ExpiryAt(t), nil
@@ -29,7 +29,7 @@ func parseTime(value string) (time.Time, bool) {
 	if t, err := time.Parse(time.RFC3339, value); err == nil || len(value) > maxNameBytes {
 		return t, err == nil
 	}
-	for _, comment := range []string{"[", " (", " M="} { // Java and JavaScript append the zone's name, and Go its monotonic clock
+	for _, comment := range []string{"[", " (", " M="} { // Strip suffixes: Java and JavaScript append the zone's name, and Go appends its monotonic clock.
 		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // A comma indicates a second header value, which must not be dropped.
 			value = before
 		}
@@ -40,7 +40,7 @@ func parseTime(value string) (time.Time, bool) {
 	for _, r := range [][2]string{{"GMT", "Z"}, {"UTC", "Z"}, {"Z+", "+"}, {"Z-", "-"}, {"+0000 Z", "Z"}, {" Z", "Z"}, {" +", "+"}, {" -", "-"}} {
 		value = strings.Replace(value, r[0], r[1], 1)
 	}
-	for _, layout := range []string{ // Z stands for the zone
+	for _, layout := range []string{ // In these layouts, Z is a placeholder for each zone format tried below.
 		"Mon, 2 Jan 2006 15:04:05Z", "2006-01-02 15:04:05Z", "2006-01-02T15:04:05Z", "2006-01-02T15:04Z", "2006-01-02 15:04Z", "20060102T150405Z",
 		"2006-01-02 15:04:05Z MST", "2 Jan 2006 15:04:05Z", "Mon, 2-Jan-2006 15:04:05Z", "Mon Jan 2 2006 15:04:05Z", "Mon Jan 2 15:04:05Z 2006",
 		"Mon Jan 2 3:04:05 PMZ 2006",

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// deadlineGranularity is how long one context is reused, and hence the most by which a deadline is late.
+// deadlineGranularity is how long new requests share one timeout context. A request may therefore time out up to this
+// much later than configured.
 const deadlineGranularity = time.Second
 
 // deadlineCache provides contexts with timeouts. Requests that start within deadlineGranularity share a context, so
@@ -15,7 +16,7 @@ type deadlineCache struct {
 	parent context.Context
 
 	mu        sync.Mutex
-	byTimeout map[time.Duration]sharedDeadline // has few entries, because waits are whole seconds
+	byTimeout map[time.Duration]sharedDeadline // stays small, because clients can ask only for timeouts of whole seconds
 }
 
 type sharedDeadline struct {

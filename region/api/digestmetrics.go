@@ -58,6 +58,6 @@ func hash52(vector string) float64 {
 // leading52 returns the first 52 bits of digest, which a float64 represents exactly.
 func leading52(digest string) float64 {
 	const digits = 52 / 4
-	n, _ := strconv.ParseUint(digest[:min(digits, len(digest))], 16, 64) // digests are hexadecimal
+	n, _ := strconv.ParseUint(digest[:min(digits, len(digest))], 16, 64) // cannot fail, because digests are hexadecimal
 	return float64(n)
 }

@@ -24,9 +24,10 @@
 // status of 4xx or 503 means that nothing was written; 504 means that the write may have taken effect. No input leads
 // to a 500.
 //
-// A response reflects at least the writes that its X-Version-Vector, and version_vector in the body, cover. A read
-// takes the vector before it reads the row, and a write returns the vector of its commit. The vector of a text is
-// exact, because edits give character positions relative to that version.
+// A response includes the effects of at least the writes in its version vector (the header X-Version-Vector, and
+// version_vector in the body). To ensure that, a read takes the vector before it reads the row, and a write returns the
+// vector of its commit. For a text record the vector is exact, because edits give character offsets within that
+// version.
 //
 // # Failures
 //

@@ -51,7 +51,7 @@ func compactJSON(dst, src []byte) ([]byte, error) {
 func objectMembers(object []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		rest := object[1:]
-		for len(rest) > 1 { // more than the closing brace
+		for len(rest) > 1 { // Stop when at most the closing brace is left.
 			n, _ := scanValue(rest)
 			name := rest[:n]
 			rest = rest[n+1:]

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// orderErasure serves POST /erasures. It commits an erasure order, which every region then executes (I17).
+// orderErasure serves POST /erasures. It commits a request to permanently erase a person's data. The request
+// replicates, and every region executes it (I17).
 func (c *call) orderErasure() error {
 	if c.options.expires != "" || c.options.mustExist {
 		return problemInvalid.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
@@ -35,7 +36,8 @@ func (c *call) orderErasure() error {
 	return nil
 }
 
-// countMatches counts the records that subject matches. It returns nil on failure, which must not prevent the erasure.
+// countMatches counts the records under the keys and prefixes that are to be erased. It returns nil if counting fails,
+// because the erasure must proceed anyway.
 func (c *call) countMatches(subject region.Subject) *region.Matched {
 	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
 	defer cancel()

@@ -69,8 +69,8 @@ func (c *call) claimOrRelease(op region.Op, claimant string) error {
 	})
 }
 
-// serveAtOwner calls serve if this region owns the handle, and otherwise forwards the request to the owner. It retries
-// while ownership is changing.
+// serveAtOwner calls serve if this region owns the requested handle (unique name), and otherwise forwards the request
+// to the owning region. It retries while ownership is changing.
 func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
@@ -84,8 +84,8 @@ func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error
 	}
 }
 
-// resolveHandleName rewrites the request to use the name under which the handle is stored, usually its normalized form.
-// The owner and the idempotency hash are derived from that name.
+// resolveHandleName rewrites the request to use the spelling under which the handle (unique name) is stored, usually
+// its normalized form. All spellings of a name thus get the same owning region and the same idempotency hash.
 func (c *call) resolveHandleName(asked string) error {
 	name, err := c.api.Handles.RowName(c.ctx, asked)
 	if err != nil || name == c.key {
@@ -100,8 +100,9 @@ func (c *call) resolveHandleName(asked string) error {
 	return nil
 }
 
-// serveOrForward serves the request if this region owns the handle, and forwards it otherwise. A forwarded request is
-// forwarded again only if its sender asked for a relay.
+// serveOrForward serves the request if this region owns the handle (unique name), and otherwise forwards it to the
+// owning region. A request that was already forwarded is passed on only if its sender asked this region to act as a
+// relay.
 func (c *call) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.OnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
@@ -152,7 +153,7 @@ func (c *call) relay(reply handles.Reply, headers ...string) {
 	c.req.Response.SetBodyRaw(reply.Body)
 }
 
-// respondHandle responds with the result of a read, claim or release of a handle.
+// respondHandle responds with the result of reading, claiming or releasing a handle (unique name).
 func (c *call) respondHandle(r region.Result, err error) error {
 	if r.Vector != nil {
 		c.setCommitHeaders(r.Vector, r.Replayed)
@@ -176,13 +177,14 @@ func (c *call) respondHandle(r region.Result, err error) error {
 	return c.finishObject(http.StatusOK)
 }
 
-// claim is a request to claim or release a handle.
+// claim is a request to claim or release a handle (unique name).
 type claim struct {
 	op       region.Op
 	claimant string
 }
 
-// outcomeProblem returns the problem for the outcomes region.Taken and region.Free, and nil for any other outcome.
+// outcomeProblem returns a 409 error if the result r says that the handle (unique name) is already taken, a 404 error
+// if the handle is unclaimed, and nil otherwise.
 func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 	switch r.Outcome {
 	case region.Taken:
@@ -200,7 +202,8 @@ func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 	return nil
 }
 
-// handleProblem maps the errors that are specific to handles to problems. It returns nil for other errors.
+// handleProblem maps the errors that are specific to handles (unique names) to error responses. It returns nil for
+// other errors.
 func handleProblem(err error) *problem {
 	if e, ok := errors.AsType[*handles.UnavailableError](err); ok {
 		return problemNotLeader.withDetail("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)

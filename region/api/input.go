@@ -14,7 +14,7 @@ import (
 // absent member is nil.
 type memberValues [numLineMembers][]byte
 
-// take returns a value and removes it.
+// take returns the JSON value at the given index, and clears it to mark it as used.
 func (v *memberValues) take(at int) (raw []byte) {
 	raw, v[at] = v[at], nil
 	return raw
@@ -28,7 +28,7 @@ func parseObject(doc []byte, names ...string) (found memberValues, err error) {
 	}
 	for raw, value := range objectMembers(doc) {
 		name := raw[1 : len(raw)-1]
-		if bytes.IndexByte(name, '\\') >= 0 { // "\u0062y" is "by" too
+		if bytes.IndexByte(name, '\\') >= 0 { // Decode escapes in the member name: "\u0062y" means "by".
 			s, _ := unquoteName(raw)
 			name = []byte(s)
 		}
@@ -49,7 +49,7 @@ func (c *call) readObject(names ...string) (found memberValues, err error) {
 	return parseObject(c.compactBody, names...)
 }
 
-// readAmount parses an optional request body whose only member is "by".
+// readAmount parses an optional JSON request body whose only member is "by", the amount to add or subtract.
 func (c *call) readAmount() (memberValues, error) {
 	if len(bytes.TrimSpace(c.body)) == 0 {
 		return memberValues{}, nil
@@ -57,7 +57,8 @@ func (c *call) readAmount() (memberValues, error) {
 	return c.readObject("by")
 }
 
-// readName parses a request body with a single member, whose value must be a valid name.
+// readName parses a JSON request body with a single string member, such as a tag, and checks the string with
+// isValidName.
 func (c *call) readName(member string) (name string, err error) {
 	found, err := c.readObject(member)
 	if err != nil {
@@ -66,7 +67,8 @@ func (c *call) readName(member string) (name string, err error) {
 	return parseName(member, found[0])
 }
 
-// parseName decodes a JSON member that must be a valid name. The error names the member.
+// parseName decodes a JSON string and checks it with isValidName. The argument what names the JSON member in the error
+// message.
 func parseName(what string, raw []byte) (string, error) {
 	s, ok := unquoteName(raw)
 	if !ok {
@@ -95,7 +97,7 @@ func parseInteger(raw []byte) (n int64, ok bool) {
 	return n, err == nil
 }
 
-// maxFields bounds a merge patch, so that its events fit into one entry.
+// maxFields limits the number of fields in a JSON merge patch, so that the whole patch fits into one log entry.
 const maxFields = 1000
 
 // parsePatch parses a one-level JSON merge patch, in which null removes a field.

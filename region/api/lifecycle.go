@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// deleteRoutes returns a DELETE route for each deletable class.
+// deleteRoutes returns a DELETE route for each data class whose records can be deleted.
 func deleteRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		if class.Deletable() {
@@ -40,7 +40,8 @@ func (c *call) hasBody() bool {
 	return len(doc) > 0 && string(doc) != "{}"
 }
 
-// parseDeleteOp returns the class of a batch operation such as "profile.applyDeletion", or 0 if op is not a deletion.
+// parseDeleteOp returns the data class named in a batch operation such as "profile.delete", or 0 if op is not a
+// deletion.
 func parseDeleteOp(op []byte) region.Class {
 	name, _ := unquoteName(op)
 	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {
@@ -71,8 +72,8 @@ func (c *call) parseLifecycleHeaders() (err error) {
 	return nil
 }
 
-// parseLineLifecycle sets the expiry and the If-Match condition of w from a batch line's members. The batch's headers
-// supply the defaults.
+// parseLineLifecycle sets the expiry and the If-Match condition of the write w from the JSON members of a batch line.
+// The request's headers supply the defaults.
 func (c *call) parseLineLifecycle(w *region.Write, expires, match []byte) (err error) {
 	if !w.Class().Deletable() {
 		if isSet(expires) || isSet(match) {
@@ -109,17 +110,17 @@ func checkIfMatch(name, value string) error {
 	return nil
 }
 
-// formatExpiry formats e for a response, omitting a zero fraction of a second.
+// formatExpiry formats an expiry time for a response, omitting a zero fraction of a second.
 func formatExpiry(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
 
-// setExpiryHeader sets X-Expires, unless e is empty.
+// setExpiryHeader sets the response header X-Expires, unless the expiry e is empty.
 func (c *call) setExpiryHeader(e region.Expiry) {
 	if e != "" {
 		c.req.Response.Header.Set("X-Expires", formatExpiry(e))
 	}
 }
 
-// hasExpired reports whether e is set and has passed.
+// hasExpired reports whether the expiry time e is set and has passed.
 func (c *call) hasExpired(e region.Expiry) bool {
 	return e != "" && e.Passed(c.api.Positions.WorldClock())
 }

@@ -36,7 +36,7 @@ func (b *batch) parseLine(raw []byte) (l batchLine) {
 		}
 	}
 	switch l.err = err; {
-	case b.atomic: // Pins and idempotency are handled for the batch as a whole.
+	case b.atomic: // An atomic batch checks data residency and idempotency once, not per line.
 	case l.write.Op == region.ClaimHandle || l.write.Op == region.ReleaseHandle:
 		l.err = problemInvalid.withDetail("Send a batch with handles as POST /batch?atomic=true.")
 	case err == nil && b.options.mustExist && !l.write.MustExist:

@@ -14,12 +14,12 @@ import (
 
 const (
 	defaultLimit = "100"
-	maxRecords   = 1000    // most records in a page or in POST /read
-	maxListBytes = 1 << 20 // size after which a page ends
-	maxSkipped   = 10_000  // rows of expired and deleted records after which a page ends
+	maxRecords   = 1000    // maximum number of records in a list page or in POST /read
+	maxListBytes = 1 << 20 // response size at which a list page is cut off
+	maxSkipped   = 10_000  // a list page is cut off after skipping this many expired or deleted rows
 )
 
-// listRoutes returns the listing route of each class.
+// listRoutes returns, for each data class, the GET route that lists its records.
 func listRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		routes = append(routes, route{"GET", "/" + class.String(), kindList, func(c *call) error { return c.list(class) }})
@@ -27,7 +27,7 @@ func listRoutes() (routes []route) {
 	return routes
 }
 
-// list responds with a page of the records of class.
+// list responds with one page of the records of the given data class.
 func (c *call) list(class region.Class) error {
 	_, query, _ := strings.Cut(c.uri, "?")
 	r, err := ParseRange(class, query)
@@ -84,8 +84,9 @@ func checkListParameters(query url.Values) error {
 	return nil
 }
 
-// appendItems appends the members items, next and next_region. It leaves out rows whose keys were pinned to another region after they
-// were written: a read refuses them too.
+// appendItems appends a page of records as the JSON member "items", followed by the pagination cursor. It omits records
+// whose keys were pinned to another region after they were written here, because this region must no longer serve those
+// keys.
 func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
@@ -105,8 +106,8 @@ func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	return c.appendNext(b, r, page.Next)
 }
 
-// appendNext appends the members next and next_region of a page that ends with a key. If that key is pinned to another region, next
-// does not reveal it, and skips the rest of its prefix.
+// appendNext appends the pagination cursor (the JSON members "next" and "next_region") for a page that ends at key. A
+// key that is pinned to another region must not be revealed, so the cursor then skips the whole pinned prefix instead.
 func (c *call) appendNext(b []byte, r region.Range, key string) []byte {
 	prefix, home := c.api.cfg.Topology().Pins.Find(key)
 	switch {
@@ -129,8 +130,8 @@ func lastKey(prefix string) string {
 	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
 }
 
-// appendRemotePins appends the JSON member "pinned", which lists the pins whose home is another region, if there are
-// any.
+// appendRemotePins appends the JSON member "pinned", which maps each key prefix that is stored only in another region
+// to that region. It appends nothing if there is no such prefix.
 func (c *call) appendRemotePins(b []byte, pins region.Pins) []byte {
 	var homes []region.Field
 	for _, pinned := range slices.Sorted(maps.Keys(pins)) {

@@ -29,16 +29,18 @@ type requestOptions struct {
 type ackLevel uint8
 
 const (
-	ackDefault ackLevel = iota // like ackLocal, except that writes of handles wait for a peer
+	ackDefault ackLevel = iota // no X-Ack header: like ackLocal, but writes of handles (unique names) wait for a peer
 	ackLocal
 	ackPeer
 	ackAll
 )
 
-// needsPeers reports whether the level requires waiting for peers. Writes of handles wait at any level.
+// needsPeers reports whether a write at this level must wait until peers have stored it. Writes of handles (unique
+// names) wait regardless of the level.
 func (a ackLevel) needsPeers() bool { return a >= ackPeer }
 
-// maxWait returns the total time that the request may wait for its minimum vector and for acknowledgements.
+// maxWait returns the total time that the request may wait for replication: first for the region to reach
+// X-Min-Version-Vector, and then for peers to store the write.
 func (c *requestOptions) maxWait() time.Duration {
 	if c.minVector == nil {
 		return c.ackWait
@@ -87,7 +89,7 @@ func badVector(err error) *problem {
 	return problemMalformed.withDetail("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)
 }
 
-// parseAck returns the strongest value in a header X-Ack.
+// parseAck returns the strongest acknowledgement level in the comma-separated value of an X-Ack header.
 func parseAck(list string) (strongest ackLevel, err error) {
 	for value := range strings.SplitSeq(strings.ToLower(list), ",") {
 		at := slices.Index([]string{ackLocal: "local", ackPeer: "peer", ackAll: "all"}, strings.Trim(value, ` "`))

@@ -13,11 +13,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxParameters bounds the parameters that checkQuery examines.
+// maxParameters is the maximum number of query parameters that checkQuery accepts in a request.
 const maxParameters = 100
 
-// CheckRouterRequest returns an error, which is a sentence for the client, if a request for one of a router's own routes has a
-// parameter or a condition that must not be ignored. uri is the path with its query.
+// CheckRouterRequest validates a request that a router serves itself instead of forwarding it. It rejects unsupported
+// query parameters and conditional (If-*) headers that would be unsafe to ignore. The error's text is meant for the
+// client. uri is the path with its query.
 func CheckRouterRequest(head *fasthttp.RequestHeader, uri string) error {
 	write := !head.IsGet() && !head.IsHead()
 	for name, value := range head.All() {
@@ -33,7 +34,8 @@ func isCondition(name, value []byte) bool {
 	return bytes.HasPrefix(name, []byte("If-")) && len(value) > 0
 }
 
-// parametersOf returns the query parameters that a route takes. Lists, the feed and its tickets check their own.
+// parametersOf returns the query parameters that a route accepts. It does not cover the list routes, /changes and
+// /ticket, whose handlers validate their queries themselves.
 func parametersOf(method, root, rest string) []string {
 	switch {
 	case root == "handle" && method == http.MethodDelete:

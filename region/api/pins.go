@@ -6,8 +6,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkPin returns a problem if key is pinned to another region (I11). For a key in the path, it runs before the body
-// is read.
+// checkPin returns an error if key is pinned to another region, so that only that region may store it (I11). For a key
+// in the URL path, the check runs before the request body is read.
 func (a *API) checkPin(key string) error {
 	if prefix, home := a.cfg.Topology().Pins.Find(key); home != "" && home != a.cfg.Region {
 		return pinnedToProblem(prefix, home)
@@ -15,7 +15,8 @@ func (a *API) checkPin(key string) error {
 	return nil
 }
 
-// checkRefPin is like checkPin, but accepts any record of a class that cannot be pinned.
+// checkRefPin returns an error if the record's key is pinned to another region. It accepts any record of a data class
+// to which pinning does not apply.
 func (a *API) checkRefPin(ref region.Ref) error {
 	if !ref.Class.Pinnable() {
 		return nil
@@ -29,7 +30,8 @@ func pinnedToProblem(prefix, home string) *problem {
 	return p
 }
 
-// pinProblem maps the errors about pinned keys to problems. It returns nil for other errors.
+// pinProblem maps the errors about keys that are pinned to one region to error responses. It returns nil for other
+// errors.
 func pinProblem(err error) *problem {
 	if errors.Is(err, region.ErrPinnedPeerAck) {
 		return problemInvalid.withDetail("Leave out X-Ack: no other region may store this key.")
@@ -40,8 +42,8 @@ func pinProblem(err error) *problem {
 	return nil
 }
 
-// PinsHeader is the /readyz response header with a hash of the region's pins. When the hash changes, routers fetch the
-// pins from /world, which needs credentials.
+// PinsHeader is the /readyz response header with a hash of the data residency rules (pins). When the hash changes,
+// routers fetch the rules from /world. Only a hash is sent here because /readyz, unlike /world, needs no credentials.
 const PinsHeader = "X-Pins"
 
 func (c *call) setPinsHeader() {

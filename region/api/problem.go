@@ -53,7 +53,7 @@ var (
 	problemUnavailable       = problemType{503, "unavailable", "The region's database is not available"}
 	problemNotLeader         = problemType{503, "unavailable", "The region is not the leader for any handle"}
 	problemNotReady          = problemType{503, "not-ready", "The region is not ready"}
-	problemNotYetWritable    = problemType{503, "unavailable", "The region cannot accept this write yet"} // "not-ready" would make routers fail over.
+	problemNotYetWritable    = problemType{503, "unavailable", "The region cannot accept this write yet"} // Not of type "not-ready", which would make routers fail over.
 	problemNotCaughtUp       = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}
 	problemOwnerUnavailable  = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
 	problemHandleReserved    = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
@@ -71,14 +71,14 @@ func (k problemType) withDetail(format string, args ...any) *problem {
 type problem struct {
 	problemType
 	detail string
-	// For a handle: the region that owns it, and its current claimant.
+	// For an error about a handle (unique name): the region that serves the name, and the user who holds it.
 	owner, claimant string
-	region          string             // region whose batch reserved the handle, or that holds the remaining stock
-	level           *region.StockLevel // stock level, after a failed take
+	region          string             // region that has reserved the requested name, or that holds the remaining stock
+	level           *region.StockLevel // remaining stock, reported when a purchase fails
 	line            int                // rejected line of an atomic batch, counted from 1
 	id              string
-	prefix, home    string  // prefix and home region of a pinned key
-	text            *string // current text, after an outdated edit
+	prefix, home    string  // for a key pinned to another region: the pinned prefix, and that region
+	text            *string // current text, reported when an edit's base version is too old
 }
 
 func (p *problem) Error() string { return p.detail }
@@ -133,7 +133,7 @@ func (c *call) unexpectedProblem(err error) *problem {
 	}
 }
 
-// fail responds with the problem for err. It replaces a streamed response that has not started yet.
+// fail sends the error response for err. That response replaces a streamed response that has not started yet.
 func (c *call) fail(err error) {
 	if c.streaming {
 		c.streaming = false
@@ -158,7 +158,7 @@ func (c *call) fail(err error) {
 	httpserver.MarkRefused(c.req)
 }
 
-// appendProblem appends the members of p, without braces.
+// appendProblem appends the JSON members of the error response p, without the enclosing braces.
 func (c *call) appendProblem(b []byte, p *problem) []byte {
 	b = strconv.AppendInt(append(b, `"status":`...), int64(p.status), 10)
 	b = append(append(append(b, `,"type":"/problems/`...), p.name...), `","title":`...)

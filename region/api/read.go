@@ -84,7 +84,8 @@ func parseRef(text []byte) (ref region.Ref, err error) {
 	return region.Ref{Class: region.ClassNamed(class), Key: key}, nil
 }
 
-// storedRefs returns the records of the valid lines, with each handle name resolved to its stored form.
+// storedRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
+// spelling under which the handle is stored.
 func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error) {
 	for _, l := range lines {
 		if l.err != nil {
@@ -100,8 +101,8 @@ func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error
 	return refs, nil
 }
 
-// encodeReadResults writes the response to c.out, and reports whether it is within maxReadBytes. items has one element
-// per valid line.
+// encodeReadResults encodes the response body of POST /read, and reports whether it is within maxReadBytes. items has
+// one element per valid request line.
 func (c *call) encodeReadResults(lines []readRequestLine, items []region.Item) bool {
 	c.out = c.out[:0]
 	now := c.api.Positions.WorldClock()

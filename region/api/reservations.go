@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// reserve serves POST /reserve, by which a peer reserves handles that this region owns: the prepare phase of an atomic
-// batch.
+// reserve serves POST /reserve, the prepare phase of the two-phase commit of an atomic batch. The coordinating peer
+// uses it to reserve handles (unique names) that this region owns.
 func (c *call) reserve() error {
 	return servePeer(c, func(request handles.ReserveRequest) (any, error) {
 		unfit := func(w handles.Intent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
@@ -20,8 +20,8 @@ func (c *call) reserve() error {
 	})
 }
 
-// settle serves POST /settle, by which a handle's owner asks this region to resolve an in-doubt reservation of one of
-// this region's batches.
+// settle serves POST /settle, which resolves an in-doubt two-phase commit that this region coordinated. The caller is a
+// region that still has a handle (unique name) reserved for the batch in question.
 func (c *call) settle() error {
 	return servePeer(c, func(q handles.SettleRequest) (any, error) {
 		if err := checkKey(q.Name); err != nil {

@@ -85,7 +85,7 @@ func appendCount(b []byte, value string) []byte {
 	return append(append(append(b, `,"exact":"`...), value...), '"')
 }
 
-// finishObject appends the version vector to the JSON object in c.out, closes the object, and sends it.
+// finishObject appends the version vector to the JSON object in the response buffer, closes the object, and sends it.
 func (c *call) finishObject(status int) error {
 	c.out = append(c.appendVersion(c.out), '}')
 	c.send(status, contentJSON)
@@ -130,7 +130,7 @@ func (c *call) setHeaders(status int, contentType string) {
 	}
 }
 
-// send sends c.out as the response body.
+// send sets the response's status and headers, and sends the buffered response body.
 func (c *call) send(status int, contentType string) {
 	c.setHeaders(status, contentType)
 	if len(c.out) == 0 || c.out[len(c.out)-1] == '}' {

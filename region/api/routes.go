@@ -31,13 +31,13 @@ type resource struct {
 	responses      [5]prometheus.Counter // response counters, by status class
 }
 
-// operation is one method of one resource.
+// operation describes how one HTTP method on one path pattern is served.
 type operation struct {
 	method      string
 	kind        opKind
 	handle      func(*call) error
 	latency     prometheus.Observer // nil if the operation is not timed
-	runsAtOwner bool                // whether the handle's owner, not the receiving region, waits for X-Min-Version-Vector
+	runsAtOwner bool                // whether the request is served by the region that owns the handle (unique name)
 }
 
 // opKind classifies an operation, and determines the checks that precede its handler. The kinds are ordered: each
@@ -46,15 +46,15 @@ type opKind uint8
 
 const (
 	kindUnchecked    opKind = iota // served in any state of the region
-	kindAudit                      // waits for X-Min-Version-Vector
-	kindRead                       // needs a ready region
-	kindList                       // timed separately from single-record reads
-	kindFeed                       // streams indefinitely, and is not timed
-	kindReadWithBody               // checks the Origin header, and reads the body
-	kindPeer                       // sent by another region, and not timed
-	kindBatch                      // may change data
-	kindWrite                      // hashes the request for its idempotency key
-	kindTextEdit                   // allows a larger body
+	kindAudit                      // like the later kinds, waits until the region has applied X-Min-Version-Vector
+	kindRead                       // reads one record; rejected unless the region is ready
+	kindList                       // lists records; has a latency metric separate from single-record reads
+	kindFeed                       // streams changes indefinitely, so it has no latency metric
+	kindReadWithBody               // a read sent as POST; its Origin header is checked, and its body is read
+	kindPeer                       // a request from another region; has no latency metric
+	kindBatch                      // a batch of writes; this and the later kinds may change data
+	kindWrite                      // a single write; the request is hashed to detect reuse of its idempotency key
+	kindTextEdit                   // a text edit, which may have a larger body than other writes
 )
 
 // maxBody limits the size of a request body or batch line. Text edits are limited by region.MaxEditBytes instead.
@@ -67,7 +67,7 @@ type route struct {
 	handle       func(*call) error
 }
 
-// otherRoutes returns the routes that belong to no data class.
+// otherRoutes returns the routes that are not specific to one data class, such as /batch and /status.
 func (a *API) otherRoutes() []route {
 	return []route{
 		{"POST", "/read", kindReadWithBody, (*call).postRead},
@@ -207,7 +207,7 @@ func splitPath(path string) (routeKey, string) {
 	if !more {
 		return routeKey{root: root, segments: 1}, ""
 	}
-	if path == "/erasures/preview" { // preview is not an id
+	if path == "/erasures/preview" { // Do not mistake "preview" for the {id} of /erasures/{id}.
 		return routeKey{root: path[1:], segments: 1}, ""
 	}
 	key, action, more := strings.Cut(rest, "/")

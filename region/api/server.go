@@ -36,7 +36,7 @@ func (a *API) rejectUnreadable(req *fasthttp.RequestCtx, err error) {
 	c.end(false)
 }
 
-// readErrorProblem maps an error from reading a request to a problem.
+// readErrorProblem maps an error from reading a request to an error response.
 func readErrorProblem(err error) *problem {
 	if small := (*fasthttp.ErrSmallBuffer)(nil); errors.As(err, &small) {
 		return problemHeadTooLarge.withDetail("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)

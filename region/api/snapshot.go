@@ -15,8 +15,8 @@ import (
 // from removing dead rows.
 const maxSnapshotTransfers = 2
 
-// getSnapshot streams the region's whole state to the peer named by ?for=. It works even if the region is not ready,
-// because two regions that each lack the other's logs need each other's snapshot.
+// getSnapshot streams the region's whole state to the peer named by ?for=. It works even if this region is not ready.
+// Otherwise two regions that each need the other's snapshot to become ready would deadlock.
 func (c *call) getSnapshot(query url.Values) error {
 	peer := query.Get("for")
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {

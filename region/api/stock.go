@@ -21,7 +21,8 @@ func (c *call) getStock() error {
 	return c.finishObject(http.StatusOK)
 }
 
-// appendStock appends the JSON members of a stock: its totals, and the sellable and frozen units of each region.
+// appendStock appends the JSON members of a stock (inventory) record: its totals and, per region, the units that are on
+// sale and the units that are frozen (blocked from sale).
 func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
 	accounts, units := c.api.Escrow.Positions.EscrowAccounts(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
@@ -47,7 +48,7 @@ func appendLevel(b []byte, l region.StockLevel) []byte {
 	return strconv.AppendInt(append(b, `,"frozen":`...), l.Frozen, 10)
 }
 
-// changeStock adds, takes or releases the number of units given in the body.
+// changeStock adds, sells or unfreezes units of a stock, depending on op. The request body gives the quantity.
 func (c *call) changeStock(op region.Op) (err error) {
 	if c.options.expires != "" || c.options.mustExist {
 		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
@@ -92,7 +93,7 @@ func (c *call) readUnits(op region.Op) (n int64, err error) {
 	return n, err
 }
 
-// parseUnits parses the member "by" of a stock write.
+// parseUnits parses the quantity (the JSON member "by") of a write to a stock.
 func parseUnits(raw []byte) (int64, error) {
 	n, err := parseAmount(raw)
 	if err != nil || n < 1 || n > region.MaxUnits {
@@ -101,8 +102,8 @@ func parseUnits(raw []byte) (int64, error) {
 	return n, nil
 }
 
-// releaseStock puts frozen units back on sale. Only one designated region may do so; for a pinned key, that is the
-// key's home.
+// releaseStock puts frozen (blocked) units of a stock back on sale. Only one designated region may do so. A key that is
+// pinned to a region is released by that region instead.
 func (c *call) releaseStock() error {
 	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
 		p := problemNotReleaser.withDetail("Send the request to %s, or use pangea stock release.", by)
@@ -116,7 +117,8 @@ func (c *call) releaseStock() error {
 	return err
 }
 
-// freeze serves POST /freeze, which freezes the region's escrow account and opens an empty one.
+// freeze serves POST /freeze. It blocks all sales from this region's current share of the stock (its escrow account),
+// and opens a new, empty account.
 func (c *call) freeze() error {
 	if c.options.expires != "" || c.options.mustExist || c.hasBody() {
 		return problemMalformed.withDetail("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
@@ -128,7 +130,7 @@ func (c *call) freeze() error {
 	return c.respondJSON(map[string]string{"region": c.api.cfg.Region, "frozen_till": account.String()})
 }
 
-// transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
+// transferStock serves POST /give, by which a peer that is running out of a stock asks for some of this region's units.
 func (c *call) transferStock() error {
 	return servePeer(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
@@ -141,7 +143,7 @@ func (c *call) transferStock() error {
 	})
 }
 
-// stockProblem maps the errors about insufficient stock to problems. It returns nil for other errors.
+// stockProblem maps the errors about insufficient stock to error responses. It returns nil for other errors.
 func stockProblem(err error) *problem {
 	if errors.Is(err, region.ErrNotFrozen) {
 		return problemInvalid.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)

@@ -8,8 +8,8 @@ import (
 	"runtime/debug"
 )
 
-// bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it ends the
-// call.
+// bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it finishes
+// the request and releases the request's buffers.
 type bodyStream struct {
 	*call
 	write    func(io.Writer) error
@@ -37,7 +37,8 @@ func (c *call) streamOrBuffer(write func(io.Writer) error) error {
 	return nil
 }
 
-// WriteTo implements io.WriterTo. A panic breaks this one connection.
+// WriteTo implements io.WriterTo. It turns a panic into an error, so that only this connection is closed and the
+// process survives.
 func (s *bodyStream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {

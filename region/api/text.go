@@ -44,7 +44,9 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 func (c *call) readText() (string, error) {
 	return readUnlessExpired(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
-		if err == nil && !c.version.vector.Covers(at) { // A vector that covers at is exact already, because its further entries do not edit this text.
+		// Use the text's version only if it is ahead of the response's version. Otherwise both identify the same
+		// content, because no log entry between them edits this text.
+		if err == nil && !c.version.vector.Covers(at) {
 			c.setVersion(at)
 		}
 		return value, value != "", err
@@ -88,8 +90,8 @@ func (c *call) editText(at, remove, insert, seen []byte) error {
 	return c.readBackProblem(c.getText())
 }
 
-// outdatedEditProblem returns the problem for an edit whose base version was garbage-collected. The problem includes
-// the current text.
+// outdatedEditProblem returns the error response for an edit whose base version was garbage-collected. The response
+// includes the current text, so that the client can redo the edit.
 func (c *call) outdatedEditProblem() error {
 	c.setVersion(c.api.Positions.Vector())
 	value, err := c.readText()
@@ -137,7 +139,8 @@ func parseCharCount(name string, raw []byte, fallback int) (int, error) {
 	return int(n), nil
 }
 
-// editProblem maps the errors of text edits, and region.RetryLaterError, to problems. It returns nil for other errors.
+// editProblem maps the errors of text edits, and region.RetryLaterError, to error responses. It returns nil for other
+// errors.
 func editProblem(err error) *problem {
 	later := (*region.RetryLaterError)(nil)
 	switch {

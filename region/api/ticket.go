@@ -14,12 +14,12 @@ const ticketLifetime = time.Hour
 
 // Ticket is the response to GET /ticket.
 type Ticket struct {
-	URL     string    `json:"url"` // the path and query of the feed
+	URL     string    `json:"url"` // path and query with which the client opens the change feed
 	Expires time.Time `json:"expires"`
 }
 
-// NewTicket returns the response to an authorized GET /ticket with the given URI and Authorization header. Without TLS
-// the returned URL needs no ticket.
+// NewTicket returns the response to GET /ticket: a signed, expiring URL of the change feed. uri and authorization come
+// from the request, which must already be authorized. Without TLS there is no authentication, so the URL is not signed.
 func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error) {
 	_, raw, _ := strings.Cut(uri, "?")
 	prefixes, after, err := ParseChanges(raw)

@@ -10,10 +10,10 @@
 //
 // # Guarantees
 //
-//   - I19: a watcher is notified of every entry after its start vector that changes a record under one of its prefixes.
-//     Otherwise its feed ends before any event id covers that entry.
-//   - An entry is published only after the tracker has recorded it. A read in this region that uses an event's id as
-//     its minimum version therefore never waits.
+//   - I19: a watcher is notified of every change under its key prefixes after its starting position. If a change cannot
+//     be delivered, the feed ends before any event id passes that change, so resuming does not skip it.
+//   - A log entry is published only after the region's applied version vector includes it. A read in this region that
+//     uses an event's id as its minimum version therefore never waits.
 //   - The writer only appends to a queue. Dispatching an entry costs one lookup per key and distinct prefix length, and
 //     nothing for watchers that do not match.
 //   - The feed keeps no values, and keys only until they are sent.
@@ -24,7 +24,8 @@
 // another. The causes are:
 //
 //   - The watcher's backlog is full, or too old.
-//   - Positions have changed without entries, because a snapshot was installed, the database was replaced, a commit had
-//     an unknown outcome, or the queue overflowed.
+//   - The region's applied version vector has changed, but the feed did not get the corresponding log entries. That
+//     happens when a snapshot is installed, the database is replaced, a commit has an unknown outcome, or the queue
+//     overflows.
 //   - A log no longer has an entry that the watcher has missed. Then the next attempt gets region.ErrTrimmed.
 package feed

@@ -10,12 +10,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// eventIDs holds the ids for the events of one entry. Both parse to the same vector, which covers the entry and can
-// serve as the minimum version of a read. A watcher that has received only some of the events must not resume after the
-// entry. So every event but the last uses partial, in which the entry's sequence number has a leading 0.
+// eventIDs holds the ids of the server-sent events for one log entry. Both ids spell the same version vector, which
+// includes the entry.
+//
+// A client that disconnects between two events of the entry must get the entry again when it resumes. So every event
+// but the last has an id that is marked by a leading 0 in the entry's sequence number.
 type eventIDs struct{ partial, last string }
 
-// newEventIDs returns the ids for entry seq of log. v gives the positions of the other logs.
+// newEventIDs returns the ids of the server-sent events for entry seq of log. The vector v gives the positions of the
+// other logs.
 func newEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) eventIDs {
 	v = v.Clone()
 	v[log] = seq
@@ -24,8 +27,9 @@ func newEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) eventIDs {
 	return eventIDs{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
 }
 
-// ParseID returns the vector of entries whose events were all sent up to and including the event id. Any version vector
-// is a valid id. Errors wrap crdt.ErrVector.
+// ParseID converts the id of the last event that a client received into the position from which its feed resumes. The
+// position excludes a log entry whose events were only partly sent. Any version vector is a valid id. Errors wrap
+// crdt.ErrVector.
 func ParseID(id string) (crdt.Vector, error) {
 	sent, err := crdt.ParseVector(id)
 	if err != nil {
@@ -62,10 +66,11 @@ func (e *eventWriter) writeStart(id string, data []byte) {
 	e.buf = append(append(append(e.buf, "\ndata: "...), data...), "\n\n"...)
 }
 
-// writeHeartbeat writes a heartbeat, which advances the client's last event id. Firefox and polyfills ignore the id of
-// an event without a data field, so a named heartbeat has one. The field is empty, which is how Go clients recognize a
-// heartbeat. It omits the colon, as the standard allows, because simple clients parse every line that begins with
-// "data:" as JSON.
+// writeHeartbeat writes a heartbeat, which advances the client's last event id.
+//
+// Firefox and polyfills ignore the id of an event without a data field. With namedHeartbeats, the heartbeat therefore
+// gets an empty data field, by which Go clients also recognize it. The field is written as "data" without a colon,
+// because simple clients parse every "data:" line as JSON.
 func (e *eventWriter) writeHeartbeat(id string) {
 	e.buf = append(append(e.buf, ": heartbeat\nid: "...), id...)
 	if e.namedHeartbeats {

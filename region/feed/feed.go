@@ -42,12 +42,12 @@ type Feed struct {
 	// commits.
 	queueMu     sync.Mutex
 	queue       []commit
-	queued      int // number of events and commits in queue
+	queued      int // size of the queue: one per commit, plus one per event in the commit's log entries
 	watchers    int
 	dispatching bool // a goroutine is running dispatchLoop
 
 	mu         sync.Mutex  // guards the fields below and the watchers' backlogs
-	dispatched crdt.Vector // entries dispatched to the backlogs so far; replaced, never modified in place
+	dispatched crdt.Vector // position up to which log entries were handed to watchers; never modified in place
 	index      prefixIndex
 }
 
@@ -115,7 +115,8 @@ func (f *Feed) dispatch() {
 	}
 }
 
-// follows reports whether c.entries account for the whole difference between before and c.applied.
+// follows reports whether the commit's log entries lead from the version vector before to the commit's own vector, with
+// no entry missing.
 func (c commit) follows(before crdt.Vector) bool {
 	return c.applied.Covers(before) && before.Missing(c.applied) == uint64(len(c.entries))
 }

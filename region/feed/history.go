@@ -14,7 +14,7 @@ import (
 
 const (
 	pageBytes   = 256 << 10        // bytes of a log that are read for one page
-	pageTimeout = 10 * time.Second // timeout for reading a page, including the wait for readSlot
+	pageTimeout = 10 * time.Second // timeout for reading a page of a log, including the wait behind other reads
 	// The cache holds up to maxPages pages, each for pageTTL. When a region fails, thousands of watchers resume at once
 	// and need the same entries.
 	maxPages, pageTTL = 32, 2 * time.Second
@@ -79,8 +79,8 @@ func (h *history) findCached(log crdt.Origin, seq uint64) (found *page) {
 	return found
 }
 
-// read returns one or more consecutive entries of log, starting at from. It stops at a gap, which installing a snapshot
-// leaves in a log, and at an entry that this build cannot decode.
+// read returns one or more consecutive entries of log, starting at sequence number from. It stops at an entry that this
+// build cannot decode. It also stops at a gap in the log, such as a snapshot installation leaves.
 func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entries []*region.Entry, err error) {
 	records, err := h.readLog(ctx, log, from, pageBytes)
 	for i := 0; err == nil && i < len(records) && records[i].Seq == from+uint64(i); i++ {

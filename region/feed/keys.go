@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// changedRecords yields the records that e changes. It skips events that have no effect on reads.
+// changedRecords yields the records that the log entry e changes. It skips events that have no effect on reads.
 func changedRecords(e *region.Entry) iter.Seq[region.Ref] {
 	return func(yield func(region.Ref) bool) {
 		for i := range e.Events {
@@ -34,7 +34,7 @@ type change struct {
 // A changeList holds changes from one log, sorted by key. It is immutable, because watchers share it.
 type changeList []change
 
-// withEntries returns a copy of k that also has the changes made by entries.
+// withEntries returns a copy of the list that also has the changes made by the given log entries.
 func (k changeList) withEntries(entries ...*region.Entry) changeList {
 	k = slices.Clone(k)
 	for _, e := range entries {
@@ -52,11 +52,11 @@ func (k changeList) withEntries(entries ...*region.Entry) changeList {
 // A keyFilter selects the records that a watcher has subscribed to.
 type keyFilter struct {
 	prefixes         []string // prefixes to look up; none of them is a prefix of another
-	originalPrefixes []string // the prefixes as the client sent them, if folding added any that apply only to handles; otherwise nil
+	originalPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.Fold) changes none of them
 }
 
-// newKeyFilter returns a filter for keys with one of prefixes, or for all keys if prefixes is empty. Handles also match
-// the normalized form of a prefix (region.Fold), as they do in list requests.
+// newKeyFilter returns a filter for keys with one of the prefixes, or for all keys if prefixes is empty. Handles
+// (unique names) are stored normalized, so they also match the normalized form of a prefix (region.Fold).
 func newKeyFilter(prefixes []string) (s keyFilter) {
 	if len(prefixes) == 0 {
 		prefixes = []string{""}

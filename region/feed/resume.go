@@ -10,11 +10,12 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Resume makes the watcher start after the entries that the vector sent covers. It returns region.ErrTrimmed if the
-// logs no longer reach back that far.
+// Resume makes the watcher continue from the version vector sent, up to which the client has already received changes.
+// It returns region.ErrTrimmed if the logs no longer reach back that far.
 //
-// If sent covers entries that this region has not applied, they are sent again when it applies them. The feed thus
-// continues while the region that has those entries is unreachable, and event ids cover only what can be read here.
+// A client that comes from another region may be ahead of this one. Resume does not wait to catch up, because that
+// region may be unreachable. The client instead gets those changes again when this region applies them, so that an
+// event id never refers to data that cannot be read here.
 func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
 	sent = w.feed.cfg.Positions.Lengthen(sent)
 	if w.sent = (crdt.Vector{}); !w.startVector.Covers(sent) {
@@ -44,7 +45,8 @@ func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 	}
 }
 
-// catchUp reads the entries between w.sent and w.startVector from the logs, one log at a time, and sends their changes.
+// catchUp sends a resuming client the changes that it missed before this watcher was created. It reads them from the
+// stored logs, one log at a time.
 func (w *Watcher) catchUp(ctx context.Context) error {
 	for _, log := range w.startVector.Origins() {
 		for w.sent[log] < w.startVector[log] {
@@ -81,8 +83,9 @@ func (w *Watcher) sendPage(p *page) error {
 	return w.out.flush()
 }
 
-// catchUpPosition returns the progress of catchUp as a shortened vector. It always lists the logs that are not
-// completely sent. Shortening omits a log that later entries depend on, but catchUp does not send in causal order.
+// catchUpPosition returns the version vector to use as an event id while a client is catching up. The vector is
+// shortened by omitting logs whose positions are implied by causality. catchUp does not send in causal order, so every
+// log that is not yet completely sent is listed explicitly.
 func (w *Watcher) catchUpPosition() crdt.Vector {
 	short := w.feed.cfg.Positions.Shorten(w.sent).Clone()
 	for log, seq := range w.sent {

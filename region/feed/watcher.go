@@ -22,9 +22,9 @@ type endReason string
 const (
 	endDisconnected   endReason = "left"    // the client has disconnected, or the region is stopping
 	endTooSlow        endReason = "slow"    // the backlog was too long
-	endEntriesSkipped endReason = "skipped" // the applied vector changed without the entries being published
+	endEntriesSkipped endReason = "skipped" // the region's state changed without the feed seeing the log entries
 	endLogUnreadable  endReason = "log"     // a log could not be read
-	endRefused        endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or pins have changed
+	endRefused        endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or data residency rules have changed
 )
 
 // Error implements error.
@@ -39,7 +39,7 @@ type Watcher struct {
 	feed        *Feed
 	filter      keyFilter
 	startVector crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
-	wake        chan struct{} // signalled when backlog or ended changes
+	wake        chan struct{} // signalled when the backlog grows or the feed ends
 
 	sent          crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
 	clientVector  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
@@ -51,7 +51,7 @@ type Watcher struct {
 	backlog     []*notification
 	backlogKeys int         // total number of keys in backlog
 	ended       endReason   // why the feed has ended; "" while the watcher is active
-	endVector   crdt.Vector // Feed.dispatched at the time the feed ended; nil if the backlog was dropped
+	endVector   crdt.Vector // position up to which changes were queued when the feed ended; nil if the backlog was dropped
 }
 
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
@@ -81,8 +81,8 @@ func (w *Watcher) stop(why endReason) {
 	w.feed.endWatcher(w, why)
 }
 
-// enqueue appends n to w's backlog unless it is already there, or ends w's feed if w is too slow. The caller must hold
-// mu.
+// enqueue appends a notification to the watcher's backlog, unless it is already there. If the watcher has fallen too
+// far behind, enqueue ends its feed instead. The caller must hold f.mu.
 func (f *Feed) enqueue(w *Watcher, n *notification) {
 	switch last := len(w.backlog) - 1; {
 	case last >= 0 && w.backlog[last] == n:
@@ -179,8 +179,8 @@ func (w *Watcher) sendBacklog(heartbeat bool) error {
 	return w.out.flush()
 }
 
-// takeBacklog removes and returns the backlog, with the vector up to which it is complete and the reason if the feed
-// has ended.
+// takeBacklog removes and returns the watcher's pending notifications. reached is the client's position once they are
+// sent. ended is the reason why the feed has ended, or "".
 func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, ended endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
@@ -191,8 +191,8 @@ func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, e
 	return backlog, w.feed.dispatched, ""
 }
 
-// sendHeartbeat sends a heartbeat with sent as its id. This advances an idle watcher's resume position, which would
-// otherwise fall behind log retention.
+// sendHeartbeat sends a heartbeat whose event id is the version vector sent. This advances an idle client's resume
+// position, which would otherwise end up pointing at log entries that are no longer retained.
 func (w *Watcher) sendHeartbeat(sent crdt.Vector) error {
 	if w.check() != nil {
 		return endRefused

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// queriesPerClass is how many queries of one class may run at once.
+	// queriesPerClass is how many read queries may run at once on the table of one data class.
 	queriesPerClass = 2
 	readTimeout     = 5 * time.Second
 )
@@ -25,7 +25,7 @@ const (
 // always starts after the calls that it serves, so a caller sees everything committed before its call.
 type readBatcher[K comparable, R any] struct {
 	store        *Store
-	cache        *rowcache.Table[K, R] // nil if the class is not cached
+	cache        *rowcache.Table[K, R] // nil if this table's rows are not cached
 	selectByKeys string                // query for all rows of the keys in $1
 	scan         scanner[R]
 
@@ -42,7 +42,7 @@ type readBatch[R any] struct {
 	err  error
 }
 
-// forEachRow calls visit for each row of key, in the order of the rows' names.
+// forEachRow calls visit for each row of the record under key, ordered by tag or field name.
 func (r *readBatcher[K, R]) forEachRow(ctx context.Context, key string, visit func(name string, row R)) error {
 	if r.cache != nil && r.cache.Read(key, visit) {
 		return nil

@@ -24,7 +24,7 @@ type classStores struct {
 	text    *textStore
 	stock   *table[string, crdt.Stock]
 
-	lifecycles map[region.Class]*lifecycleTable // tombstones and expiries, for each deletable class
+	lifecycles map[region.Class]*lifecycleTable // tombstones and expiry times of records, for each data class that supports deletion
 }
 
 func newClassStores(s *Store) classStores {
@@ -49,28 +49,37 @@ func (c *classStores) layoutOf(class region.Class) *tableLayout {
 // classStore reads and writes the table of one data class.
 type classStore interface {
 	describe() *tableLayout
-	// fill loads a transaction's read set into rows, and queues queries for the rows that are not cached.
+	// fill loads the rows that a transaction needs from the cache into rows, and queues queries for those that are not
+	// cached.
 	fill(b *pgx.Batch, rows *state.Rows)
 	// write queues the statements that store the changed rows.
 	write(b *pgx.Batch, rows *state.Rows)
-	// snapshot yields the rows in a key range in the order of state.Row. It omits keys pinned to this region.
+	// snapshot yields the rows in a key range, sorted as state.Row specifies. It omits keys pinned to this region,
+	// which must not leave it.
 	snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error]
-	// digest calls visit for each row, with its key and a text form of the columns that are equal in all regions.
+	// digest calls visit with the key and the text to hash for each row. The text has only the columns that must be
+	// equal in all regions.
 	digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error
 }
 
 // tableLayout holds the table name and SQL fragments of one data class, from which class-independent queries are built.
 type tableLayout struct {
-	class         region.Class
-	table         string // table name; the table of a pinnable class has a column "key"
-	keyColumn     string // name of the key column; "" means "key"
-	createSQL     string // DDL that runs outside the migrations, so that older builds can still open the database
-	minSchema     int32  // schema version set by the first row, to lock out builds whose snapshots would omit the table
-	rowsAreEvents bool   // whether the ledger counts each row as one live event (I9)
+	class     region.Class
+	table     string // table name; the table must have a column "key" if its keys can be pinned to a region
+	keyColumn string // name of the key column; "" means "key"
+	createSQL string // DDL that runs outside the migrations, so that older builds can still open the database
+	// minSchema is the schema version that the database gets when this table's first row is written. Older builds,
+	// whose snapshots would omit the table, then refuse to open the database.
+	minSchema     int32
+	rowsAreEvents bool   // whether the write accounting (the ledger, I9) counts each row as one surviving write
 	selectKeys    string // query for the keys of existing records, possibly with duplicates
-	selectParts   string // query for the region.Item parts (name, value) of the key in column "wanted"; nulls are skipped
-	selectMembers string // query for the sorted tags or fields of the key in column "wanted"; "" for other classes
-	selectReport  string // query behind the class's view in the SQL schema "report"
+	// selectParts is a subquery for one record's content as (name, value) rows. The enclosing query supplies the
+	// record's key in the column "wanted", and skips null values.
+	selectParts string
+	// selectMembers is a subquery for one record's sorted tag or field names. The enclosing query supplies the record's
+	// key in the column "wanted". It is "" for data classes without tags or fields.
+	selectMembers string
+	selectReport  string // query for this table's view in the SQL schema "report", which users query directly
 }
 
 func (l *tableLayout) describe() *tableLayout { return l }
@@ -84,7 +93,7 @@ func (c *classStores) maxSchemaVersion() (version int32) {
 	return version
 }
 
-// joinSQL calls fragment for each class, and joins the non-empty results with sep.
+// joinSQL calls fragment with the table layout of each data class, and joins the non-empty results with sep.
 func (c *classStores) joinSQL(sep string, fragment func(*tableLayout) string) string {
 	var parts []string
 	for _, class := range c.all() {

@@ -16,15 +16,15 @@ import (
 // Commit holds the changes of one writer transaction.
 type Commit struct {
 	Entry     *region.Entry                   // encoded new entry of the region's own log; nil if there is none
-	Inbox     []*region.Entry                 // entries of other logs to store, whether or not they are applied
+	Inbox     []*region.Entry                 // log entries received from other regions, to be stored even if not yet applied
 	Positions map[crdt.Origin]region.Progress // new positions of the logs that advanced
 	Rows      *state.Rows
 	Account   *state.LedgerDelta
-	Floor     crdt.Stamp // highest stamp of a garbage-collected tombstone; 0 if there is none
+	Floor     crdt.Stamp // highest timestamp of a garbage-collected tombstone; 0 if there is none
 	NoWait    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
 }
 
-// entries returns all log entries that c stores, local and remote.
+// entries returns all log entries that the commit stores, local and remote.
 func (c *Commit) entries() []*region.Entry {
 	if c.Entry == nil {
 		return c.Inbox
@@ -51,7 +51,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
-	// A pipeline up to its Sync is one transaction, without BEGIN and COMMIT.
+	// Postgres runs a pipelined batch as one implicit transaction, so BEGIN and COMMIT are not needed.
 	batch := &pgx.Batch{}
 	w.queueHead(batch, next)
 	version := w.queueRows(batch, c.Rows)
@@ -60,7 +60,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	queuePositions(batch, c.Positions)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		if errors.Is(err, ErrUnknownOutcome) || errors.Is(err, region.ErrFenced) {
-			w.store.cache.Clear() // any row may have changed
+			w.store.cache.Clear() // The database may have changed, so any cached row may be stale.
 		}
 		return err
 	}
@@ -71,8 +71,8 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	return nil
 }
 
-// appliedAfter returns the region's applied version vector after c, or nil if c changes no text. The cache needs the
-// vector because a text is always read together with its exact version.
+// appliedAfter returns the region's applied version vector after the commit c, or nil if the commit changes no text
+// record. The cache needs the vector because a text is always read together with its exact version.
 func (w *Session) appliedAfter(c *Commit, next Head) crdt.Vector {
 	if len(c.Rows.Text) == 0 {
 		return nil

@@ -88,7 +88,8 @@ func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
 	}
 }
 
-// scanCounters is the scanner for counters. It expects the columns key, origin and the fields of crdt.Share.
+// scanCounters decodes rows of the counter table, and calls each once per counter. It expects the columns key, origin
+// and the fields of crdt.Share.
 func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) error) error {
 	var (
 		key, last string

@@ -31,9 +31,11 @@ func (s hashSum) plus(t hashSum) hashSum {
 
 func (s hashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
 
-// Digest computes the digest of the replicated state and reads its version vector, in one database snapshot (I7). Class
-// 0 selects all classes. For a single class the result includes per-bucket digests and, if bucket >= 0, the per-key
-// digests of that bucket.
+// Digest hashes the replicated data, so that regions can be compared (I7). It reads the data and its version vector
+// from one database snapshot.
+//
+// If class is 0, the result has one hash per data class. Otherwise it covers that class, with one hash per bucket of
+// keys. If bucket >= 0, it also has one hash per key of that bucket.
 func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error) {
 	d := region.Digest{Region: s.cfg.Region, Classes: map[string]region.ClassDigest{}}
 	err := s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
@@ -58,7 +60,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if err != nil {
 				return err
 			}
-			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty class that older builds lack, so that the digests still match.
+			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty table that older builds lack, so that their digests still match this build's.
 				d.Classes[of.String()] = sum
 			}
 		}

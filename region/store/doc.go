@@ -4,7 +4,7 @@
 //	Store     a pool for readers, for concurrent use
 //	Session   the writer's one connection, with the region's lock
 //
-// Both find recent rows in a rowcache.Cache.
+// Both Store and Session look for recently used rows in a shared rowcache.Cache before they query Postgres.
 //
 // # Guarantees
 //
@@ -14,8 +14,8 @@
 //     of the commit count in log_head (column "cycle"). A process that lost the lock without noticing gets
 //     region.ErrFenced there.
 //   - I2, I4: the region's own log has no gaps. Only its oldest entries are removed, by DropBelow and DeleteAged.
-//   - I14: only log_head records which log the region writes. The entries of all logs share one table, so a new epoch
-//     begins without moving any entry.
+//   - I14: the entries of all logs share one table, and only the table log_head records which log the region appends
+//     to. The region can therefore start a new log (a new epoch) without moving any entry.
 //
 // # Failures
 //

@@ -18,9 +18,9 @@ import (
 // is promoted.
 type durablePoint struct {
 	session       uuid.UUID     // ID of the writer session, as stored in log_head.writer
-	sessionNumber int64         // counts the sessions that have called EnableReads
+	sessionNumber int64         // serial number of the writer session within this process, assigned by EnableReads
 	startCommits  int64         // commit count when the session opened
-	commits       int64         // commit count of the last durable commit
+	commits       int64         // total number of writer transactions up to the last durable one
 	closed        bool          // whether the session has closed
 	superseded    chan struct{} // closed when a newer durablePoint replaces this one
 }
@@ -38,7 +38,7 @@ func (s *Store) setDurable(d durablePoint) {
 	close(s.durable.Swap(&d).superseded)
 }
 
-// wait blocks until a newer durablePoint replaces d.
+// wait blocks until the writer publishes a newer durablePoint, or ctx is cancelled.
 func (d *durablePoint) wait(ctx context.Context) error {
 	select {
 	case <-d.superseded:
@@ -48,9 +48,9 @@ func (d *durablePoint) wait(ctx context.Context) error {
 	}
 }
 
-// readDurable calls read, and waits until the data that it saw is durable. read must return the session ID and commit
-// count that log_head had in its view of the database. If the writer's session has ended, readDurable waits for the
-// next session and calls read again.
+// readDurable calls read, and waits until the data that read saw is durable. To identify that data, read must also
+// query the table log_head, and return its session ID and commit count. If the writer has lost its connection,
+// readDurable waits until it reconnects, and calls read again.
 func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
 	for start := s.durable.Load(); ; {
 		session, commits, err := read()
@@ -66,8 +66,11 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 	}
 }
 
-// waitDurable waits until the given commit of session is durable. start is the durable point at which the read began.
-// It returns false if the read saw another session or a state older than start, or if the session closes first.
+// waitDurable waits until the commit that a read has seen, identified by session and commits, is durable. start is the
+// last durable commit from before the read.
+//
+// It returns false if the read cannot be trusted: the read saw another writer session or data older than start, or the
+// session closed before the commit became durable.
 func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uuid.UUID, commits int64) (bool, error) {
 	for now := start; session == now.session && commits >= start.commits; now = s.durable.Load() {
 		if commits <= now.commits || now.closed {
@@ -80,9 +83,8 @@ func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uu
 	return false, nil
 }
 
-// nextSession waits for the session that follows the session of start. It fails unless the new session opened with
-// every commit that was durable at start: a rolled-back database would lack data that the reader's version vector
-// promises.
+// nextSession waits until the writer has reconnected after the commit start. It fails if the database may have lost
+// that commit, because a reader could then return data older than the version vector of its response.
 func (s *Store) nextSession(ctx context.Context, start *durablePoint) (*durablePoint, error) {
 	limited, cancel := context.WithTimeout(ctx, nextSessionTimeout)
 	defer cancel()

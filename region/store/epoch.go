@@ -23,12 +23,12 @@ var identityExprs = []string{
 
 const objectIDsExpr = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
-// rolledBackIdentity matches no real database. It is stored to mark a rolled-back database, which must begin a new
-// epoch.
+// rolledBackIdentity is a database identity that matches no real database. It is stored when a rollback is detected, so
+// that the identity check fails until the region starts a new log (a new epoch).
 const rolledBackIdentity = "x/x/x/x"
 
-// checkIdentity compares the database's identity with the identity stored when the current epoch began, and records any
-// mismatch in the session.
+// checkIdentity detects whether the database was replaced, for example by a restored dump. It compares the database's
+// identity with the identity stored when the region's current log began, and records any mismatch in the session.
 func (w *Session) checkIdentity(ctx context.Context) (err error) {
 	var was, is string
 	for _, w.identityExpr = range identityExprs {
@@ -59,18 +59,21 @@ func sameDatabase(was, is string) bool {
 	return true
 }
 
-// IdentityMismatch returns the reason why this cannot be the database in which the current epoch began, or "" if it may
-// be.
+// IdentityMismatch describes the sign that the database was replaced or restored since the region's current log
+// began. It returns "" if there is none.
 func (w *Session) IdentityMismatch() string { return w.identityMismatch }
 
 // Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
 func (w *Session) Suspicion() region.Suspicion { return w.suspicion }
 
-// SetSuspicion stores d. It returns region.ErrFenced if another process has written.
+// SetSuspicion stores the reason to suspect that the database has lost writes. It returns region.ErrFenced if another
+// process has written.
 //
-// For region.SuspectRollback it also discards state that may be stale: it deletes the region's vote, and registers all
-// peers again, because a de-registered peer may have returned since the backup. Later sessions then report an
-// IdentityMismatch until a new epoch begins.
+// If the reason is region.SuspectRollback, SetSuspicion also resets state that a restored backup may have made stale:
+//
+//   - It deletes the region's election vote.
+//   - It resumes retaining logs for all peers, because an absent peer may have returned since the backup.
+//   - It marks the database, so that later sessions report an IdentityMismatch until the region starts a new log.
 func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
@@ -82,9 +85,14 @@ func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
 	return nil
 }
 
-// BeginEpoch closes the region's own log and starts the next one, in one transaction. The old log is then treated like
-// a peer's: it is retained (I4), and its missing tail is fetched from any region that has it (I14). No entries move.
-// The escrow account carries over only if it is verified. BeginEpoch returns the same errors as Commit.
+// BeginEpoch closes the region's own log and starts a new log with the given epoch number, in one transaction. It
+// returns the same errors as Commit.
+//
+// The old log is then treated like a peer's: it is retained (I4), and its missing tail is fetched from any region that
+// has it (I14).
+//
+// The region keeps selling from its share of the stock (its escrow account) only if the database is verified to hold
+// all earlier sales.
 func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {
@@ -112,7 +120,8 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	return w.advanceConflictIDs(ctx)
 }
 
-// advanceConflictIDs raises the conflict ID sequence to the start of the current epoch's ID range, if it is below that.
+// advanceConflictIDs keeps conflict IDs unique after a restore. Each epoch of the region's log has its own range of
+// IDs, and the Postgres sequence is raised to the start of the current range.
 func (w *Session) advanceConflictIDs(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
 		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflict(w.head.Origin.Epoch))

@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// valuesInSpansSQL returns a query for up to $4 distinct values of column per span that are greater than $3. from and
-// below name the array parameters with the spans' bounds. table must end with a WHERE clause.
+// valuesInSpansSQL returns a query for the distinct values of column within a list of key ranges. $3 is the pagination
+// cursor, and $4 is the limit per range. from and below name the array parameters with the ranges' bounds. table must
+// end with a WHERE clause.
 func valuesInSpansSQL(table, column, from, below string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
@@ -25,8 +26,9 @@ func spanBounds(spans []region.Span) (from, below []string) {
 	return from, below
 }
 
-// FindErasable returns up to limit records of class within spans that still have any row, starting after the given key.
-// It matches handles by name only; see HandlesByClaimant.
+// FindErasable returns up to limit records of one data class that still have rows in the key ranges being erased,
+// starting after the given key. It matches handles (unique names) by name only; HandlesByClaimant matches them by
+// holder.
 func (s *Store) FindErasable(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
 	if class == region.Handle {
 		return s.queryErasable(ctx, erasableHandlesSQL(), spans.Names, after, limit)
@@ -43,8 +45,8 @@ end if;
 begin drop index if exists handle_claimant; exception when lock_not_available then null; end;
 end $$`
 
-// HandlesByClaimant returns up to limit handles whose claimant is within spans, ordered by claimant and name, starting
-// behind the cursor after.
+// HandlesByClaimant returns up to limit handles (unique names) whose holder's ID is in one of the given ranges, ordered
+// by holder and name. after is the last handle of the previous page.
 func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
 	return s.queryErasable(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
 		select name, claimant from handle where claimant is not null and claimant collate "C" < high
@@ -52,7 +54,8 @@ func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.Span, afte
 		order by claimant collate "C", name limit $5) claimed limit $5`, spans, after.Claimant, after.Key, limit)
 }
 
-// queryErasable runs a query for records to erase. Its first two parameters are the bounds of spans.
+// queryErasable runs a query for records to erase. It passes the lower and upper bounds of the key ranges as $1 and $2,
+// followed by args.
 func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
 	from, below := spanBounds(spans)
 	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
@@ -60,8 +63,9 @@ func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Sp
 	return page, wrapUnavailable("search for what is to be erased", err)
 }
 
-// erasableSQL returns the query of Store.FindErasable. It marks a record as needing deletion if the record exists, has
-// an expiry, or has rows but no tombstone with which they would be garbage-collected.
+// erasableSQL returns the query of Store.FindErasable. Its last column says whether a deletion must still be written
+// for the record. That is so if the record exists or has an expiry time. It is also so if the record has no tombstone,
+// because its leftover rows would never be garbage-collected.
 func (l *tableLayout) erasableSQL() string {
 	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
@@ -75,8 +79,10 @@ func erasableHandlesSQL() string {
 		valuesInSpansSQL("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
-// EraseConflicts deletes up to limit conflicts that are within spans, or concern a handle without a claimant. If any
-// erasure in ids is past its deleting stage, it deletes nothing and returns region.ErrStageChanged.
+// EraseConflicts deletes up to limit logged conflicts that may contain erased data: those in the given key ranges, and
+// those about a handle (unique name) that name no holder.
+//
+// If any of the erasures in ids has already finished deleting, it deletes nothing and returns region.ErrStageChanged.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
 	keys, keysEnd := spanBounds(spans.Keys)
 	names, namesEnd := spanBounds(spans.Names)
@@ -103,11 +109,12 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 // ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
 // erasure must wait until such rows have aged out.
 type ErasureResidue struct {
-	OldestIdempotencyKey time.Time   // when that key was stored, by the database's clock; zero if there is none
-	OldestRelease        crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
+	OldestIdempotencyKey time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
+	OldestRelease        crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
 }
 
-// ErasureResidue looks up the oldest idempotency key and the oldest tombstones of released handles.
+// ErasureResidue looks up the oldest rows that may still contain erased data: idempotency keys, and tombstones of
+// released handles (unique names).
 func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error) {
 	var at *time.Time
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {

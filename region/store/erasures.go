@@ -30,7 +30,7 @@ create index conflicts_key on conflicts (key collate "C");
 create index conflicts_handles on conflicts (id) where class = 'handle';
 end if; end $$`
 
-// Erasure is a row of the table erasure.
+// Erasure is the stored progress of one request to permanently erase data: a row of the table "erasure".
 type Erasure struct {
 	ID    string
 	Since time.Time // when the erasure entered its current stage, by the database's clock
@@ -60,8 +60,8 @@ func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
 	return e, wrapUnavailable("read an erasure", err)
 }
 
-// Erasures returns up to limit erasures in the given stage, oldest first, starting behind the cursor after. The stage
-// must precede region.Erased.
+// Erasures returns up to limit erasures in the given stage, oldest first. after is the last erasure of the previous
+// page. Finished erasures (region.Erased) cannot be listed.
 func (s *Store) Erasures(ctx context.Context, stage region.Stage, after Erasure, limit int) ([]Erasure, error) {
 	rows, _ := s.pool.Query(ctx, selectErasures+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
 		int16(stage), after.Since, after.ID, limit)

@@ -83,8 +83,8 @@ func commitError(err error) error {
 	}
 }
 
-// checkFencedUpdate returns the error of a statement that is conditional on the session's commit count. If the
-// statement changed no row, another process has written.
+// checkFencedUpdate checks the result of an update that applies only if no other process has committed since this
+// session did. It returns region.ErrFenced if the update changed no row.
 func checkFencedUpdate(action string, tag pgconn.CommandTag, err error) error {
 	if err == nil && tag.RowsAffected() == 0 {
 		return fmt.Errorf("%s: %w", action, region.ErrFenced)

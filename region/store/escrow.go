@@ -9,12 +9,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// upsertEscrowAccount stores the escrow account of the current epoch, provided that the commit count is still $3.
+// upsertEscrowAccount stores which escrow account (share of the stock) the region sells from. To fence a stale writer,
+// it changes nothing unless the database's commit count is still $3.
 const upsertEscrowAccount = `insert into till (epoch, opened, sure) select epoch, $1, $2 from log_head where cycle = $3
 	on conflict (only_row) do update set epoch = excluded.epoch, opened = excluded.opened, sure = excluded.sure`
 
-// loadEscrowAccount reads the region's escrow account. If the current epoch has no row, the account is unverified and
-// named after the current log.
+// loadEscrowAccount reads which escrow account (share of the stock) the region sells from. If none is stored for the
+// region's current log, it uses an account named after that log, and does not assume that the database holds all of the
+// account's sales.
 func (w *Session) loadEscrowAccount(ctx context.Context) error {
 	w.escrowAccount = region.EscrowAccount{Name: w.head.Origin}
 	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.Verified)

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Fill loads every row in the read set of rows, from the cache or in one round trip to the database. If the names of
-// tags or fields must be listed first, that takes further round trips.
+// Fill loads every row that a transaction has asked for in rows (its read set), from the cache or in one round trip to
+// the database. If the names of tags or fields must be listed first, that takes further round trips.
 func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	if err := rows.ResolveMembers(lister{w, ctx}); err != nil {
 		return err
@@ -32,14 +32,15 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return wrapUnavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// lister implements state.MemberLister for one call of Fill.
+// lister lists the tags and fields of records while a transaction's read set is loaded. It implements
+// state.MemberLister.
 type lister struct {
 	*Session
 	ctx context.Context
 }
 
-// FieldsAfter lists the prefs fields under keys whose last write is not covered by the vector after, and the fields
-// that have a shadow value in the record's lifecycle. Postgres does the filtering.
+// FieldsAfter lists the fields of the given prefs (map) records that may survive a deletion. These are the fields
+// written later than the version vector after, and the fields for which a second (shadow) value is stored.
 func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {

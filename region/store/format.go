@@ -7,11 +7,12 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// schemaVersionFor returns the schema version that a database gets when it first applies an event of the given log
-// format. It is defined for format.Deletion and later formats.
+// schemaVersionFor returns the schema version that a database gets once it holds data of log format v, so that older
+// builds refuse to open it. v must be format.Deletion or later.
 func schemaVersionFor(v format.Version) int32 { return int32(v) + 5 }
 
-// appliedFormatSQL returns a query that derives Head.Format from the schema version.
+// appliedFormatSQL returns a query for the newest log format that the database has applied, which it derives from the
+// schema version.
 func appliedFormatSQL() string {
 	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaVersionFor(format.Deletion), schemaVersionFor(0))
 }

@@ -14,20 +14,22 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// addReservedColumn adds the column that names the atomic batch for which a handle is reserved. It leaves the schema
-// version unchanged; the first reservation raises the version.
+// addReservedColumn adds the column that names the in-progress atomic batch for which a handle (unique name) is
+// reserved. It leaves the schema version unchanged; the first reservation raises the version.
 const addReservedColumn = `do $$ begin if to_regclass('handle_reserved') is null then
 alter table handle add column reserved text collate "C";
 create index handle_reserved on handle (reserved) where reserved is not null;
 end if; end $$`
 
-// whereReleased is the SQL condition for the tombstones of released handles.
+// whereReleased is the SQL condition for the tombstones of handles (unique names): rows that are neither claimed nor
+// reserved.
 const whereReleased = "claimant is null and reserved is null"
 
-// selectHandles selects handles in the form that scanRegisters expects. The value column encodes a region.HandleState.
+// selectHandles selects rows of the handle table with the columns that scanRegisters expects. It combines the claimant
+// and the reservation into one value, an encoded region.HandleState.
 const selectHandles = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
 
-// handleStore is the classStore for handles. Handles are never cached, so that every read or claim reaches the database
+// handleStore stores handles (unique names). Handles are never cached, so that every read or claim reaches the database
 // and thereby checks that this process still holds the region's lock (I10).
 type handleStore struct{ *table[string, crdt.Register] }
 
@@ -44,7 +46,7 @@ func newHandles(s *Store) handleStore {
 		put:         putHandles, toRow: registerRow,
 		selectRange: selectHandles + whereInRange("handle", "name") + " order by name",
 		selectDigest: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
-			fmt.Sprintf("where not (%s) or (%s) < %d", whereReleased, appliedFormatSQL(), format.Erasure), // From that format on, regions purge released handles independently.
+			fmt.Sprintf("where not (%s) or (%s) < %d", whereReleased, appliedFormatSQL(), format.Erasure), // From format.Erasure on, regions purge tombstones at different times, so the digest omits them.
 	}}
 }
 
@@ -93,13 +95,14 @@ func nullIfEmpty(s string) *string {
 	return new(s)
 }
 
-// Handle reads the claimant and reservation of a handle. It returns the zero value if the handle has no row.
+// Handle reads who holds or has reserved a handle (unique name). It returns the zero value if the handle has no row.
 func (s *Store) Handle(ctx context.Context, name string) (held region.HandleState, err error) {
 	err = s.classes.handle.forEachRow(ctx, name, func(_ string, r crdt.Register) { held = region.ParseHandleState(r) })
 	return held, err
 }
 
-// Reservations lists up to limit handles that are reserved, those of the oldest batches first.
+// Reservations lists up to limit handles (unique names) that are reserved by unfinished atomic batches, oldest batch
+// first.
 func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Reservation, err error) {
 	rows, _ := s.pool.Query(ctx, selectHandles+" where reserved is not null order by reserved, name limit $1", limit)
 	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {
@@ -109,7 +112,8 @@ func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Res
 	return found, wrapUnavailable("list reserved handles", err)
 }
 
-// ReleasedHandles returns up to limit tombstones of released handles whose names sort after the given name.
+// ReleasedHandles returns up to limit tombstones of released handles (unique names), in name order, starting after the
+// given name.
 func (s *Store) ReleasedHandles(ctx context.Context, after string, limit int) (page []LifecyclePart, err error) {
 	rows, _ := s.pool.Query(ctx, selectHandles+" where "+whereReleased+" and name > $1 order by name limit $2", after, limit)
 	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {

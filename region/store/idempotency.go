@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// queueReadIdempotency queues a query that fills cells with the results stored under their idempotency keys.
+// queueReadIdempotency queues a query for the stored result of each idempotency key in the map cells, and puts the
+// results into that map.
 func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.StoredResult]) {
 	if len(cells) == 0 {
 		return

@@ -44,8 +44,8 @@ func deleteSQL(table, columns string) string {
 		table, strings.Join(arrays, ", "), strings.Join(names, ", "), strings.Join(equal, " and "))
 }
 
-// selectMembersSQL returns a query for the first $2 rows of each key in $1, plus all rows of the (key, member) pairs in
-// the parallel arrays $3 and $4.
+// selectMembersSQL returns a query for tags or fields of records. It selects the first $2 rows of each key in $1. It
+// also selects specific tags or fields, whose keys and names are in the parallel arrays $3 and $4.
 func selectMembersSQL(table, member, columns string) string {
 	return fmt.Sprintf(`
 		select t.* from unnest($1::text[]) as whole(key) cross join lateral (

@@ -50,7 +50,7 @@ func (j *Install) Rollback(ctx context.Context) {
 	}
 }
 
-// WriteRows writes merged rows and the corresponding ledger changes.
+// WriteRows writes rows that were merged with the snapshot, and updates the write accounting (the ledger) to match.
 func (j *Install) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
@@ -59,7 +59,7 @@ func (j *Install) WriteRows(ctx context.Context, rows *state.Rows, account *stat
 	return j.send(ctx, batch)
 }
 
-// StoreEntries stores new entries of other logs.
+// StoreEntries stores log entries that came with the snapshot and that the database does not have yet.
 func (j *Install) StoreEntries(ctx context.Context, entries []*region.Entry) error {
 	for _, e := range entries {
 		if err := j.session.ensurePartition(ctx, j.tx, e.Origin, e.Seq); err != nil {
@@ -78,9 +78,11 @@ func (j *Install) send(ctx context.Context, batch *pgx.Batch) error {
 	return commitError(j.tx.SendBatch(ctx, batch).Close())
 }
 
-// Commit stores the log positions and commits the installation. It also reconciles the ledger of this region's logs
-// with the remaining rows (I9). Events whose rows have disappeared count as superseded, because a snapshot does not
-// show whether the replacing writes were concurrent. Additional rows count as committed.
+// Commit stores the new log positions and commits the snapshot installation.
+//
+// It also corrects the ledger, which counts this region's writes by outcome, to match the rows that now exist (I9). A
+// write whose row has disappeared counts as superseded, because a snapshot does not show whether it lost a conflict. A
+// row that the ledger did not know counts as a committed write.
 func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
@@ -93,7 +95,7 @@ func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progre
 	}
 	if err := w.commitOutcome(j.tx.Commit(ctx)); err != nil {
 		if !errors.Is(err, ErrUnknownOutcome) {
-			w.EnableReads() // nothing was changed
+			w.EnableReads() // The transaction was aborted, so reads of the old state can resume.
 		}
 		return err
 	}
@@ -105,8 +107,9 @@ func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progre
 	return nil
 }
 
-// queueDeleteBeforeGaps deletes the stored entries of each log that the snapshot advances beyond them. The skipped
-// entries are never fetched, and a stored log must have no gap.
+// queueDeleteBeforeGaps keeps the stored logs free of gaps. If a snapshot moves a log's position past the last entry
+// stored here, the entries in between are never fetched. The function therefore queues the deletion of that log's older
+// entries.
 func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
@@ -115,8 +118,8 @@ func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progres
 	}
 }
 
-// reconcileLedgerSQL returns a statement that adjusts the ledger of the logs of region $1 to match the number of live
-// rows.
+// reconcileLedgerSQL returns a statement that corrects the write accounting (the ledger) of region $1, so that its
+// count of surviving writes equals the number of rows that those writes have in the tables.
 func (c *classStores) reconcileLedgerSQL() string {
 	return "with " + c.liveRowsCTE() + `,
 	booked as (
@@ -130,8 +133,8 @@ func (c *classStores) reconcileLedgerSQL() string {
 		committed = ledger.committed + excluded.committed, superseded = ledger.superseded + excluded.superseded`
 }
 
-// MergeProgress returns the progress of a log after a snapshot is installed: the maximum of ours and theirs. It returns
-// region.ErrFork if both end at the same entry with different checksums (I14).
+// MergeProgress returns the position in a log after a snapshot is installed: the maximum of the local position (ours)
+// and the snapshot's (theirs). It returns region.ErrFork if both end at the same entry with different checksums (I14).
 func MergeProgress(log crdt.Origin, ours, theirs region.Progress) (region.Progress, error) {
 	if ours.Stored == theirs.Stored && ours.Stored > 0 && ours.Checksum != theirs.Checksum {
 		return ours, fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, ours.Stored, ours.Checksum, theirs.Checksum)

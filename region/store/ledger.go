@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// liveRowsCTE returns the common table expression "live", which counts rows by class and origin log.
+// liveRowsCTE returns the common table expression "live", which counts the existing rows by data class and by the log
+// that wrote them.
 func (c *classStores) liveRowsCTE() string {
 	return "live as (" + c.joinSQL(" union all ", func(l *tableLayout) string {
 		if !l.rowsAreEvents {
@@ -20,7 +21,8 @@ func (c *classStores) liveRowsCTE() string {
 	}) + ")"
 }
 
-// Ledger reads the ledger, and counts the live rows, in one snapshot (I9).
+// Ledger returns the counts of this region's writes by outcome, together with the number of their rows that still
+// exist. Both come from one database snapshot, so they must add up (I9).
 func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err error) {
 	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
@@ -36,7 +38,8 @@ func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err erro
 	return ledger, wrapUnavailable("read the ledger", err)
 }
 
-// Conflicts returns up to limit of this region's lost writes whose number is less than before, newest first.
+// Conflicts returns up to limit of this region's writes that lost a conflict, newest first. It returns only conflicts
+// whose ID number is less than before.
 func (s *Store) Conflicts(ctx context.Context, before int64, limit int) (newest []region.Conflict, err error) {
 	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, `
@@ -62,7 +65,8 @@ func (s *Store) scanConflict(row pgx.CollectableRow) (region.Conflict, error) {
 	return c, err
 }
 
-// valueJSON returns a stored value as JSON. A handle's claimant is quoted; all other values are JSON already.
+// valueJSON returns a stored value as JSON. The value of a handle (unique name) is a plain string and gets quoted; all
+// other values are JSON already.
 func valueJSON(class string, value *string) json.RawMessage {
 	if value == nil {
 		return json.RawMessage("null")

@@ -18,8 +18,8 @@ var (
 		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint", "")
 )
 
-// queueLedgerDelta queues the statements that add a transaction's event counts to the ledger and record its conflicts
-// (I9).
+// queueLedgerDelta queues the statements that add a transaction's counts of writes by outcome to the ledger table, and
+// that record the transaction's conflicts (I9).
 func queueLedgerDelta(b *pgx.Batch, a *state.LedgerDelta) {
 	queueTallies(b, a.Tallies)
 	queueConflicts(b, a.Conflicts)

@@ -41,7 +41,8 @@ func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 	return 1, bytes
 }
 
-// detachLifecycle copies the strings of l, so that caching l does not keep a log entry's buffer alive.
+// detachLifecycle returns l with copies of its strings. The originals may point into a log entry's buffer, which the
+// cache would otherwise keep alive.
 func detachLifecycle(l state.Lifecycle) state.Lifecycle {
 	keep, shadows := registerValues().Detach, l.Shadows
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
@@ -53,7 +54,8 @@ func detachLifecycle(l state.Lifecycle) state.Lifecycle {
 	return l
 }
 
-// scanLifecycles is the scanner for lifecycles. It expects lifecycleColumns, ordered by key.
+// scanLifecycles decodes tombstone and expiry rows, and calls each once per record. It expects lifecycleColumns,
+// ordered by key.
 func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle) error) error {
 	var (
 		last      string
@@ -101,8 +103,8 @@ func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.Cel
 	}
 }
 
-// readLifecycle returns a record's lifecycle, which the caller must not modify. It skips the read, and returns the zero
-// value, if the database has never applied a deletion or expiry.
+// readLifecycle returns a record's tombstones and expiry time, which the caller must not modify. It skips the read, and
+// returns the zero value, if the database has never applied a deletion or expiry.
 func (s *Store) readLifecycle(ctx context.Context, ref region.Ref) (lifecycle state.Lifecycle, err error) {
 	if s.mayHaveDeletions.Load() {
 		err = s.classes.lifecycles[ref.Class].forEachRow(ctx, ref.Key, func(_ string, l state.Lifecycle) { lifecycle = l })
@@ -110,9 +112,11 @@ func (s *Store) readLifecycle(ctx context.Context, ref region.Ref) (lifecycle st
 	return lifecycle, err
 }
 
-// readWithLifecycle calls read with the lifecycle of a tags or prefs record, which identifies the rows that a deletion
-// hides. The lifecycle is read before the rows, because garbage collection may remove the hidden rows and then their
-// tombstone in between. If the record is deleted during the read, read is called again.
+// readWithLifecycle calls read with a record's tombstones, so that read can skip tags or fields that are deleted but
+// not yet purged. If the record is deleted during the read, read is called again.
+//
+// The tombstones must be read before the rows. In the opposite order, garbage collection could purge both between the
+// two reads, and the deleted rows would appear to be live.
 func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func(*state.Lifecycle) error) error {
 	before, err := s.readLifecycle(ctx, ref)
 	for err == nil {
@@ -142,14 +146,14 @@ type LifecyclePart struct {
 	crdt.Register
 }
 
-// RecordTombstones returns up to limit lifecycle rows that are eventually garbage-collected, which are all but active
-// expiries. It starts after the given record.
+// RecordTombstones returns up to limit tombstones for garbage collection, starting after the given record. Every row of
+// the lifecycle table counts as a tombstone unless it holds an expiry time.
 func (s *Store) RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
 	return s.queryLifecycleParts(ctx, whereTombstone+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
 }
 
-// ExpiredRecords returns up to limit expiry rows whose time is at or before cutoff, earliest first, starting behind the
-// cursor after.
+// ExpiredRecords returns the expiry rows of up to limit records that expire at or before cutoff, earliest first. after
+// is the last row of the previous page.
 func (s *Store) ExpiredRecords(ctx context.Context, after LifecyclePart, cutoff region.Expiry, limit int) ([]LifecyclePart, error) {
 	return s.queryLifecycleParts(ctx, whereExpiry+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
 		after.Value, className(after.Class), after.Key, string(cutoff), limit)

@@ -6,9 +6,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createLifecycleTable creates the table "life", which stores tombstones and expiries, and adds the deletion columns of
-// crdt.Share to the counter table. The columns p and n then hold what deletions have left of a share. The schema
-// version is unchanged; the first deletion raises it.
+// createLifecycleTable creates the table "life", which stores tombstones and expiry times. It also adds columns to the
+// counter table for the amounts that deletions have removed. The counter columns p and n then hold the remaining
+// increments and decrements. The schema version is unchanged; the first deletion raises it.
 const createLifecycleTable = `do $$ begin if to_regclass('life') is null then
 create table life (
 	class   text collate "C" not null,
@@ -38,14 +38,14 @@ const (
 	// whereExpiry is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
 	whereExpiry    = "part = 'expires' and value is not null"
 	whereTombstone = "(part <> 'expires' or value is null)"
-	// whereTagVisible is the SQL condition for rows of the tags table that no deletion hides.
+	// whereTagVisible is the SQL condition that excludes tags that are deleted but not yet purged.
 	whereTagVisible = `not exists (select from life
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
 
-// whereVisible returns the SQL condition for the prefs or text rows in table that no deletion hides. Only very large
-// records are deleted by hiding, which is rare, so the condition checks individual rows only if the class has any such
-// record.
+// whereVisible returns the SQL condition that excludes rows of table that are deleted but not yet purged. Only the
+// deletion of a very large record leaves such rows behind. That is rare, so the condition skips the per-row check if
+// the data class has no such record.
 func whereVisible(class region.Class, table string) string {
 	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
 		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, whereHidesRows)

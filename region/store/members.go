@@ -14,8 +14,8 @@ import (
 // memberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
 type memberColumns struct {
 	name  string                   // SQL expression for the member's name, as used in state.MemberRange
-	order string                   // primary key columns that correspond to the name
-	parse func(name string) string // returns SQL that converts a name to those columns; "" sorts first
+	order string                   // primary key columns that identify a tag, field or text run within its record
+	parse func(name string) string // returns SQL that converts a member's name to primary key values; the empty name sorts first
 }
 
 func memberColumnsOf(class region.Class) memberColumns {
@@ -28,8 +28,9 @@ func memberColumnsOf(class region.Class) memberColumns {
 	return memberColumns{column, column, func(name string) string { return name }}
 }
 
-// ListMembers returns up to limit members of the given records, including hidden members, starting behind the cursor
-// after. keys must be sorted, and none may precede after.Key.
+// ListMembers returns up to limit members (tags, fields or text runs) of the given records, including deleted members
+// that are not yet purged. after is the last member of the previous page. keys must be sorted, and none may precede
+// after.Key.
 func (s *Store) ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
 	m := memberColumnsOf(class)
 	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
@@ -39,8 +40,9 @@ func (s *Store) ListMembers(ctx context.Context, class region.Class, keys []stri
 	return members, wrapUnavailable("list the rows of deleted records", err)
 }
 
-// sweepQuery returns a query, and its arguments, for the rows in the ranges that rows.Sweep garbage-collects. condition
-// may refer to the column "hidden": the version vector up to which the record is deleted, as a JSON object.
+// sweepQuery returns a query, and its arguments, for the rows that garbage collection examines in this transaction
+// (rows.Sweep). The SQL in condition may use the column "hidden", a version vector as a JSON object: the record's
+// writes up to that vector are deleted.
 func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
@@ -53,7 +55,8 @@ func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (s
 		columns, c.layoutOf(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
 }
 
-// fillSweep queues a query that loads the tags or fields in the ranges that rows.Sweep garbage-collects.
+// fillSweep queues a query that loads the tags or fields that garbage collection examines in this transaction
+// (rows.Sweep).
 func (c *classStores) fillSweep(b *pgx.Batch, rows *state.Rows) {
 	switch rows.Sweep.Class {
 	case region.Tags:

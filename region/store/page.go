@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxPageReads limits concurrent multi-record reads, so that pool connections remain free for single records and votes.
+// maxPageReads limits concurrent multi-record reads, so that pool connections remain free for single-record reads and
+// for leader elections.
 const maxPageReads = 3
 
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
@@ -69,8 +70,11 @@ func (s *Store) readPage(ctx context.Context, fill func(pgx.Tx, *region.Page) er
 	return p, err
 }
 
-// listKeys returns the keys of up to r.Limit+1 visible records. If it has skipped r.MaxSkipped rows before that, stoppedAt is the
-// last key that it has examined. It looks each key up in the index: a scan would read all rows of a large set.
+// listKeys returns the keys of up to r.Limit+1 records that are neither deleted nor expired. It gives up after skipping
+// r.MaxSkipped rows, and then returns the last examined key as stoppedAt.
+//
+// It finds each key by a separate index lookup, because a scan would read every row of a record with many tags or
+// fields.
 func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
 	from, below := r.Bounds()
 	within, args := "key >= $3", []any{r.Limit, r.MaxSkipped, from, string(region.ExpiryAt(r.Now))}
@@ -101,12 +105,16 @@ func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (
 	return keys, stoppedAt, err
 }
 
-// nextKeySQL returns a query for the first key of the class's table that satisfies where. Its column "hidden" is the
-// cost, in rows, of skipping that record: 0 if the record is visible, 1 if it has expired by $4, and otherwise its row
-// count, capped at $2. OFFSET 0 keeps Postgres from evaluating that column once per use.
+// nextKeySQL returns a query for the first key of the table that satisfies where. The result column "hidden" is the
+// number of rows to count as skipped. OFFSET 0 makes Postgres compute that column only once. Its value is:
 //
-// l.selectKeys may consult the lifecycle table for each row of a record. A common table expression shadows that table
-// and reads the record's lifecycle once, which is several times faster for a large deleted record.
+//   - 0 for a live record;
+//   - 1 for a record that has expired by the time $4;
+//   - the row count, capped at $2, for a deleted record.
+//
+// Checking whether a record exists may look up its tombstones in the table "life" once per row. The query therefore
+// shadows that table with a common table expression that reads them only once, which is several times faster for a
+// large deleted record.
 func (l *tableLayout) nextKeySQL(where, order string) string {
 	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.keyColumn, "key"), l.table)
 	return fmt.Sprintf(`select key, case

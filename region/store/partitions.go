@@ -19,7 +19,8 @@ func logTable(log crdt.Origin) string {
 	return "entry_" + strings.ReplaceAll(log.String(), ".", "_e")
 }
 
-// loadPartitions reloads w.partitionEnds if anything other than this session's commits may have changed the partitions.
+// loadPartitions refreshes the session's cached bounds of the log partitions. It does so only if something other than
+// the session's own commits may have changed the partitions.
 func (w *Session) loadPartitions(ctx context.Context) error {
 	changes := w.store.partitionChanges.Load()
 	if w.partitionChanges == changes {
@@ -36,7 +37,8 @@ func (w *Session) loadPartitions(ctx context.Context) error {
 	return nil
 }
 
-// partition is a range of one log's entries. Its name consists of the log's table and its first sequence number.
+// partition is a Postgres table partition that holds consecutive entries of one log. Its name is the parent table's
+// name followed by the first sequence number.
 type partition struct {
 	table string
 	name  string

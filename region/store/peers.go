@@ -14,13 +14,14 @@ import (
 type Peer struct {
 	Region     string
 	Registered bool      // whether log entries are retained until the peer has applied them (I4)
-	Reported   time.Time // time of the peer's last report, or of its registration if it never reported
+	Reported   time.Time // time of the peer's last status report, or of its registration if it has sent none
 	Head       region.Position
 	Stored     crdt.Vector
 	Applied    crdt.Vector
 }
 
-// Peers registers any of names that are new, and then returns all stored peers, including those not in names.
+// Peers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
+// were not named.
 func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
 		return nil, wrapUnavailable("register peers", err)
@@ -39,8 +40,8 @@ func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 	return peers, wrapUnavailable("read peers", err)
 }
 
-// SavePeers inserts or updates peers. A zero Head, as of a peer that has not reported yet, leaves the stored head
-// unchanged.
+// SavePeers inserts or updates the peers' rows. If a peer's log head is zero, because no status report has arrived from
+// the peer yet, the stored log head is kept.
 func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 	batch := &pgx.Batch{}
 	// Commit asynchronously: losing the last second of peer progress in a crash only delays the work that waits for it.

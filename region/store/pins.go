@@ -11,9 +11,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createPinTables creates the tables for data residency (I11). "pin" holds the key prefixes pinned to this region; no
-// other region has ever stored such a key. "known_pin" holds all pins that the region honours, whatever their home. The
-// ledger column "lost" counts pinned writes that were lost with a database.
+// createPinTables creates the tables for data residency (I11), under which keys with a pinned prefix are stored in one
+// region only.
+//
+//   - The table "pin" holds the prefixes pinned to this region. No other region has ever stored such a key.
+//   - The table "known_pin" holds the pinned prefixes of all regions.
+//   - The ledger column "lost" counts the writes to pinned keys that were lost with a database.
 const createPinTables = `create table if not exists pin (
 	prefix text collate "C" primary key,
 	since  timestamptz not null default clock_timestamp()
@@ -47,9 +50,11 @@ func (w *Session) loadPins(ctx context.Context) (err error) {
 // Pins returns the key prefixes that are pinned to this region.
 func (w *Session) Pins() region.Pins { return w.pins }
 
-// Pin pins prefixes to this region. It skips each prefix under which replicated keys already exist, and maps it in
-// shared to a table that holds such a key. The caller must ensure that no other region still accepts keys with these
-// prefixes, and that all their earlier writes are applied here.
+// Pin records that keys with the given prefixes are stored only in this region. It skips a prefix under which
+// replicated keys already exist. The result maps each skipped prefix to a table that holds such a key.
+//
+// The caller must ensure that the other regions no longer accept keys with these prefixes, and that all their earlier
+// writes are applied here.
 func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
 	if shared, err = w.usedPrefixes(ctx, prefixes); err != nil {
 		return nil, err
@@ -60,7 +65,7 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
-	batch.Queue(raiseSchemaVersion, textSchema) // Older builds would leak pinned keys in their snapshots.
+	batch.Queue(raiseSchemaVersion, textSchema) // Lock out older builds, whose snapshots would leak pinned keys to other regions.
 	if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, wrapUnavailable("pin keys", err)
 	}
@@ -71,7 +76,8 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	return shared, nil
 }
 
-// Unpin removes the pin of each given prefix under which no record or tombstone remains.
+// Unpin lifts the restriction of the given key prefixes to this region. It skips a prefix under which a record or
+// tombstone remains.
 func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 	used, err := w.usedPrefixes(ctx, prefixes)
 	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return used[prefix] != "" })
@@ -86,13 +92,15 @@ func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 	return nil
 }
 
-// KnownPins reads what SetKnownPins has stored.
+// KnownPins reads the stored data residency rules of all regions: each pinned key prefix, and the region that stores
+// it.
 func (w *Session) KnownPins(ctx context.Context) (pins region.Pins, err error) {
 	err = w.conn.QueryRow(ctx, "select coalesce(json_object_agg(prefix, home), '{}') from known_pin").Scan(&pins)
 	return pins, wrapUnavailable("read the known pins", err)
 }
 
-// SetKnownPins stores all pins that the region honours.
+// SetKnownPins replaces the stored data residency rules of all regions: each pinned key prefix, and the region that
+// stores it.
 func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 	var prefixes, homes []string
 	for prefix, home := range pins {

@@ -22,7 +22,7 @@ var (
 func classifyConnectError(err error) error {
 	e := asPgError(err)
 	switch {
-	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // PgBouncer has one code for all errors
+	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // Match the text, because PgBouncer uses one code for all errors.
 		return fmt.Errorf("%w: %s", errPooler, e.Message)
 	case e.File == "guc.c", e.Code == "42704", e.Code == "42601", e.Code == "22023":
 		return fmt.Errorf("%w: %s", ErrAddress, e.Message)
@@ -36,10 +36,12 @@ func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	first, err := queryBackendPID(ctx, conn)
-	if err != nil || first == conn.PgConn().PID() { // A pooler would have announced a made-up PID.
+	if err != nil || first == conn.PgConn().PID() { // Equal PIDs mean a direct connection: a pooler announces a made-up PID.
 		return err
 	}
-	for range 3 { // Occupy the backend that a pooler reuses first. Repeat, because other readers compete for it.
+	// Try to make a pooler move conn to another backend, by occupying the idle backend with a transaction. Try three
+	// times, because concurrent reads may affect which backend the transaction gets.
+	for range 3 {
 		tx, err := s.pool.Begin(ctx)
 		if err != nil {
 			return err

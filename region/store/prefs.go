@@ -33,7 +33,7 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 	}
 }
 
-// Prefs reads the fields of an object, sorted by name. ok is false if it does not exist.
+// Prefs reads the fields of the prefs (map) record under key, sorted by name. ok is false if the record does not exist.
 func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Prefs, Key: key}, func(lifecycle *state.Lifecycle) error {
 		fields, ok = fields[:0], false

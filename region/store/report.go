@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createCompletenessTable creates the table that stores a region.Completeness. It leaves the schema version unchanged;
-// an older build merely does not advance the times.
+// createCompletenessTable creates the table that stores, for each region, the time up to which all of its writes have
+// been applied here. It needs no new schema version: an older build merely does not advance the times.
 const createCompletenessTable = `create table if not exists completeness (
 	region text primary key,
 	until  timestamptz not null
@@ -34,22 +34,25 @@ func stampTimeSQL(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
-// completenessView is the query behind report.complete. It always returns at least one row, so that a condition over
-// all regions is never vacuously true.
+// completenessView is the query of the view report.complete, which shows up to what time each region's writes have been
+// applied here. It always returns at least one row, so that a user's condition over all regions is never vacuously
+// true.
 const completenessView = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
-// reportView returns the query behind the class's report view: its records, joined with their expiries.
+// reportView returns the query that defines this table's view in the SQL schema "report": the records, joined with
+// their expiry times.
 func (l *tableLayout) reportView() string {
 	return fmt.Sprintf(`select record.*, coalesce(expires <= now(), false) as hidden, expires from (%s) record left join (
 		select key, value::timestamptz as expires from life where class = '%s' and %s) ending using (key)`,
 		l.selectReport, l.class, whereExpiry)
 }
 
-// ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an older build's definition
-// that ignores hidden rows or the database's encoding. If the view is in use, the next start tries again.
+// ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an outdated definition that
+// shows deleted rows or ignores the database's encoding. If the view is in use, replacing it is left to the region's
+// next start.
 func ensureViewSQL(name, query string) string {
-	newest := "" // a substring that only the current definition contains
+	newest := "" // a substring by which the view's current definition is distinguished from older ones
 	for _, part := range []string{"cleared:", "getdatabaseencoding"} {
 		if strings.Contains(query, part) {
 			newest = part
@@ -72,8 +75,9 @@ func (w *Session) createReportViews(ctx context.Context) error {
 	return wrapUnavailable("create the schema report", err)
 }
 
-// saveCompleteness updates the completeness table, but only if the database has applied the version vector in $4 and
-// $5. The database may have been rolled back since the times were computed.
+// saveCompleteness stores the time up to which each region's writes have been applied. The database may have been
+// rolled back since the times were computed, so the statement does nothing unless the database has applied the version
+// vector in $4 and $5.
 const saveCompleteness = `with covered as (
 	select where not exists (select from unnest($4::text[], $5::bigint[]) wanted(origin, seq) left join vector using (origin) where coalesce(applied, 0) < seq)
 ), gone as (
@@ -82,8 +86,8 @@ const saveCompleteness = `with covered as (
 insert into completeness select region, greatest(until, 'epoch') from covered, unnest($1::text[], $2::timestamptz[]) known(region, until)
 on conflict (region) do update set until = excluded.until where excluded.until not in ('epoch', completeness.until)`
 
-// SaveCompleteness stores the times that the view report.complete shows. A zero time leaves that region's stored time
-// unchanged.
+// SaveCompleteness stores, for each region, the time up to which all of its writes have been applied here. The view
+// report.complete shows these times. A zero time leaves that region's stored time unchanged.
 func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) error {
 	var (
 		names, logs []string
@@ -97,7 +101,7 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) err
 		logs, seqs = append(logs, log.String()), append(seqs, seq)
 	}
 	batch := &pgx.Batch{}
-	batch.Queue("select set_config('synchronous_commit', 'off', true)") // After a crash the earlier times remain, and are still correct.
+	batch.Queue("select set_config('synchronous_commit', 'off', true)") // Losing this update in a crash is safe: the older times remain valid lower bounds.
 	batch.Queue(saveCompleteness, names, times, c.Leaving, logs, seqs)
 	return wrapUnavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

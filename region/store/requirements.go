@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkDatabase refuses the database of another region, and a new one that cannot store all characters. It changes
-// nothing, and does not need the region's lock. A database that already has data opens in any encoding: see Problems.
+// checkDatabase returns an error if the database belongs to another region, or if it is new and its encoding cannot
+// store all of Unicode. A database that already has data opens in any encoding, and Problems reports an unsuitable one.
+// The check only reads, so it does not need the region's lock.
 func (w *Session) checkDatabase(ctx context.Context) error {
 	var encoding, owner string
 	var hasTables bool
@@ -42,7 +43,7 @@ func (s *Store) checkOwner(owner string) error {
 // storesUnicode reports whether a server encoding accepts all of UTF-8. SQL_ASCII stores the bytes unchanged.
 func storesUnicode(encoding string) bool { return encoding == "UTF8" || encoding == "SQL_ASCII" }
 
-// Problems returns what the last session found wrong with the database. It does not use the database.
+// Problems reports an unsuitable database encoding, as found when the writer last connected. It runs no query.
 func (s *Store) Problems() []region.Problem {
 	encoding := s.encoding.Load()
 	if encoding == nil || storesUnicode(*encoding) {

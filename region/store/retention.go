@@ -11,13 +11,16 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// retainFromSQL is an SQL expression that caps the sequence number $1 at the first stored but unapplied entry of log
-// $2. It protects such entries if the caller computed $1 before the database was restored.
+// retainFromSQL is an SQL expression for the first entry of log $2 to retain. That is the requested sequence number $1
+// or, if lower, the first entry that is not yet applied. The caller's value can be too high if the database was
+// restored after the value was computed.
 const retainFromSQL = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
 
-// DropBelow drops the partitions of log that hold only entries below keep, which every registered peer must have
-// applied (I4). The last partition is dropped only if the log has ended below keep. If a reader holds a lock, DropBelow
-// returns an error instead of blocking the writer; call it again later.
+// DropBelow drops the partitions of log that hold only entries below the sequence number keep. Every registered peer
+// must have applied those entries (I4). The last partition is dropped only if the log is closed (ended) and lies
+// entirely below keep.
+//
+// If a reader holds a lock, DropBelow returns an error instead of blocking the writer; call it again later.
 func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	conn, err := s.pool.Acquire(ctx) // Use one connection, so that a failover cannot separate the check from the drop.
 	if err == nil {
@@ -53,7 +56,8 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 	return dropped, err
 }
 
-// dropLog drops the whole table of an ended log, if all its entries are applied and below keep.
+// dropLog drops the whole table of a log that is no longer written, if all its entries are applied and below the
+// sequence number keep.
 func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
 	var done bool
 	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
@@ -66,14 +70,17 @@ func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin
 	if err := dropTable(ctx, conn, logTable(log)); err != nil {
 		return false, err
 	}
-	// A returning region may still deliver more of the log, so make the writer reload its list of partitions.
+	// A region that was offline may still deliver more entries of this log. Invalidate the writer's cached list of
+	// partitions, so that it would create the table again.
 	s.partitionChanges.Add(1)
 	return true, nil
 }
 
-// DeleteAged deletes up to limit of the oldest entries of log that are below keep. It stops at the first entry whose
-// commit time lies in [from, until]; a later time is attributed to a wrong clock. It serves logs that take too long to
-// fill a partition.
+// DeleteAged trims a log that grows too slowly to be trimmed by whole partitions. It deletes up to limit of the oldest
+// entries below the sequence number keep.
+//
+// It stops at the first recent entry, whose commit time lies in [from, until]. A commit time later than until is
+// attributed to a wrong clock, and does not protect the entry.
 func (s *Store) DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+logEntriesSQL(log)+` and seq < `+retainFromSQL+` order by seq limit $5)
 		delete from `+logEntriesSQL(log)+` and seq < (

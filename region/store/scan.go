@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
-// A scanner decodes the result of a query, and calls each for every row of a data class. The result must be ordered by
-// key and member name.
+// A scanner decodes the result of a query, and passes every decoded value to the callback each. The result must be
+// ordered by key, and then by tag or field name.
 type scanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 
 // collectByKey scans rows and groups them by key.
@@ -35,7 +35,7 @@ func scanOrigin(to *crdt.Origin) *originColumn { return &originColumn{to, map[st
 // ScanBytes implements pgtype.BytesScanner.
 func (c *originColumn) ScanBytes(name []byte) (err error) {
 	o, ok := c.parsed[string(name)]
-	if !ok && len(name) > 0 { // The sentinel row at the start of a text has no origin.
+	if !ok && len(name) > 0 { // The name is empty in the sentinel row at the start of a text, which no log wrote.
 		if o, err = crdt.ParseOrigin(string(name)); err != nil {
 			return err
 		}

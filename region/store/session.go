@@ -25,10 +25,10 @@ const lockTimeout = "2s"
 type Head struct {
 	Origin crdt.Origin
 	region.Head
-	Floor   crdt.Stamp // upper bound of the stamps of all garbage-collected tombstones
+	Floor   crdt.Stamp // upper bound of the timestamps of all garbage-collected tombstones
 	Commits int64      // number of writer transactions so far; serves as the fencing token
 
-	Format format.Version // newest log format that any transaction has applied; 0 before format.Deletion
+	Format format.Version // newest log format that any transaction has applied; 0 if that is older than format.Deletion
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -42,11 +42,11 @@ type Session struct {
 	head             Head
 	schemaVersion    int32 // lower bound of the database's schema version
 	startCommits     int64 // head.Commits when the session opened
-	number           int64 // counts the sessions that have called EnableReads; 0 before that call
+	number           int64 // serial number of this session within the process; 0 until EnableReads assigns it
 	positions        map[crdt.Origin]region.Progress
 	lastWriter       uuid.UUID // ID of the session that committed last before this one opened
-	identityExpr     string    // the element of identityExprs that the server permits
-	identityMismatch string    // why this is not the database in which the epoch began, or ""
+	identityExpr     string    // SQL expression that identifies the database, using only functions that this server permits
+	identityMismatch string    // sign that the database was replaced since the current log began, or ""
 	suspicion        region.Suspicion
 	escrowAccount    region.EscrowAccount
 	synced           bool
@@ -54,7 +54,7 @@ type Session struct {
 	world            region.World
 	pins             region.Pins
 
-	partitionEnds      map[string]uint64     // end of the last partition of each log, by table name
+	partitionEnds      map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
 	partitionBytesLeft map[crdt.Origin]int64 // bytes until each log's current partition is split
 	partitionChanges   int64                 // value of Store.partitionChanges when partitionEnds was loaded
 }
@@ -62,9 +62,10 @@ type Session struct {
 // Acquire opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
 // state may not be durable until ConfirmDurable returns.
 //
-// Acquire waits at most timeout for the lock, which a dead process's backend holds until its last transaction ends. On
-// timeout it returns region.ErrUnavailable if the holder is the backend of this Store's previous session, and otherwise
-// region.ErrFenced with the holder's name.
+// The wait for the lock is limited by timeout. Waiting is needed because the Postgres backend of a dead process holds
+// the lock until its last transaction ends. If this Store's own previous connection still holds the lock after the
+// timeout, the error is region.ErrUnavailable. If another process holds it, the error is region.ErrFenced and names
+// that process.
 func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, error) {
 	w := &Session{store: s, id: uuid.New()}
 	var err error
@@ -78,7 +79,8 @@ func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, e
 		w.Close()
 		return nil, err
 	}
-	// Another process may have written, and readers may be connected to a database from before a failover (I7).
+	// Discard cached rows, because another process may have written. Discard pooled connections, because after a
+	// failover they may still lead to the old server (I7).
 	s.cache.Clear()
 	s.pool.Reset()
 	s.partitionChanges.Add(1)
@@ -174,7 +176,8 @@ func (w *Session) EnableReads() {
 	w.setDurableHead(w.head)
 }
 
-// setDurableHead records the head after a durable commit, and publishes it to readers.
+// setDurableHead records the log head after a durable commit, and notifies readers that wait for the commit to be
+// durable.
 func (w *Session) setDurableHead(to Head) {
 	w.head = to
 	if w.number > 0 {
@@ -182,10 +185,10 @@ func (w *Session) setDurableHead(to Head) {
 	}
 }
 
-// Close ends the session and with it the lock.
+// Close closes the session's connection, which releases the region's advisory lock.
 func (w *Session) Close() {
 	if w.number > 0 {
-		w.store.cache.Clear() // another process may write from now on
+		w.store.cache.Clear() // Once the lock is released, another process may write and make the cache stale.
 		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, commits: w.head.Commits, closed: true})
 		w.number = 0
 	}
@@ -197,7 +200,8 @@ func (w *Session) Close() {
 // Head returns the head of the region's own log as of the session's last commit.
 func (w *Session) Head() Head { return w.head }
 
-// Positions returns the progress of all logs but the region's current one. The caller must not modify the map.
+// Positions returns how far each log is stored and applied, except for the log that this region currently writes. The
+// caller must not modify the map.
 func (w *Session) Positions() map[crdt.Origin]region.Progress { return w.positions }
 
 // LastWriter returns the ID of the session that committed last before this session opened.
@@ -206,9 +210,10 @@ func (w *Session) LastWriter() uuid.UUID { return w.lastWriter }
 // ID returns the session's unique ID, which a later session may see as LastWriter.
 func (w *Session) ID() uuid.UUID { return w.id }
 
-// WasCommitted resolves an in-doubt commit: it reports whether e, which an earlier session tried to append after head,
-// is in the database. Call it after ConfirmDurable and before any other commit. It returns ErrUnknownOutcome if e is
-// missing and the database may have been replaced or rolled back since.
+// WasCommitted resolves an in-doubt commit. It reports whether the log entry e, which an earlier session tried to
+// append at the position head, is in the database. Call it after ConfirmDurable and before any other commit.
+//
+// It returns ErrUnknownOutcome if the entry is missing and the database may have been replaced or rolled back since.
 func (w *Session) WasCommitted(e *region.Entry, head Head) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
@@ -224,8 +229,9 @@ func (w *Session) Ping(ctx context.Context) error {
 	return wrapUnavailable("ping", w.conn.Ping(ctx))
 }
 
-// loadHead reads log_head, and initializes it in a new database. A new database starts with region.SuspectEmpty,
-// because it may replace a lost one.
+// loadHead reads the position of the region's own log from the table log_head, and initializes that table in a new
+// database. A new database is marked as possibly missing writes (region.SuspectEmpty), because it may replace a lost
+// database.
 func (w *Session) loadHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
@@ -238,7 +244,7 @@ func (w *Session) loadHead(ctx context.Context) error {
 		return wrapUnavailable("read the log's head", err)
 	}
 	h.Checksum, w.startCommits = region.Checksum(sum), h.Commits
-	return w.store.checkOwner(h.Origin.Region) // two regions may have found the database empty
+	return w.store.checkOwner(h.Origin.Region) // Check again under the lock: another region may have initialized the database first.
 }
 
 func (w *Session) loadPositions(ctx context.Context) (err error) {

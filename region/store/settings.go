@@ -16,7 +16,8 @@ import (
 //     would read all later entries.
 //   - JIT is off. With sequential scans disabled, the plan for a table such as log_head looks so expensive that
 //     Postgres up to 17 would compile it at each commit, in 60 to 100 ms.
-//   - Timeouts are generous: a large snapshot takes hours, and its receiver up to two minutes per chunk.
+//   - Timeouts are generous, because sending a large snapshot takes hours, and the receiving region may take two
+//     minutes per chunk.
 func connSettings() map[string]string {
 	return map[string]string{
 		"plan_cache_mode": "force_generic_plan", "enable_seqscan": "off", "enable_bitmapscan": "off", "jit": "off",

@@ -45,7 +45,7 @@ func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
 }
 
 func (s *Snapshot) readHeader(donor string) error {
-	// A sort would hold the first row back until the last is read.
+	// Make the planner avoid sorts, so that rows are streamed: a sort returns nothing until it has read all rows.
 	if _, err := s.tx.Exec(s.ctx, "set local enable_sort = off"); err != nil {
 		return err
 	}
@@ -70,7 +70,8 @@ func (c *classStores) rowEstimateSQL() string {
 	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
-// minFormatSQL returns an SQL expression for the oldest log format that supports all non-empty classes.
+// minFormatSQL returns an SQL expression for the oldest format version that can represent every data class that has
+// rows. The receiver of a snapshot must support that version.
 func (c *classStores) minFormatSQL() string {
 	return "greatest(1, " + c.joinSQL(", ", func(l *tableLayout) string {
 		if l.class.Format() == format.Initial {
@@ -97,8 +98,8 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	}
 }
 
-// snapshotRows runs sql for a key range of class, and yields the unpinned rows. toRow converts a scanned value to a
-// state.Row.
+// snapshotRows runs the query sql for a key range of one data class, and yields the rows. It omits keys pinned to this
+// region, which must not leave it. toRow converts a scanned value to a state.Row.
 func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)

@@ -10,10 +10,10 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// lifecyclePageSize is the approximate number of lifecycle rows that a snapshot reads at once.
+// lifecyclePageSize is the approximate number of tombstone and expiry rows that a snapshot reads at once.
 const lifecyclePageSize = 1000
 
-// keyRange is the range of keys (after, last]. An empty last means no upper bound.
+// keyRange is a range of keys that excludes its start and includes its end. An empty end means no upper bound.
 type keyRange struct{ after, last string }
 
 // whereInRange returns a WHERE clause that limits column to the keyRange given as $1 and $2.
@@ -21,8 +21,9 @@ func whereInRange(table, column string) string {
 	return fmt.Sprintf(" where %[2]s > $1 and %[2]s <= coalesce(nullif($2, ''), (select max(%[2]s) from %[1]s))", table, column)
 }
 
-// classRows yields the data rows of a class, interleaved by key with its lifecycle rows. A connection runs one query at
-// a time, so classRows buffers a page of lifecycle rows, and then streams the data rows of the same key range.
+// classRows yields the data rows of one data class, merged in key order with its tombstone and expiry rows. A
+// connection runs one query at a time, so classRows buffers a page of the latter, and then streams the data rows of the
+// same key range.
 func (s *Snapshot) classRows(c classStore) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for keys := (keyRange{}); ; {
@@ -38,7 +39,8 @@ func (s *Snapshot) classRows(c classStore) iter.Seq2[state.Row, error] {
 	}
 }
 
-// interleave yields parts and rows merged in key order, and reports whether the iteration should continue.
+// interleave yields the tombstone and expiry rows in parts, merged in key order with the data rows. It reports whether
+// the iteration should continue.
 func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
 	for row, err := range rows {
 		for ; len(parts) > 0 && err == nil && parts[0].Key <= row.Key; parts = parts[1:] {
@@ -58,8 +60,8 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 	return true
 }
 
-// lifecyclePage returns the lifecycle rows of the next page of keys, and the key range of that page. It omits the
-// markers that hide deleted rows, because a snapshot omits the hidden rows too.
+// lifecyclePage returns the next page of tombstone and expiry rows, and the key range of that page. It omits the
+// markers for rows that are deleted but not yet purged, because a snapshot does not contain those rows.
 func (s *Snapshot) lifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
 	keys.after = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",

@@ -133,8 +133,8 @@ func (s *Store) PurgeIdempotencyKeys(ctx context.Context, age time.Duration, lim
 	return tag.RowsAffected(), wrapUnavailable("purge old idempotency keys", err)
 }
 
-// PurgeConflicts deletes at most limit conflicts, oldest first, and retains at least keep conflicts. The ledger still
-// counts the deleted ones (I9).
+// PurgeConflicts deletes at most limit logged conflicts, oldest first, and retains at least keep conflicts. The totals
+// in the ledger table are not affected (I9).
 func (s *Store) PurgeConflicts(ctx context.Context, keep, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, conflictCountCTE+`delete from conflicts where ctid = any(array(
 		select ctid from conflicts order by id limit (select least(greatest(n - $1, 0), $2) from counted)))`, keep, limit)

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// legacySpellings indexes the handle names that older builds stored without Unicode normalization (region.Fold). There
-// are few, and new claims add none.
+// legacySpellings indexes the handles (unique names) that older builds stored without Unicode normalization
+// (region.Fold). The index stays small, because new handles are always normalized.
 type legacySpellings struct {
 	loaded atomic.Bool
 	mu     sync.RWMutex
@@ -34,8 +34,8 @@ func (s *legacySpellings) add(name string) {
 	}
 }
 
-// Spellings returns the stored handle names, other than folded itself, that normalize to folded. It does not query the
-// database.
+// Spellings takes a normalized handle (unique name), and returns the other spellings under which older builds have
+// stored it. It does not query the database.
 func (s *Store) Spellings(folded string) []string {
 	s.spellings.mu.RLock()
 	defer s.spellings.mu.RUnlock()
@@ -49,7 +49,7 @@ func (w *Session) loadSpellings(ctx context.Context) error {
 	if s.loaded.Load() {
 		return nil
 	}
-	rows, _ := w.conn.Query(ctx, `select name from handle where name ~ '[^\x01-\x7f]'`) // CollectRows returns its error
+	rows, _ := w.conn.Query(ctx, `select name from handle where name ~ '[^\x01-\x7f]'`) // CollectRows below returns the query's error.
 	names, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	for _, name := range names {
 		s.add(name)

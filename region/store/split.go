@@ -13,9 +13,10 @@ import (
 // entryOverheadBytes is the approximate size of a stored entry without its payload.
 const entryOverheadBytes = 200
 
-// splitIfFull starts a new partition at e, the log's next entry, if the current partition has reached PartitionBytes.
-// Logs are dropped by whole partitions (I4), and a partition of large entries would otherwise grow to gigabytes. The
-// split needs a lock that any reader of the log blocks; instead of waiting, a later write tries again.
+// splitIfFull starts a new partition at the log's next entry e, if the current partition has reached PartitionBytes.
+// Logs are trimmed by whole partitions (I4), and a partition of large entries would otherwise grow to gigabytes.
+//
+// The split needs an exclusive lock. If the log is being read, the split is left to a later write.
 func (w *Session) splitIfFull(ctx context.Context, e *region.Entry) error {
 	room, measured := w.partitionBytesLeft[e.Origin]
 	if room -= int64(len(e.Payload)) + entryOverheadBytes; measured && room >= 0 {
@@ -43,7 +44,7 @@ func (w *Session) splitIfFull(ctx context.Context, e *region.Entry) error {
 	return nil
 }
 
-// partitionOf returns the partition that e belongs in, and that partition's size.
+// partitionOf returns the partition that the log entry e belongs in, and that partition's size.
 func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p partition, bytes int64, err error) {
 	parts, err := listPartitions(ctx, w.conn, logTable(e.Origin))
 	if err != nil {
@@ -58,8 +59,11 @@ func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p partition
 	return p, bytes, err
 }
 
-// splitPartition shrinks p to end before e, and creates a partition for the rest of p's range. A log's last partition
-// must span a full PartitionEntries, because Session.partitionEnds and older builds assume so; one is added if needed.
+// splitPartition shrinks the partition p to end before the log entry e, and creates a new partition for the rest of the
+// range.
+//
+// If p was the log's last partition, it also adds a full-size partition at the end. This build and older ones assume
+// that the last partition spans PartitionEntries entries.
 func (w *Session) splitPartition(ctx context.Context, p partition, e *region.Entry) error {
 	end, size := w.endOfPartition(e.Seq), w.store.cfg.PartitionEntries
 	err := pgx.BeginFunc(ctx, w.conn, func(tx pgx.Tx) error {

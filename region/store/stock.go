@@ -29,7 +29,7 @@ create table if not exists till (
 	sure     boolean not null
 )`
 
-// selectUnitsLeft selects the unsold units of each stock, summed over all escrow accounts.
+// selectUnitsLeft selects the unsold units of each stock, summed over all regions' shares (escrow accounts).
 const selectUnitsLeft = `select key, sum(greatest(pieces, 0)) as value from (
 	select key, sum(change) as pieces from stock, lateral (values
 		(till, case move when 'added' then total when 'counted' then 0 else -total end),
@@ -39,7 +39,7 @@ const selectUnitsLeft = `select key, sum(greatest(pieces, 0)) as value from (
 func newStocks(s *Store) *table[string, crdt.Stock] {
 	const (
 		line   = "concat_ws(' ', till, move, nullif(other, ''), log, total)"
-		totals = "string_agg(" + line + ", ',' order by " + line + ")" // the format of crdt.Stock.String
+		totals = "string_agg(" + line + ", ',' order by " + line + ")" // produces the same text as crdt.Stock.String
 	)
 	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Stock] { return r.Stock }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Stock]{
@@ -49,7 +49,7 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 		tableLayout: tableLayout{
 			class: region.Stock, table: "stock", createSQL: createStockTables,
 			selectKeys:   "select key from stock",
-			selectParts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // the collation that readItems expects
+			selectParts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The recursive query of readItems requires the default collation.
 			selectReport: selectUnitsLeft,
 		},
 		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeys: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
@@ -59,8 +59,8 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 	}
 }
 
-// Stock returns the totals of the stock under key, which the caller must not modify. They are empty if no units were
-// ever added.
+// Stock returns the state of the stock (inventory) record under key. The caller must not modify the result. It is empty
+// if no units were ever added.
 func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err error) {
 	err = s.classes.stock.forEachRow(ctx, key, func(_ string, found crdt.Stock) { stock = found })
 	return stock, err

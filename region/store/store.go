@@ -56,8 +56,10 @@ type Store struct {
 	encoding      atomic.Pointer[string]
 	writerPID     atomic.Uint32 // process ID of the Postgres backend of the latest session
 
-	mayHaveDeletions  atomic.Bool  // whether the database may have applied a deletion or expiry
-	partitionChanges  atomic.Int64 // invalidates cached log bounds; commits and drops of leading partitions do not count
+	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
+	// partitionChanges is incremented to invalidate cached information about the log partitions. Ordinary commits, and
+	// drops of a log's oldest partitions, leave that information valid and do not increment it.
+	partitionChanges  atomic.Int64
 	firstSeqs         atomic.Pointer[firstSeqCache]
 	walPositionHidden atomic.Bool // whether the server refuses to report its WAL position
 }
@@ -101,7 +103,7 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
 	}
-	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // each migration updates schema_version
+	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // Do this first, because each migration updates the table schema_version.
 		return err
 	}
 	files, err := fs.Sub(migrationFiles, "schema")

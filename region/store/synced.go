@@ -6,8 +6,10 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// createSyncedTable creates the table behind Session.Synced. It needs no new schema version: an older build does not
-// update the row, but it begins an epoch when it detects a restore, which invalidates the row.
+// createSyncedTable creates the table that records whether the database has caught up with its peers.
+//
+// It needs no new schema version, although older builds ignore the table. The flag is valid for one epoch of the
+// region's log only, and older builds also start a new epoch when they detect a restore.
 const createSyncedTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
@@ -15,7 +17,8 @@ const createSyncedTable = `create table if not exists synced (
 	stable   text not null default '' -- as in Session.StableUnsynced. It remains valid in later epochs
 )`
 
-// upsertSynced stores the synced flag for the current epoch, provided that the commit count is still $2.
+// upsertSynced stores whether the database has caught up with its peers. To fence a stale writer, it changes nothing
+// unless the database's commit count is still $2.
 const upsertSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
 	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
 
@@ -32,11 +35,12 @@ func (w *Session) loadSynced(ctx context.Context) error {
 	return wrapUnavailable("read whether the database is synced", err)
 }
 
-// Synced reports whether this database has caught up with other regions once, and has shown no sign of a restore since. It
-// then has every deletion that they may have garbage-collected.
+// Synced reports whether this database has caught up with its peers at least once, and has shown no sign of a restore
+// since. If so, it has applied every deletion whose tombstone the peers may have garbage-collected.
 func (w *Session) Synced() bool { return w.synced }
 
-// SetSynced stores what Synced reports. It returns region.ErrFenced if another process has written.
+// SetSynced stores whether the database has caught up with its peers. It returns region.ErrFenced if another process
+// has written.
 func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 	tag, err := w.conn.Exec(ctx, upsertSynced, synced, w.head.Commits)
 	if err := checkFencedUpdate("save whether the database is synced", tag, err); err != nil {
@@ -46,11 +50,12 @@ func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 	return nil
 }
 
-// StableUnsynced returns the highest positions that the region has ever known to be stable in unsynced logs, which a
-// region writes before it has caught up with its peers. The caller must not modify the vector.
+// StableUnsynced returns, for each unsynced log, the highest position ever known to be stable (applied by all regions).
+// A log is unsynced if its region wrote it before catching up with the peers. The caller must not modify the vector.
 func (w *Session) StableUnsynced() crdt.Vector { return w.stableUnsynced }
 
-// SetStableUnsynced stores the vector that StableUnsynced returns.
+// SetStableUnsynced stores how far all regions have applied each unsynced log, that is, each log that a region wrote
+// before catching up with its peers.
 func (w *Session) SetStableUnsynced(ctx context.Context, stable crdt.Vector) error {
 	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
 		on conflict (only_row) do update set stable = excluded.stable`, stable.String())

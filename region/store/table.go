@@ -11,18 +11,18 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// table is the generic classStore, for classes whose rows a transaction holds as state.Cell values. K identifies a row
-// (a key or a state.Member), and R is the row's value.
+// table is the generic implementation of classStore, used for every data class but text. K identifies a row: by its
+// key, or by its key and tag or field name (state.Member). R is the row's value.
 type table[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
 	cells func(*state.Rows) map[K]*state.Cell[R]
-	put   func(*pgx.Batch, map[K]*state.Cell[R]) // queues the writes of the changed cells
+	put   func(*pgx.Batch, map[K]*state.Cell[R]) // queues the statements that store the changed rows
 	toRow func(R) state.Row
 
-	selectPartial string // query built by selectMembersSQL; "" if each key has one row
+	selectPartial string // query for some of the tags or fields of records; "" for data classes that have neither
 	selectRange   string // query for the rows in a keyRange, in the order of state.Row
-	selectDigest  string // query for each row's key, and a text form of the columns that are equal in all regions
+	selectDigest  string // query for each row's key and the text to hash when regions are compared
 }
 
 func (t *table[K, R]) write(b *pgx.Batch, rows *state.Rows) { t.put(b, t.cells(rows)) }

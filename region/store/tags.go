@@ -34,7 +34,7 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 	}
 }
 
-// Tags reads a set, sorted bytewise.
+// Tags returns the tags of the record under key, sorted bytewise.
 func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error) {
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(lifecycle *state.Lifecycle) error {
 		tags = tags[:0]
@@ -53,7 +53,8 @@ var (
 	deleteTags = deleteSQL("tags", "key text, tag text, origin text")
 )
 
-// putTags queues the inserts and deletes for the dots that changed in cells. An origin has at most one dot per tag.
+// putTags queues the inserts and deletes for the changed tags. Each row identifies a write that added the tag (a CRDT
+// dot). A tag has at most one row per originating log.
 func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 	var put, gone struct {
 		keys, tags, origins []string
@@ -80,7 +81,8 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 	}
 }
 
-// scanTags is the scanner for tags. It expects the columns key, tag, origin, ordinal and seq.
+// scanTags decodes rows of the tags table, and calls each once per tag. It expects the columns key, tag, origin,
+// ordinal and seq.
 func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) error {
 	var (
 		key, tag, lastKey, lastTag string

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// scanTexts is the scanner for texts. It expects textColumns, ordered by key.
+// scanTexts decodes rows of the text_run table, and calls each once per text. It expects textColumns, ordered by key.
 func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error) error {
 	var (
 		key, last            string
@@ -44,7 +44,8 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 	return each(last, "", runs)
 }
 
-// vectorCache caches parsed version vectors by their text. All rows written by one entry have the same vector.
+// vectorCache caches parsed version vectors by their text. Hits are frequent, because all rows written by one log entry
+// have the same vector.
 type vectorCache map[string]crdt.Vector
 
 func (p vectorCache) parse(column pgtype.Text) (crdt.Vector, error) {
@@ -97,7 +98,8 @@ func (c *textRows) add(key string, r *text.Run) {
 	c.after = append(c.after, nullIfEmpty(formatCharID(r.After)))
 }
 
-// logName returns the name of o, or "" for the zero Origin, which marks the start of a text.
+// logName returns the name of the log o for an SQL column. It returns "" for the zero Origin, which the sentinel row at
+// the start of a text has.
 func logName(o crdt.Origin) string {
 	if o == (crdt.Origin{}) {
 		return ""

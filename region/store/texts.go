@@ -36,7 +36,8 @@ create table text_run (
 create index text_run_open on text_run (key) where ` + whereCollectable + `;
 end if; end $$`
 
-// visibleRunsSQL returns a subquery for text_run without the hidden rows of deleted texts.
+// visibleRunsSQL returns a subquery for the table text_run that excludes the rows of deleted texts that are not yet
+// purged.
 func visibleRunsSQL() string {
 	return "(select * from text_run where " + whereVisible(region.Text, "text_run") + ") text_run"
 }
@@ -46,10 +47,11 @@ func textValuesSQL() string {
 	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRunsSQL() + " group by key"
 }
 
-// whereCollectable is the SQL condition for the text runs that text.Document.Collect may still compact.
+// whereCollectable is the SQL condition for the rows of a text that still hold removed characters or merge metadata,
+// which garbage collection (text.Document.Collect) may drop.
 const whereCollectable = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
-// textSchema is the version of the schema from which a database may have texts and pinned keys.
+// textSchema is the first schema version in which a database may hold text records, or keys pinned to its region.
 const textSchema = 7
 
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
@@ -86,8 +88,8 @@ func (t *textStore) snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, er
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
-// digest calls visit once per text, with its characters and their IDs. Run positions and boundaries are left out,
-// because they differ between regions.
+// digest calls visit once per text, with the data to hash: its characters and their IDs. How the text is split into
+// rows, and the rows' sort positions, are left out because they differ between regions.
 func (t *textStore) digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
 	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRunsSQL()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {

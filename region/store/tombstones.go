@@ -10,17 +10,18 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// FieldTombstone marks a removed field of a prefs record.
+// FieldTombstone marks a removed field of a prefs (map) record.
 type FieldTombstone struct {
 	Field state.Member
 	crdt.Register
-	// MayBeLast is set if the tombstone may be the only row that keeps the record in existence: the record has neither
-	// a later field nor a live field, or it has hidden rows.
+	// MayBeLast is set if purging this tombstone might remove the record's last row, so that an empty record would
+	// become a missing one. It is set for the last tombstone of a record without live fields. As a precaution, it is
+	// also set whenever the record has deleted rows that are not yet purged.
 	MayBeLast bool
 }
 
-// selectFieldTombstones is the query of Store.FieldTombstones. It examines only the rows that it returns, except that
-// it scans a record whose last field was removed.
+// selectFieldTombstones is the query of Store.FieldTombstones. Its cost is normally proportional to the rows returned.
+// Only if a tombstone sorts last in its record does it scan that record for a live field.
 const selectFieldTombstones = `
 	select key, field, stamp, origin, seq, ordinal,
 		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereHidesRows + `) or
@@ -28,7 +29,8 @@ const selectFieldTombstones = `
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
 
-// FieldTombstones returns up to limit removed prefs fields, starting behind the cursor after.
+// FieldTombstones returns up to limit tombstones of removed fields of prefs (map) records. after is the last field of
+// the previous page.
 func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit int) (page []FieldTombstone, err error) {
 	var t FieldTombstone
 	t.Null = true
@@ -48,8 +50,8 @@ const createHidingIndex = `do $$ begin if to_regclass('life_hiding') is null the
 create index life_hiding on life (class, key) where ` + whereHidesRows + `;
 end if; end $$`
 
-// HidingTombstones returns about limit tombstones that hide rows of deleted records, starting after the given record.
-// It exceeds limit rather than split the tombstones of the last record.
+// HidingTombstones returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
+// given record. It may exceed limit, so that all tombstones of one record are in the same page.
 func (s *Store) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
 	const next = whereHidesRows + " and (class, key) > ($1, $2)"
 	return s.queryLifecycleParts(ctx, next+` and (class, key) <= (

@@ -11,8 +11,10 @@ import (
 )
 
 // createVoteTable creates the table for the region's Paxos state (region.Vote). It is separate from the writer's
-// tables, which a snapshot installation may lock for minutes. A new or rolled-back database has no row, meaning that an
-// earlier vote may be lost. A database from a build without elections gets an empty vote.
+// tables, which a snapshot installation may lock for minutes.
+//
+// A missing row, as in a new or rolled-back database, means that the region may have voted and lost the record of it. A
+// database upgraded from a build without elections has never voted, so it gets a row with an empty vote.
 const createVoteTable = `do $$ begin
 	if to_regclass('vote') is null then
 		create table vote (
@@ -24,7 +26,8 @@ const createVoteTable = `do $$ begin
 	end if;
 end $$`
 
-// Vote returns the region's stored vote and its revision. The revision is 0 if no vote is stored.
+// Vote returns the region's stored Paxos state, and the revision number to pass to SaveVote. The revision is 0 if
+// nothing is stored.
 func (s *Store) Vote(ctx context.Context) (v region.Vote, revision int64, err error) {
 	err = s.pool.QueryRow(ctx, "select cycle, vote from vote").Scan(&revision, &v)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -33,8 +36,8 @@ func (s *Store) Vote(ctx context.Context) (v region.Vote, revision int64, err er
 	return v, revision, wrapUnavailable("read the vote", err)
 }
 
-// electionSchema is the schema version from which the owners of handles are elected. Builds that take the owners from
-// topology.yaml alone refuse to open such a database.
+// electionSchema is the first schema version in which the regions that serve handles (unique names) are elected. Older
+// builds, which assign those regions statically from topology.yaml, refuse to open such a database.
 const electionSchema = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is

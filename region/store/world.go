@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createWorldTable creates the table behind Session.World. It leaves the schema version unchanged, so that a downgrade
-// remains possible. A new database gets a placeholder row; a database from the first release has no row.
+// createWorldTable creates the table that stores the cluster membership. It leaves the schema version unchanged, so
+// that a downgrade remains possible. A new database gets a placeholder row, which distinguishes it from a database
+// upgraded from the first release.
 const createWorldTable = `create table if not exists world (
 	one     boolean primary key default true check (one),
 	digest  text   not null,
@@ -32,10 +33,12 @@ func (w *Session) loadWorld(ctx context.Context) error {
 	return wrapUnavailable("read the world", err)
 }
 
-// World returns the cluster membership under which this database last led handle shards.
+// World returns the cluster membership that was in effect when this region was last a leader for handles (unique
+// names).
 func (w *Session) World() region.World { return w.world }
 
-// SetWorld stores the cluster membership under which this database leads handle shards from now on.
+// SetWorld stores the cluster membership under which this region acts as a leader for handles (unique names) from now
+// on.
 func (w *Session) SetWorld(ctx context.Context, world region.World) error {
 	_, err := w.conn.Exec(ctx, `insert into world (digest, regions) values ($1, $2)
 		on conflict (one) do update set digest = excluded.digest, regions = excluded.regions`, world.Digest, world.Regions)

@@ -19,8 +19,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// configureTLS configures an embedded server to admit only regions and the witness, identified by their certificates
-// (I16).
+// configureTLS configures an embedded NATS server to admit only regions and the witness (the tie-breaking voter),
+// identified by their certificates (I16).
 func configureTLS(opts *server.Options, of natsNames, t *trust.Trust) {
 	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.TLSRequired()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
@@ -70,9 +70,11 @@ func (d *authenticator) disconnectUntrusted(s *server.Server) {
 	}
 }
 
-// permissions returns the NATS permissions of reader. Every voter may subscribe to reports, and a region may also read
-// the log through its own consumer. NATS does not check reply subjects, so a region can still make the server publish
-// into the stream. The shipper then rebuilds the stream.
+// permissions returns the NATS permissions of the client reader. Every client may subscribe to this region's status
+// reports. A client that is a region may also read the log through its own consumer.
+//
+// These permissions have a loophole: NATS does not check reply subjects, so a region can make the server publish a
+// reply into the stream. Package shipper repairs that by rebuilding the stream.
 func (n natsNames) permissions(reader trust.Identity) *server.Permissions {
 	p := &server.Permissions{
 		Subscribe: &server.SubjectPermission{Allow: []string{n.reportSubject(), inboxPrefix(reader.Name) + ".>"}},
@@ -91,11 +93,11 @@ func (n natsNames) permissions(reader trust.Identity) *server.Permissions {
 	return p
 }
 
-// inboxPrefix returns the prefix of the subjects on which the region reader receives replies.
+// inboxPrefix returns the prefix of the NATS subjects on which the named region receives replies.
 func inboxPrefix(reader string) string { return "_INBOX." + reader }
 
-// clusterDialer connects to the servers of a NATS cluster in a world that uses TLS. Each Dial may update config,
-// because package nats dials one server at a time and performs the handshake with a copy.
+// clusterDialer connects to the servers of an external NATS cluster when TLS is enabled. Dial can safely modify the
+// shared TLS config, because package nats dials one server at a time and performs the handshake with a copy.
 type clusterDialer struct {
 	*dialer
 	trust  *trust.Trust

@@ -19,47 +19,49 @@ var (
 )
 
 const (
-	// namesFreeAfter is how long a region's subject must carry no report before its names count as unused. Regions
-	// report every second.
+	// namesFreeAfter is how long no status report may appear on a region's NATS subject before the region's stream and
+	// subject names count as unused. A running region publishes a report every second.
 	namesFreeAfter = 2 * time.Second
-	// rivalTimeout is how long a competing process may keep reporting before this process yields the names. It is long
-	// enough for a process that has lost the region's database to notice the loss.
+	// rivalTimeout is how long another process may keep publishing under this region's NATS names before this process
+	// gives them up. It leaves a replaced process enough time to notice that it no longer holds the region's database.
 	rivalTimeout = 8 * time.Second
 )
 
-// A nameClaim gives one process exclusive use of a region's stream and subject names in a shared NATS cluster. It
-// protects against other worlds and against copies of the region. The first process wins. A process that has lost never
-// publishes again, because it would otherwise take over while the winner restarts.
+// A nameClaim gives one process exclusive use of a region's stream and subject names in a shared NATS cluster. Another
+// deployment, or a copy of the region, could otherwise publish under the same names. The first process wins. A process
+// that has lost never publishes again, because it would otherwise take over while the winner restarts.
 //
-// A nil *nameClaim, as used with an embedded server, is always held.
+// An embedded server is not shared and needs no claim. It uses a nil *nameClaim, on which acquire always succeeds.
 type nameClaim struct {
 	names    natsNames
 	instance string // id of this process
 	logger   *slog.Logger
 
 	mu             sync.Mutex
-	connectedAt    time.Time // when the cluster was first reached
-	firstAttemptAt time.Time // when this process first wanted to use the names
-	heldSince      time.Time // when this process began to use the names
-	lost           bool      // this process has permanently lost the names to another process
+	connectedAt    time.Time // when this process first connected to the NATS cluster
+	firstAttemptAt time.Time // when this process first tried to claim the region's NATS names
+	heldSince      time.Time // when this process acquired the region's NATS names
+	lost           bool      // whether another process has won the region's NATS names for good
 
-	// The remaining fields describe rivals: other processes that report under the same names.
+	// The remaining fields describe rivals: other processes that publish status reports under this region's NATS names.
 
-	lastRivalReport time.Time // when the last report from a rival arrived
-	rivalReady      bool      // whether the rival was ready in that report
-	olderRivalSince time.Time // when a ready rival with an older claim was first seen
-	warned          bool      // a rival with a newer claim has been logged
+	lastRivalReport time.Time // when the last status report of a competing process arrived
+	rivalReady      bool      // whether the competing process last reported that it was ready to serve
+	olderRivalSince time.Time // since when a competing process that claimed the names earlier has been seen serving
+	warned          bool      // whether an error was logged about a process that claimed the names after this one
 }
 
-// markConnected records the first connection to the cluster, from which time rivals' reports can be received.
+// markConnected records the time of the first connection to the NATS cluster. The period of listening for competing
+// processes starts then.
 func (c *nameClaim) markConnected() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.connectedAt = cmp.Or(c.connectedAt, time.Now())
 }
 
-// acquire claims the names if they are free, and returns the time since which this process has held them. It returns
-// errClaimPending while it is still listening for rivals, and ErrNamesInUse if a rival has won.
+// acquire claims the region's NATS names if they are free, and returns the time since which this process has held them.
+// It returns errClaimPending while it is still listening for competing processes, and ErrNamesInUse if such a process
+// has won.
 func (c *nameClaim) acquire() (since time.Time, err error) {
 	if c == nil {
 		return since, nil
@@ -93,7 +95,8 @@ func (c *nameClaim) markLost() {
 		"stream", c.names.streamName())
 }
 
-// observeReport handles a message on the region's own report subject, and detects rivals.
+// observeReport inspects a status report on this region's own NATS subject, to detect another process that publishes
+// under the same name.
 func (c *nameClaim) observeReport(m *nats.Msg) {
 	var r wireReport
 	if err := json.Unmarshal(m.Data, &r); err != nil || r.Instance == c.instance {
@@ -118,8 +121,9 @@ func (c *nameClaim) observeReport(m *nats.Msg) {
 	}
 }
 
-// claimedBefore reports whether the sender of r claimed the names before the process instance, which claimed them at
-// since. Older builds report no time, and never count as earlier.
+// claimedBefore reports whether the report's sender claimed the region's NATS names before the time since. A tie is
+// broken by comparing the sender's process ID with instance. Older builds send no claim time, and never count as
+// earlier.
 func (r *wireReport) claimedBefore(since time.Time, instance string) bool {
 	if r.ClaimedAt.Equal(since) {
 		return r.Instance < instance

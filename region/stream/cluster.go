@@ -19,7 +19,7 @@ var ErrNoQuorum = errors.New("most replicas of the stream are missing")
 type ClusterConfig struct {
 	Region      string
 	World       string       // optional namespace for the names of the stream and its subjects
-	Instance    string       // id of this process, the same as in its reports
+	Instance    string       // unique ID of this process, as sent in its status reports
 	URL         string       // initial servers, such as nats://a:4222,nats://b:4222; further servers are discovered
 	Credentials string       // path of a NATS credentials file, if the cluster requires one
 	Replicas    int          // number of servers that store the stream

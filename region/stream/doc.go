@@ -1,5 +1,5 @@
-// Package stream carries a region's log to its peers through a JetStream stream, and its reports as plain NATS
-// messages.
+// Package stream carries a region's log to its peers through a JetStream stream. It also carries the region's periodic
+// status reports, as plain NATS messages.
 //
 //	Server    the region's own NATS server, embedded or a cluster   (server.go)
 //	Log       its stream, as the shipper writes it                  (log.go)
@@ -11,15 +11,18 @@
 // consumer named after the reading region. Reports are plain NATS messages on position.us.
 // Except for lab/meter, no other package imports NATS.
 //
-// Guarantees: the JetStream sequence of an entry is its seq (I3), because each publish states
-// the sequence it must follow. A Session may miss entries: its reader checks the sequence.
+// Guarantees: a log entry's JetStream sequence number equals its sequence number in the log (I3), because each publish
+// states the number that it must follow. A Session may miss entries, so its caller must check for gaps.
 //
-// Failure handling: the stream is a cache of the outbox. JetStream may lose any part of it;
-// Tail detects that, Recreate starts over, and peers see the new stream only after Expose, when
-// it is refilled. The oldest entries are deleted at StreamBytes. A broken link or consumer ends
-// the Session; the Peer reconnects forever. Reports may be dropped: the next one replaces them.
+// Failure handling: the stream is only a cache of the log in Postgres, and its oldest entries are deleted at
+// StreamBytes.
 //
-// A cluster keeps the stream on three servers. Losing one, even the leader, pauses it for some
-// seconds; losing two stops it until one is back (ErrNoQuorum). Entries then wait in the outbox,
-// and peers read them from /log.
+//   - If JetStream loses data, Log.Tail detects the loss, and Log.Recreate starts a new stream. Peers see the new
+//     stream only once it is refilled.
+//   - A broken connection or consumer ends the Session. The Peer reconnects indefinitely.
+//   - A status report may be dropped, because the next report supersedes it.
+//
+// A NATS cluster keeps the stream on three servers. Losing one server, even the leader, pauses the stream for some
+// seconds. Losing two stops it until one is back (ErrNoQuorum). Peers then fetch the entries from the region's database
+// through GET /log.
 package stream

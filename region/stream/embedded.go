@@ -66,7 +66,7 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 
 // waitReady waits until the embedded server accepts connections, reports a fatal error, or exceeds startTimeout.
 func (s *Server) waitReady(fatal <-chan error) error {
-	const poll = 30 * time.Millisecond // nats-server busy-waits with a shorter timeout
+	const poll = 30 * time.Millisecond // With a shorter timeout than this, ReadyForConnections would busy-wait.
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
 		up := s.embedded.ReadyForConnections(poll)
 		select {
@@ -103,7 +103,7 @@ func (c Config) options() (*server.Options, error) {
 		StoreDir:               c.StoreDir,
 		JetStreamMaxMemory:     16 << 20,
 		JetStreamMaxStore:      2 * c.StreamBytes,
-		SyncInterval:           time.Minute, // frequent syncs would slow Postgres on the same disk; after a power loss the outbox refills the stream
+		SyncInterval:           time.Minute, // Frequent syncs would slow Postgres on the same disk. After a power loss, the stream is refilled from Postgres.
 		MaxPayload:             2 * region.MaxEntryBytes,
 		MaxPending:             64 << 20,
 		WriteDeadline:          10 * time.Second,

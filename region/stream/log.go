@@ -15,21 +15,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Keys of the stream's metadata. The log's epoch is stored under refillKey until Log.Expose is called, and under
-// epochKey afterwards.
+// Keys of the stream's metadata. The log's epoch number is stored under refillKey while a recreated stream is being
+// refilled, and under epochKey once peers may read the stream.
 const (
 	epochKey  = "epoch"
 	refillKey = "refill"
 )
 
-// quietHeader is the message header that carries region.EncodedEntry.Unawaited: the reader need not acknowledge the entry at
-// once. Older builds ignore it.
+// quietHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
+// region need not acknowledge such an entry at once. Older builds ignore the header.
 const quietHeader = "Pangea-Quiet"
 
 // tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
 const tracedHeader = "Pangea-Traced"
 
-// Log gives write access to a region's own stream. Only the shipper writes to it.
+// Log gives write access to the JetStream stream that carries this region's log. Only package shipper writes to it.
 type Log struct {
 	origin crdt.Origin
 	server *Server
@@ -52,7 +52,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 			m.Header.Set(tracedHeader, "1")
 		}
 		ack, err := l.server.js.PublishMsgAsync(m, jetstream.WithExpectLastSequence(r.Seq-1), jetstream.WithRetryAttempts(0),
-			jetstream.WithStallWait(l.server.ackTimeout)) // the default of 200 ms is too short for a full window
+			jetstream.WithStallWait(l.server.ackTimeout)) // When too many publishes are pending, the default wait of 200 ms is too short.
 		if err != nil {
 			return fmt.Errorf("publish entry %d: %w", r.Seq, err)
 		}
@@ -71,7 +71,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 }
 
 // Recreate replaces the stream with an empty one that starts at sequence first. The new stream is hidden from peers
-// until Expose is called, because a partly refilled stream would make them believe that they have caught up.
+// until ExposeToPeers is called, because a partly refilled stream would make them believe that they have caught up.
 func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	if _, err := l.server.claim.acquire(); err != nil {
 		return err
@@ -102,8 +102,8 @@ func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err
 	return s, err
 }
 
-// Trim deletes the entries before first. Their bytes remain on disk in any block file that also has later entries: see
-// Tail.InitialSeq.
+// Trim deletes the stream's entries before the sequence number first. Their bytes remain on disk in any JetStream block
+// file that also has later entries.
 func (l *Log) Trim(ctx context.Context, first uint64) error {
 	s, err := l.stream(ctx)
 	if err == nil {
@@ -139,11 +139,11 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 		Storage:     jetstream.FileStorage,
 		Replicas:    l.server.replicas,
 		Retention:   jetstream.LimitsPolicy,
-		Discard:     jetstream.DiscardOld, // peers read deleted entries from /log
+		Discard:     jetstream.DiscardOld, // Peers fetch discarded entries through GET /log instead.
 		MaxBytes:    l.server.streamBytes,
 		MaxMsgSize:  2 * region.MaxEntryBytes,
 		FirstSeq:    first,
-		Duplicates:  2 * time.Second, // unused: entries have no message id
+		Duplicates:  2 * time.Second, // The deduplication window has no effect, because entries have no message ID.
 		DenyDelete:  true,
 		AllowDirect: false, // direct reads could be served by a stale replica
 		Metadata:    map[string]string{refillKey: l.epoch()},

@@ -1,6 +1,7 @@
 package stream
 
-// natsNames builds the names of a region's stream and subjects. world is set if several worlds share a NATS cluster.
+// natsNames builds the names of a region's stream and subjects. The namespace is set if several deployments share a
+// NATS cluster.
 type natsNames struct{ world, region string }
 
 func (n natsNames) streamName() string    { return "LOG_" + n.qualifiedRegion("_") }
@@ -14,8 +15,8 @@ func (n natsNames) qualifiedRegion(separator string) string {
 	return n.world + separator + n.region
 }
 
-// consumerName returns the name of the JetStream consumer through which the region reader reads a stream.
+// consumerName returns the name of the JetStream consumer through which the named region reads a peer's stream.
 func consumerName(reader string) string { return reader + "-session" }
 
-// legacyConsumerNames returns the consumer names that older builds used for the region reader.
+// legacyConsumerNames returns the JetStream consumer names that older builds of the named region used.
 func legacyConsumerNames(reader string) []string { return []string{reader, reader + "-reader"} }

@@ -22,16 +22,17 @@ import (
 
 // PeerConfig describes the connection of one region to another's server.
 type PeerConfig struct {
-	Self        string       // the reading region
-	Name        string       // the region that is read
+	Self        string       // name of this region, which reads the peer's stream
+	Name        string       // name of the peer region, whose stream is read
 	Address     string       // host:port of the peer's server or of a proxy for it, or the URL of a NATS cluster
 	World       string       // optional namespace of the peer's stream and subjects in a cluster
 	Credentials string       // path of a NATS credentials file, if the cluster requires one
 	Trust       *trust.Trust // TLS configuration; may be nil
-	// OnReport receives the peer's reports one at a time. Reports are dropped while it is slow.
+	// OnReport receives the peer's status reports one at a time. If the callback falls behind, reports are dropped.
 	OnReport func(region.Report)
-	// ConfirmInstance returns nil if the peer confirms that instance is its process id. It is needed in a shared NATS
-	// cluster, where another world may publish under the peer's names. If it is nil, every report is trusted.
+	// ConfirmInstance returns nil if the peer confirms that instance is its process ID. It is needed in a shared NATS
+	// cluster, where another deployment may publish on the peer's subjects. If it is nil, every status report is
+	// trusted.
 	ConfirmInstance func(ctx context.Context, instance string) error
 	Logger          *slog.Logger
 }
@@ -46,12 +47,13 @@ type Peer struct {
 	verifier verifier
 
 	mu         sync.Mutex
-	up         chan struct{}      // closed while connected
+	up         chan struct{}      // closed when the connection comes up, and replaced when the connection is lost
 	linkCtx    context.Context    // cancelled when the current connection is lost
 	cancelLink context.CancelFunc // cancels linkCtx; nil while disconnected
 }
 
-// connectTimeout limits connecting, and then the handshake, which takes 1.5 round trips.
+// connectTimeout is the timeout for connecting to a NATS server. It applies again to the handshake, which takes 1.5
+// round trips.
 const connectTimeout = 5 * time.Second
 
 // dialer opens connections for the NATS client. It deliberately fails the first attempt for each server of a peer,
@@ -72,14 +74,14 @@ func (d *dialer) Dial(network, address string) (net.Conn, error) {
 	return socket.Dial(ctx, &d.Dialer, network, address)
 }
 
-// State describes a peer's stream: the entries First to Last of Origin's log. It is empty if First
-// is Last+1.
+// State describes which log a peer's stream carries, and the range of entries that it holds. The stream is empty if
+// FirstSeq is LastSeq+1.
 type State struct {
 	Origin      crdt.Origin
 	First, Last uint64
 }
 
-// ErrNoLog means that the peer offers no stream: it is starting, or rebuilding it.
+// ErrNoLog means that the peer has no readable stream, because the peer is starting or is rebuilding the stream.
 var ErrNoLog = errors.New("the peer's stream is missing")
 
 // Dial returns a Peer that connects in the background. Use Peer.Up to wait for the connection.
@@ -107,12 +109,12 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 func (p *Peer) options() []nats.Option {
 	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, attemptsToFail: strings.Count(p.cfg.Address, ",") + 1}
 	options := reconnectOptions(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
-	if p.cfg.Trust.TLSEnabled() && !strings.Contains(p.cfg.Address, "://") { // an embedded server
+	if p.cfg.Trust.TLSEnabled() && !strings.Contains(p.cfg.Address, "://") { // An address without a URL scheme denotes the peer's embedded NATS server.
 		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.Self)))
 	}
 	return append(options,
 		nats.ReconnectJitter(100*time.Millisecond, 100*time.Millisecond),
-		nats.IgnoreDiscoveredServers(), // discovered addresses would bypass the configured link
+		nats.IgnoreDiscoveredServers(), // Discovered addresses would bypass the configured address, which may be a proxy.
 		nats.FlusherTimeout(5*time.Second),
 		nats.NoEcho(),
 		nats.ConnectHandler(func(*nats.Conn) { p.onConnect() }),
@@ -146,14 +148,15 @@ func (p *Peer) onDisconnect(err error) {
 // Name returns the name of the peer region.
 func (p *Peer) Name() string { return p.cfg.Name }
 
-// Up returns a channel that is closed once the link is up. After a disconnect, call Up again for a new channel.
+// Up returns a channel that is closed once the peer is connected. After a disconnect, call the method again for a new
+// channel.
 func (p *Peer) Up() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.up
 }
 
-// Connected reports whether the link is up.
+// Connected reports whether the connection to the peer's NATS server is up.
 func (p *Peer) Connected() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -212,7 +215,7 @@ func (p *Peer) State(ctx context.Context) (State, error) {
 	if origin == (crdt.Origin{}) {
 		return State{}, fmt.Errorf("%w: its epoch is unknown", ErrNoLog)
 	}
-	// The first sequence of a stream that never held a message is 0.
+	// JetStream reports 0 as the first sequence of a stream that never held a message, but log entries start at 1.
 	return State{Origin: origin, First: max(1, info.State.FirstSeq), Last: info.State.LastSeq}, nil
 }
 
@@ -228,8 +231,8 @@ func (p *Peer) confirmInstance(instance string) error {
 	return p.cfg.ConfirmInstance(ctx, instance)
 }
 
-// subscribe subscribes to the peer's reports. They are handled on their own goroutine, so that they never delay the
-// log.
+// subscribe subscribes to the peer's status reports. They are handled on their own goroutine, so that they never delay
+// the delivery of log entries.
 func (p *Peer) subscribe() error {
 	sub, err := p.conn.Subscribe(p.names.reportSubject(), func(m *nats.Msg) {
 		r, err := decodeReport(m.Data)

@@ -13,14 +13,15 @@ import (
 type wireReport struct {
 	region.Report
 
-	// These fields replace the vectors of Report, which are not encoded.
+	// These fields carry the version vectors of the embedded Report as strings. Report's own vector fields are excluded
+	// from JSON.
 	Stored        wireVector `json:"stored"`
 	Applied       wireVector `json:"applied"`
 	Ordinals      wireVector `json:"ordinals"`
 	MissingDeps   wireVector `json:"rests,omitempty"`
 	FirstRetained wireVector `json:"floors,omitempty"`
 
-	ClaimedAt time.Time `json:"since,omitzero"` // when the sender claimed its names in a NATS cluster: see nameClaim
+	ClaimedAt time.Time `json:"since,omitzero"` // when the sender acquired its stream and subject names in a shared NATS cluster
 }
 
 // wireVector is a version vector that is encoded in JSON as a string, such as "eu=3,us=7".

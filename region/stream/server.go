@@ -28,7 +28,7 @@ type Server struct {
 	logger          *slog.Logger
 	lastLimitsError string // last logged error from changing the stream's limits
 
-	claim *nameClaim // exclusive use of the region's names in a cluster; nil for an embedded server
+	claim *nameClaim // this process's exclusive right to the region's stream and subject names; nil for an embedded server
 
 	// The remaining fields are set only for an embedded server.
 
@@ -39,7 +39,8 @@ type Server struct {
 	streamDir string // directory of the stream's files
 }
 
-// Log returns the stream for the log of origin. It may not exist yet: see Tail.
+// Log returns an accessor for the stream that carries the log origin. It does not create the stream; Log.Tail reports
+// whether the stream exists.
 func (s *Server) Log(origin crdt.Origin) *Log { return &Log{origin: origin, server: s} }
 
 // connect opens the connection to url.
@@ -61,8 +62,8 @@ func (s *Server) logLimitsRefused(refusal error) {
 	}
 }
 
-// PublishReport sends r to every connected peer. Because it is called every second, it is also the place where peers
-// with untrusted certificates are disconnected.
+// PublishReport sends the status report r to every connected peer. Because it is called every second, it also serves to
+// disconnect peers whose certificates are no longer trusted.
 func (s *Server) PublishReport(r region.Report) error {
 	if s.auth != nil {
 		s.auth.disconnectUntrusted(s.embedded)

@@ -16,15 +16,18 @@ var (
 	ErrLinkLost        = errors.New("the link was lost")
 	ErrHeartbeat       = errors.New("the peer's heartbeats stopped")
 	ErrConsumerDeleted = errors.New("the consumer was deleted")
-	// ErrPositionAhead means that the start position is after the end of the stream. JetStream would
-	// accept it and skip the entries published before it.
+	// ErrPositionAhead means that the requested start position is beyond the end of the stream. JetStream itself would
+	// accept such a position, and silently skip new entries until the stream reaches it.
 	ErrPositionAhead = errors.New("the peer's stream ends before our position")
 )
 
-// Flow control of a session. windowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s,
-// and far below the server's MaxPending, so that pings do not queue behind data. windowMessages limits the client's
-// buffer. pullExpiry is long enough for a busy link to use half of the window, which triggers the next pull request. An
-// expired pull would leave the link idle for a round trip.
+// Flow control for reading a peer's stream:
+//
+//   - windowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s. It is far below the
+//     server's MaxPending, so that pings do not queue behind data.
+//   - windowMessages limits the number of messages that the NATS client buffers.
+//   - pullExpiry is long, because an expired pull request leaves the link idle for a round trip. A busy link uses half
+//     of the window before then, which renews the request.
 const (
 	windowBytes       = 8 << 20
 	windowMessages    = 4096
@@ -156,7 +159,7 @@ func (p *Peer) consumerConfig(first uint64) jetstream.ConsumerConfig {
 	}
 }
 
-// Next waits up to d for a message; ok is false if there is none. If d is 0 it takes only what has arrived.
+// Next waits up to the duration d for a message; ok is false if none arrives. If d is 0, Next does not block.
 func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 	r, ok := s.awaitMessage(d)
 	if err := s.Err(); err != nil {

@@ -19,17 +19,17 @@ import (
 type Tail struct {
 	Origin       crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
 	Last         region.EncodedEntry // the last readable message; Seq 0 if there is none
-	First        uint64              // the oldest sequence; earlier ones were deleted
-	InitialSeq   uint64              // the sequence with which the stream was created: its files have no earlier entry
-	TrimDenied   bool                // the stream refuses Trim, because a build up to 210faf3 created it
+	First        uint64              // sequence number of the oldest message in the stream
+	InitialSeq   uint64              // first sequence number when the stream was created; no earlier entry is in its files
+	TrimDenied   bool                // whether the stream forbids Trim, as streams created by old builds (up to commit 210faf3) do
 	OverHalfFull bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
 	Next         uint64              // the sequence of the next message; 0 if there is no stream
 	Refilling    bool                // the stream is being refilled, and is hidden from peers
-	Damage       string              // why the stream cannot be continued; "" if it can
+	Damage       string              // why the stream must be recreated before more entries are appended; "" if it is intact
 }
 
-// Tail returns the state of the stream, whichever log it holds. It also reads the last message, because JetStream's
-// counters may include messages that were lost.
+// Tail returns the state of the stream, even if the stream holds the log of another epoch. It also reads the last
+// message, because JetStream's counters may include messages that were lost.
 func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	s, err := l.stream(ctx)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -78,8 +78,9 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	return nil
 }
 
-// originOf returns the log that a stream of the region name holds according to metadata, or the zero Origin if that is
-// unknown. refill reports whether the stream is still being refilled.
+// originOf returns the ID (region and epoch) of the log in the named region's stream, according to the stream's
+// metadata. It returns the zero Origin if the metadata has no valid epoch. refill reports whether the stream is still
+// being refilled after it was recreated.
 func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
 	text, refill := metadata[refillKey]
 	if !refill {
@@ -104,8 +105,8 @@ func toRecord(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error)
 	return region.EncodedEntry{Seq: m.Sequence, Payload: m.Data}, nil
 }
 
-// describeDamage returns why the stream cannot be continued, or "" if it can. It checks the directory too, because
-// JetStream keeps serving from open files after they are deleted.
+// describeDamage returns why the stream must be recreated, or "" if it is intact. It checks the stream's directory too,
+// because JetStream keeps serving from open files after they are deleted.
 func (l *Log) describeDamage(s jetstream.StreamState, t Tail) string {
 	var err error
 	if l.server.streamDir != "" {
@@ -125,7 +126,8 @@ func (l *Log) describeDamage(s jetstream.StreamState, t Tail) string {
 	}
 }
 
-// Read returns one record of the stream; Seq 0 if it is missing or unreadable.
+// Read returns the log entry with sequence number seq from the stream. The result has Seq 0 if the entry is missing or
+// unreadable.
 func (l *Log) Read(ctx context.Context, seq uint64) (region.EncodedEntry, error) {
 	s, err := l.stream(ctx)
 	if err != nil {
@@ -134,8 +136,8 @@ func (l *Log) Read(ctx context.Context, seq uint64) (region.EncodedEntry, error)
 	return toRecord(s.GetMsg(ctx, seq))
 }
 
-// Records yields the stream's readable records, starting at sequence from, whichever log the stream holds. It stops at
-// the current end or after the first error.
+// Records yields the stream's readable log entries, starting at sequence number from, even if they belong to the log of
+// another epoch. It stops at the current end or after the first error.
 func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.EncodedEntry, error] {
 	return func(yield func(region.EncodedEntry, error) bool) {
 		s, err := l.stream(ctx)

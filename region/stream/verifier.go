@@ -9,28 +9,28 @@ import (
 	"time"
 )
 
-// A verifier checks that the stream and reports under a peer's names in a NATS cluster really come from that peer,
-// because another world may use the same names. It compares the process id in reports with the id that the peer gives
-// over HTTP. Reading another world's stream would take entries away from that world's readers.
+// A verifier checks that a peer's stream and status reports in a shared NATS cluster really come from that peer,
+// because another deployment may use the same names. It compares the process ID in the reports with the ID that the
+// peer gives over HTTP. Reading another deployment's stream would take entries away from its rightful readers.
 type verifier struct {
-	confirm       func(instance string) error // nil if the peer embeds its server
+	confirm       func(instance string) error // asks the peer whether instance is its process ID; nil if the peer's NATS server is not shared
 	logger        *slog.Logger
-	lastConfirmAt time.Time     // when confirm last returned
-	firstReport   chan struct{} // closed after the first report
+	lastConfirmAt time.Time     // when the last request to confirm a process ID finished
+	firstReport   chan struct{} // closed when the first status report has been checked
 
 	mu           sync.Mutex
 	firstCheckAt time.Time // when checkStream was first called
-	gotReport    bool      // at least one report has arrived
+	gotReport    bool      // whether at least one status report has arrived
 	confirmed    string    // the last process id that the peer confirmed
-	err          error     // why the last report was not confirmed; nil if it was
+	err          error     // why the sender of the last status report could not be confirmed as the peer, or nil
 	failures     int       // number of consecutive failed confirmations
 }
 
-// confirmInterval is the minimum time between confirmation requests. Without it, every report of a foreign process
-// would cause one.
+// confirmInterval is the minimum time between requests that ask the peer to confirm a process ID. Without it, every
+// status report from an unrelated process would cause a request.
 const confirmInterval = time.Second
 
-// acceptReport reports whether a report from the process instance comes from the peer. It must not be called
+// acceptReport reports whether instance, the process ID in a status report, belongs to the peer. It must not be called
 // concurrently.
 func (v *verifier) acceptReport(instance string) bool {
 	if v.confirm == nil {
@@ -69,8 +69,8 @@ func (v *verifier) recordResult(instance string, err error) {
 	}
 }
 
-// checkStream returns nil if the stream belongs to the peer, or if no process has reported under its names within
-// namesFreeAfter.
+// checkStream returns an error if the process that publishes under the peer's NATS names could not be confirmed as the
+// peer. It waits up to namesFreeAfter for a first status report, and returns nil if none arrives.
 func (v *verifier) checkStream(ctx context.Context) error {
 	if v.confirm == nil {
 		return nil

@@ -12,6 +12,7 @@
 // The "committed" line links the trace id to the entry's sequence number. Peers learn only that the entry is traced,
 // from a header of its stream message (decision 034).
 //
-// No line contains a key, a value, a token or the tracestate. Two rate limits bound the output of a process: Tracer
-// limits the traced requests, and RateLimited the lines about entries.
+// No logged line contains a record's key or value, a token, or the tracestate header. Two rate limits bound the output
+// of a process. Tracer limits the number of traced requests, and RateLimited limits the lines about replicated log
+// entries.
 package trace

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// LogStage logs that entry seq of log o has reached stage: at level info if traced is true, and otherwise at level
-// debug.
+// LogStage logs that a replication log entry has reached a stage, such as "shipped" or "merged". It logs at level info
+// if traced is true, and otherwise at level debug.
 func LogStage(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
 	ctx, level := context.Background(), slog.LevelDebug
 	if traced {
@@ -27,10 +27,10 @@ type RecentEntries struct {
 	slots [1024]atomic.Pointer[region.Position]
 }
 
-// Add marks the entry at p as traced.
+// Add marks the log entry at position p as belonging to a traced request.
 func (r *RecentEntries) Add(p region.Position) { r.slot(p).Store(&p) }
 
-// Has reports whether the entry at p was added and has not been overwritten.
+// Has reports whether the log entry at position p is marked as traced. Newer entries may have evicted the mark.
 func (r *RecentEntries) Has(p region.Position) bool {
 	at := r.slot(p).Load()
 	return at != nil && *at == p

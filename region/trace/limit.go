@@ -8,8 +8,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// logLimiter is a rate limiter that logs message once a minute while it is dropping lines. At level debug it allows
-// everything.
+// logLimiter limits the rate of log lines, and logs a notice once a minute while it is dropping lines. If debug logging
+// is enabled, it drops nothing.
 type logLimiter struct {
 	log     *slog.Logger
 	rate    *rate.Limiter

@@ -13,14 +13,15 @@ import (
 // Key is the name of the log attribute that holds the trace id.
 const Key = "trace"
 
-// Log messages for the steps of a request. The messages for an entry are its stages, such as region.Committed.
+// Log messages for the steps of a traced request. The messages for the replication of its writes, such as
+// region.Committed, are in package region.
 const (
 	Routed    = "routed"    // a router has sent the request to a region; logged once per attempt
 	Requested = "requested" // a region has received the request from a client, a router or another region
 	Responded = "answered"
 )
 
-// Tracer chooses the requests that a process logs.
+// Tracer selects the requests whose steps are logged: those with a sampled traceparent header, up to a rate limit.
 type Tracer struct {
 	log   *slog.Logger
 	limit *logLimiter
@@ -105,8 +106,8 @@ func (r *Request) Log(message string, attrs ...slog.Attr) {
 	r.log.LogAttrs(context.Background(), slog.LevelInfo, message, attrs...)
 }
 
-// LogCommit logs that e contains a write of the request. A batch may span many entries, so the line counts towards the
-// rate limit for entries.
+// LogCommit logs that a write of this request was committed in the log entry e. One batch request may produce many
+// entries, so these lines are rate-limited.
 func (r *Request) LogCommit(e *region.Entry) {
 	r.log.LogAttrs(entryLogContext(), slog.LevelInfo, region.Committed, region.EntryAttr(e.Origin, e.Seq))
 }

@@ -46,9 +46,11 @@ type serverConn struct {
 // use.
 const maxConnectionAge = 10 * time.Minute
 
-// ShouldClose reports whether a connection returned by Accept should be closed after the current request. That is the
-// case if it has a client certificate and is too old or no longer trusted. It is also the case once this process has a
-// new certificate, so that clients do not depend on the previous one when its CA is removed.
+// ShouldClose reports whether a connection returned by Accept should be closed after the current request, to force a
+// new handshake. The reasons are:
+//
+//   - The client's certificate is no longer trusted, or was presented more than maxConnectionAge ago.
+//   - This process has a new certificate. Clients must stop relying on the old one, whose CA may be removed.
 func ShouldClose(accepted net.Conn) bool {
 	c, ok := accepted.(*serverConn)
 	if !ok || c.keys == nil {
@@ -56,7 +58,7 @@ func ShouldClose(accepted net.Conn) bool {
 	}
 	t := c.trust
 	if r := c.request.Load(); r != nil {
-		t = r.trust // A router creates a new Trust at each reload of topology.yaml.
+		t = r.trust // Use the latest request's Trust, because a router creates a new one at each reload of topology.yaml.
 	}
 	return t.renewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > maxConnectionAge || t.Check(c.clientChain) != nil)
 }
@@ -114,7 +116,8 @@ func (c *serverConn) Close() error {
 	return c.Conn.Close()
 }
 
-// Unread returns a connection that first yields read, the bytes already consumed from c, and then continues with c.
+// Unread returns a connection that first replays the given bytes, which were already consumed from c, and then reads on
+// from c.
 func Unread(c net.Conn, read []byte) net.Conn { return &prefixedConn{c, read} }
 
 type prefixedConn struct {
@@ -176,12 +179,13 @@ func (t *Trust) ServerConfig() *tls.Config {
 func (t *Trust) handshakeConfig() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().cert}, ClientCAs: t.policy.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
-		SessionTicketsDisabled: true, // A router would mistake a session ticket for the close of an idle connection.
+		SessionTicketsDisabled: true, // A router would take the unexpected bytes of a session ticket as a sign that its idle connection was closed.
 	}
 }
 
-// AdmitStreamPeer authenticates a NATS connection as a region or the witness. state is nil for a plaintext connection.
-// The returned chain is for later calls of Check; it is nil if a plaintext connection is allowed.
+// AdmitStreamPeer authenticates a NATS client as a region or as the witness (the tie-breaking voter). state is nil for
+// a plaintext connection. The client's certificate chain is returned so that the caller can verify it again later; it
+// is nil for a permitted plaintext connection.
 func (t *Trust) AdmitStreamPeer(state *tls.ConnectionState) (h Identity, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
 		return h, nil, true

@@ -28,7 +28,7 @@ func RevokedFile(dir string) string { return filepath.Join(dir, "revoked") }
 type accessPolicy struct {
 	files           map[string]string // contents of the source files, by path
 	authorities     []*x509.Certificate
-	roots           *x509.CertPool             // the authorities as a pool
+	roots           *x509.CertPool             // the trusted CA certificates, as a pool for verification
 	roles           map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
 	revoked         map[string]bool            // revoked serial numbers and fingerprints
 	ambiguousSerial string                     // a revoked serial number that is too short to be unique, or ""
@@ -74,7 +74,7 @@ func parsePolicy(dir string, files map[string]string, previous *accessPolicy) *a
 		}))
 	}
 	authorities, err := parseCertificates([]byte(files[AuthorityFile(dir)]))
-	if err != nil && len(authorities) > 0 { // readPolicyFiles reports a file without any certificate.
+	if err != nil && len(authorities) > 0 { // A file without any certificate was already reported by readPolicyFiles.
 		a.parseErr = errors.Join(a.parseErr, fmt.Errorf("%s: %w", AuthorityFile(dir), err))
 	}
 	a.authorities, a.roots = authorities, addToPool(x509.NewCertPool(), authorities)
@@ -108,7 +108,8 @@ func contentLines(text string) iter.Seq2[int, string] {
 	}
 }
 
-// Token returns the first token of the highest role that this user can read in a directory; "" if there is none.
+// Token returns a token of the most privileged role whose token file in dir this process can read. It returns "" if
+// there is none.
 func Token(dir string) string {
 	for _, role := range slices.Backward(Roles()) {
 		text, _ := textfile.Read(TokenFile(dir, role))

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Request holds the parts of an HTTP request that Admit needs.
+// Request holds the parts of an HTTP request that are needed to authorize it.
 type Request struct {
 	Conn          net.Conn // connection returned by Accept
 	Method, Path  string   // the path is as it was sent, without the query
@@ -46,7 +46,7 @@ func (t *Trust) RoleFromContext(ctx context.Context) Role {
 // Refusal describes why a request was denied. It never contains credentials.
 type Refusal struct {
 	Status       int    // 401 or 403
-	Name, Detail string // type name and detail of the problem response
+	Name, Detail string // "type" name and "detail" text of the RFC 9457 error response
 }
 
 // Challenges returns the WWW-Authenticate values for a 401 response. Browsers use the Basic challenge.
@@ -111,8 +111,8 @@ type requestAuth struct {
 	caller    Caller
 }
 
-// isRevoked reports whether the caller has lost privileges since the request arrived. It returns false during the first
-// second, so that a write still gets its response.
+// isRevoked reports whether the caller has lost privileges since the request arrived. It returns false during the
+// request's first second, so that a client still learns the outcome of a write that was already authorized.
 func (a *requestAuth) isRevoked(c *serverConn) bool {
 	if a == nil || time.Since(a.arrivedAt) < time.Second {
 		return false

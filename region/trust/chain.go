@@ -23,7 +23,7 @@ type verifyResult struct {
 	err     error
 }
 
-// Check returns an error if c is not currently trusted.
+// Check returns an error if the certificate chain c is not currently trusted.
 func (t *Trust) Check(c *Chain) error {
 	a, v := t.policy.Load(), c.cached.Load()
 	if v == nil || v.policy != a || v.err == nil && time.Now().After(v.expires) {
@@ -34,8 +34,8 @@ func (t *Trust) Check(c *Chain) error {
 	return v.err
 }
 
-// verify returns the certification path of c that expires last among those without a revoked certificate. On error it
-// returns the certificates as presented.
+// verify verifies the chain c, and returns a path from its leaf to a trusted CA that has no revoked certificate. Of
+// several such paths it returns the one that expires last. On error it returns the certificates as presented.
 func (a *accessPolicy) verify(c *Chain) ([]*x509.Certificate, error) {
 	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addToPool(x509.NewCertPool(), c.certs[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
 	if c.useSystemRoots {
@@ -51,7 +51,7 @@ func (a *accessPolicy) verify(c *Chain) ([]*x509.Certificate, error) {
 	return slices.MaxFunc(paths, func(p, q []*x509.Certificate) int { return byExpiry(firstToExpire(p), firstToExpire(q)) }), nil
 }
 
-// externalRoots returns the authorities of ca.pem, and those of the system if it has any.
+// externalRoots returns a pool with the CAs in ca.pem and, if available, the operating system's CAs.
 func (a *accessPolicy) externalRoots() *x509.CertPool {
 	system, err := x509.SystemCertPool()
 	if err != nil {

@@ -45,8 +45,8 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 	}
 }
 
-// identityAt returns the identity of the server at an HTTP address or link proxy address, or the zero Identity if the
-// address is unknown.
+// identityAt returns the identity that the server at address must present. The address may be the server's own, or that
+// of a proxy in front of it. The result is the zero Identity if the topology does not list the address.
 func identityAt(world *topology.Topology, address string) Identity {
 	for _, r := range world.Regions {
 		switch address {
@@ -110,7 +110,8 @@ type ToolAccess struct {
 	Authorization string // value of the Authorization header; "" without TLS or without a token
 }
 
-// NewToolAccess returns the ToolAccess for world. If the credentials cannot be read, its Dial returns that error.
+// NewToolAccess returns the dialer and credentials for a command-line tool to reach the given cluster. If the
+// credentials cannot be read, the returned dialer fails with that error.
 func NewToolAccess(world *topology.Topology) ToolAccess {
 	t, err := Open(ConfigFor(world, Identity{}))
 	if err != nil {
@@ -135,7 +136,8 @@ func (t ToolAccess) Client(transport *http.Transport) *http.Client {
 	return &http.Client{Transport: tokenTransport{transport, t.Authorization}}
 }
 
-// DirectClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of world.
+// DirectClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of the given
+// cluster.
 func DirectClient(world *topology.Topology) *http.Client {
 	return NewToolAccess(world).Client(&http.Transport{DisableKeepAlives: true})
 }
@@ -147,7 +149,7 @@ type tokenTransport struct {
 
 func (a tokenTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
-		if _, secured := got.Conn.(*tls.Conn); secured { // Never send the token in plaintext, to which "insecure: true" may fall back.
+		if _, secured := got.Conn.(*tls.Conn); secured { // Send the token only over TLS. With "insecure: true", the dialer may fall back to plaintext.
 			r.Header.Set("Authorization", a.authorization)
 		} else {
 			r.Header.Del("Authorization")

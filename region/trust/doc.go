@@ -12,7 +12,6 @@
 // Servers recognize each other by the Identity in their certificates, regardless of the address dialed. Users have a
 // token or a certificate. routes.go lists the role that each route requires.
 //
-// Each port accepts both TLS 1.3 and plaintext. Plaintext clients may use only /healthz and /readyz, unless
-// topology.yaml has "insecure: true". Then they have full access, as in a world without TLS, and servers fall back to
-// plaintext if a peer has no TLS yet.
+// Each port accepts both TLS 1.3 and plaintext. Plaintext clients may normally use only /healthz and /readyz. With
+// "insecure: true" in topology.yaml they have full access, and servers fall back to plaintext if a peer has no TLS yet.
 package trust

@@ -62,13 +62,14 @@ func (h Identity) String() string {
 	return string(h.Kind) + "-" + h.Name
 }
 
-// IsServer reports whether h is a region, a router or the witness, rather than a user.
+// IsServer reports whether the identity belongs to a server process (a region, a router or the witness) rather than to
+// a user.
 func (h Identity) IsServer() bool {
 	return h.Kind == KindRegion || h.Kind == KindRouter || h.Kind == KindWitness
 }
 
-// Role returns the role that h's certificate grants. A router gets RoleOperator, because it checks its clients' roles
-// itself. Regions and the witness get RoleNone.
+// Role returns the user role that a certificate with this identity grants. A router gets RoleOperator, because it
+// checks its clients' roles itself. Other servers get RoleNone.
 func (h Identity) Role() Role {
 	if at := slices.IndexFunc(Roles(), func(r Role) bool { return r.String() == string(h.Kind) }); at >= 0 {
 		return Roles()[at]
@@ -79,7 +80,8 @@ func (h Identity) Role() Role {
 	return RoleNone
 }
 
-// IdentityOf returns the identity in c's subject, or the zero Identity if the subject names no kind or several.
+// IdentityOf returns the identity in the certificate's subject. It returns the zero Identity unless the subject has
+// exactly one organizational unit of the form pangea-<Kind>.
 func IdentityOf(c *x509.Certificate) (h Identity) {
 	for _, unit := range c.Subject.OrganizationalUnit {
 		if kind, ours := strings.CutPrefix(unit, orgUnitPrefix); ours {

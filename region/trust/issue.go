@@ -47,8 +47,8 @@ func MakeAuthority(dir string) error {
 	return writeAtomically(AuthorityFile(dir), certificate, 0o644)
 }
 
-// Issue writes a new certificate and key for h, signed by the CA in dir. hosts become the subject alternative names,
-// which external clients verify. The certificate expires no later than the CA.
+// Issue writes a new certificate and key for the identity h, signed by the CA in dir. hosts become the subject
+// alternative names, which external clients verify. The certificate expires no later than the CA.
 func Issue(dir string, h Identity, hosts []string, validity time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 // AuthorityFile returns the path of the file with the trusted CA certificates.
 func AuthorityFile(dir string) string { return filepath.Join(dir, "ca.pem") }
 
-// CertificateFile returns the path of h's certificate.
+// CertificateFile returns the path of the certificate for the identity h.
 func CertificateFile(dir string, h Identity) string {
 	return filepath.Join(dir, "certs", h.String()+".pem")
 }
@@ -29,8 +29,8 @@ func CertificateFile(dir string, h Identity) string {
 type CertStatus struct {
 	Leaf          *x509.Certificate // nil if the file contains no certificate
 	FirstToExpire *x509.Certificate // the certificate in the chain that expires first
-	// RenewAt is when renewal is due: 30 days before the chain expires or, if that is less, a third of the longer
-	// validity period of Leaf and FirstToExpire.
+	// RenewAt is when renewal is due, normally 30 days before the chain expires. For short-lived certificates the
+	// margin is a third of the validity period instead, using the longer period of Leaf and FirstToExpire.
 	RenewAt time.Time
 	Revoked bool
 }
@@ -58,8 +58,8 @@ func (t *Trust) Authorities() (list []CertStatus) {
 	return list
 }
 
-// Inspect returns the status of h's certificate in the trust directory. It returns an error if a process could not
-// start with that certificate.
+// Inspect returns the status of the certificate for the identity h in the trust directory. It returns an error if a
+// process could not start with that certificate.
 func (t *Trust) Inspect(h Identity) (CertStatus, error) {
 	k, err := t.readKeys(h, &keyPair{})
 	return k.CertStatus, err
@@ -75,8 +75,8 @@ type keyPair struct {
 
 func (t *Trust) renewedSince(previous *keyPair) bool { return !t.keys.Load().Leaf.Equal(previous.Leaf) }
 
-// readKeys reads and verifies h's certificate and key. It returns previous if neither the files nor the policy have
-// changed. On error the result is partially filled.
+// readKeys reads and verifies the certificate and key of the identity h. It returns previous if neither the files nor
+// the access policy have changed. On error the result is partially filled.
 func (t *Trust) readKeys(h Identity, previous *keyPair) (k *keyPair, err error) {
 	file, k := CertificateFile(t.cfg.Dir, h), &keyPair{policy: t.policy.Load()}
 	if k.source, err = readPair(file); err != nil {
@@ -104,8 +104,8 @@ func readPair(file string) ([]byte, error) {
 	return append(append(pair, '\n'), key...), err
 }
 
-// load parses and verifies k.source. It requires the private key only for a server, because a user's key may be stored
-// elsewhere.
+// load parses and verifies the key pair's PEM data. It requires the private key only for a server, because a user's key
+// may be stored elsewhere.
 func (k *keyPair) load(h Identity) error {
 	sent, err := parseCertificates(k.source)
 	if err != nil {

@@ -15,8 +15,8 @@ type clientConn struct {
 	serverChain *Chain   // nil until the server's chain is verified
 }
 
-// acceptChain verifies and records the server's chain. An untrusted chain is not recorded, because Write would then
-// block the TLS alert.
+// acceptChain verifies the server's certificate chain, and records it for rechecking on each read and write. An
+// untrusted chain is not recorded: Write would then fail, and the TLS alert could not be sent to the server.
 func (c *clientConn) acceptChain(server *Chain) (err error) {
 	if err = c.trust.Check(server); err == nil {
 		c.serverChain = server

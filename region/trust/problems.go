@@ -26,7 +26,8 @@ func (t *Trust) Problems() []region.Problem {
 	return problems
 }
 
-// configProblems returns all credential problems except a renewal that is due.
+// configProblems returns what is wrong with this process's credentials, leaving out the warning that a certificate
+// expires soon.
 func (t *Trust) configProblems() (problems []region.Problem) {
 	add := func(kind string, err error, remedy string) {
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 // accessRule gives the roles required for a path and all paths below it.
 type accessRule struct {
 	path        string
-	read, write Role // roles required for GET and HEAD, and for all other methods
+	read, write Role // role required for GET and HEAD requests, and role required for all other methods
 	allowPeers  bool // whether other regions may use the path too
 }
 
@@ -20,7 +20,7 @@ func accessRules() []accessRule {
 		{"tags", RoleReader, RoleWriter, false},
 		{"prefs", RoleReader, RoleWriter, false},
 		{"text", RoleReader, RoleWriter, false},
-		{"handle", RoleReader, RoleWriter, true}, // Peers forward their clients' requests to a handle's owner.
+		{"handle", RoleReader, RoleWriter, true}, // Peers need access to forward requests to the region that owns a handle (unique name).
 		{"stock", RoleReader, RoleWriter, false},
 		{"batch", RoleReader, RoleWriter, false},
 		{"read", RoleReader, RoleReader, false},
@@ -54,8 +54,8 @@ func accessRules() []accessRule {
 	}
 }
 
-// RequiredRole returns the role that a request needs, and whether other regions may send it. If no rule matches, known
-// is false and role is the role needed to receive the 404.
+// RequiredRole returns the role that a request needs, and whether other regions may send it. For a path without a rule,
+// known is false and a default role is returned, so that only authorized callers see the 404.
 func RequiredRole(method, path string) (role Role, peers, known bool) {
 	found := accessRule{read: RoleReader, write: RoleWriter}
 	path = strings.TrimPrefix(path, "/")

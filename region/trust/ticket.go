@@ -12,25 +12,27 @@ import (
 	"time"
 )
 
-// Ticket returns a credential that opens the feed of exactly these prefixes until it expires. It is signed with the token in
-// authorization, so each process that has this token can verify it, and removing the token revokes it.
+// Ticket returns an expiring credential for the change feed of exactly the given key prefixes. The ticket is signed
+// with the token in the Authorization header value. Any process that has this token can verify the ticket, and removing
+// the token revokes the ticket.
 func Ticket(authorization []byte, prefixes []string, expires time.Time) string {
 	return signTicket(sha256.Sum256(parseToken(authorization)), prefixes, expires.Unix())
 }
 
-// signTicket returns EXPIRY.KEY.SIGNATURE. KEY lets the verifier skip nearly all other tokens.
+// signTicket returns a ticket of the form EXPIRY.KEY.SIGNATURE. KEY is the first two bytes of the signing token's hash,
+// so that the verifier need not try every token.
 func signTicket(tokenHash [sha256.Size]byte, prefixes []string, expires int64) string {
 	mac := hmac.New(sha256.New, tokenHash[:])
 	fmt.Fprintf(mac, "feed %d %+q", expires, slices.Sorted(slices.Values(prefixes)))
 	return fmt.Sprintf("%d.%x.%x", expires, tokenHash[:2], mac.Sum(nil))
 }
 
-// AdmitTicket is Admit for a request for the feed that has a ticket. A bad ticket gets 403, because a 401 makes a browser ask
-// its user for a password.
+// AdmitTicket authorizes a change feed request by the signed ticket in its URL. A bad ticket gets 403, because a 401
+// makes a browser ask its user for a password.
 func (t *Trust) AdmitTicket(accepted net.Conn, ticket string, prefixes []string) (Caller, *Refusal) {
 	c, _ := accepted.(*serverConn)
 	if c == nil || c.tlsConn.Load() == nil {
-		return t.Admit(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // A ticket counts only over TLS.
+		return t.Admit(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // Without TLS the ticket is ignored.
 	}
 	c.request.Store(nil) // The credentials of an earlier request on this connection no longer count.
 	expiry, rest, _ := strings.Cut(ticket, ".")

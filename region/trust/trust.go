@@ -27,7 +27,7 @@ type Config struct {
 	Logger     *slog.Logger // nil disables logging
 }
 
-// ConfigFor returns the Config of the process self in world.
+// ConfigFor derives the Config of the process with the identity self from the cluster's topology.
 func ConfigFor(world *topology.Topology, self Identity) Config {
 	return Config{Dir: world.TrustDir(), Insecure: world.Insecure, Self: self, Host: hostsOf(world)[self]}
 }
@@ -37,10 +37,10 @@ type Trust struct {
 	cfg      Config
 	keys     atomic.Pointer[keyPair]
 	policy   atomic.Pointer[accessPolicy]
-	loadErr  atomic.Pointer[error] // error of the last reload; it would prevent a restart
+	loadErr  atomic.Pointer[error] // error of the last reload of the credential files; the process could not restart while it persists
 	refusals *prometheus.CounterVec
 
-	// After Open, only the Watch goroutine uses the following fields.
+	// After Open, only the goroutine that reloads the credential files uses the following fields.
 	lastFiles      map[string]string // contents of the policy files at the last read
 	loggedProblems []region.Problem
 	loggedAt       time.Time
@@ -95,7 +95,7 @@ func (t *Trust) reloadPolicy() error {
 	return err
 }
 
-// Watch reads the files again each second, until ctx is cancelled.
+// Watch reloads the credential files every second, until ctx is cancelled.
 func (t *Trust) Watch(ctx context.Context) error {
 	var tick <-chan time.Time
 	if t.TLSEnabled() {
