@@ -40,8 +40,8 @@ func Experiments() experiment.Suite {
 	}
 }
 
-// Command returns the root command of the lab program, which combines the experiments with the commands that manage a
-// local world.
+// Command returns the root command of the lab program. It combines the experiments with the commands that manage a
+// world (cluster of regions) on this machine.
 func Command() *cli.Command {
 	inContainers := local.ComposeCommands()
 	for _, c := range inContainers {

@@ -51,7 +51,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return recordPeerLogs(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
-	l.UseAllProcessors() // on a single processor, Go's garbage collector delays the region's writer
+	l.UseAllProcessors() // on a single processor, Go's garbage collector would delay the region's commits
 	var trouble string
 	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		if err := recycleWAL(ctx, w, steps); err != nil {
@@ -86,10 +86,11 @@ func checkWorld(world *topology.Topology) error {
 	return nil
 }
 
-// regionUnderTest returns the region that is measured. All other regions are replaced by players.
+// regionUnderTest returns the region that is measured. All other regions are replaced by fake peers.
 func regionUnderTest(world *topology.Topology) topology.Region { return world.Regions[0] }
 
-// planSteps returns the steps in execution order. The first step warms up caches and connection pools.
+// planSteps returns the periods of load to run, in order: one for each round, rate and route. An extra first step warms
+// up caches and connection pools.
 func planSteps(l *experiment.Lab) []*step {
 	rates := l.FloatSlice("rates")
 	steps := []*step{{Rate: rates[len(rates)-1], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}

@@ -3,10 +3,11 @@
 //	first world:   gen ─▶ the peers ─▶ their logs ─▶ recordings
 //	second world:  gen ─▶ the region ◀─ links ◀─ a player for each peer ◀─ recordings
 //
-// A player is a fake peer with the peer's address and a real stream, but no database or HTTP server. It publishes
-// recorded entries at their original pace, reads the region's log, and sends reports like a real peer. It neither votes
-// nor leads, so the load has no handles. Its writes never remove a tag that the region has added.
+// A fake peer ("player" in the output) has the real peer's address and a real NATS stream, but no database or HTTP
+// server. It publishes recorded log entries at their original pace, reads the region's log, and sends status reports.
+// It takes no part in elections, so the load contains no handles (unique names), which need a leader. Its writes never
+// remove a tag that the region has added.
 //
-// Failure handling: a missed latency target is recorded as a result. If a player or process fails, or the region has
-// not applied a step after 30 s, the experiment fails without a record.
+// Failure handling: a missed latency target is recorded as a result. The experiment fails without saving results if a
+// fake peer or a process fails, or if the region has not applied the replayed entries 30 s after a period of load.
 package alone

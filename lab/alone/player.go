@@ -13,19 +13,19 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// player is a fake peer that replays a recorded log.
+// player stands in for a peer region, by replaying a recording of that region's log.
 type player struct {
 	name      string
 	server    *stream.Server
-	reportNow chan struct{} // signalled when the region is waiting for a report
+	reportNow chan struct{} // signalled when the region under test is waiting for a status report from this peer
 
 	mu       sync.Mutex
-	report   region.Report // next report to send; initially the real peer's last report
-	received crdt.Vector   // position received in the log of the region under test
+	report   region.Report // next status report to send; initially the real peer's last report
+	received crdt.Vector   // how far this peer has read the log of the region under test
 }
 
-// play publishes the entries of t at the pace at which they were committed. It returns each entry's delay behind that
-// schedule.
+// play publishes the entries of the recorded log t at the pace at which they were committed. It returns each entry's
+// delay behind that schedule.
 func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
 	shift := time.Since(t.started)
 	for _, e := range t.entries {
@@ -43,8 +43,9 @@ func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration,
 	return late, nil
 }
 
-// append rewrites e as if the peer had just committed it, and makes it the head of the log. Unmodified, e would be
-// older than and concurrent with all of the region's writes, so every write to a shared key would store a conflict row.
+// append rewrites the recorded entry e as if the peer had just committed it, and makes it the last entry of the peer's
+// log. With its original timestamps and dependencies, the entry would be concurrent with all writes of the region under
+// test. Every write to a shared key would then store a conflict row.
 func (p *player) append(e *region.Entry, shift time.Duration) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,12 +67,12 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 	return nil
 }
 
-// apply marks e as applied in the next report. The caller must hold mu.
+// apply records in the peer's next status report that it has applied the log entry e. The caller must hold mu.
 func (p *player) apply(e *region.Entry) {
 	p.report.Applied[e.Origin], p.report.Ordinals[e.Origin] = e.Seq, e.LastOrdinal()
 }
 
-// followLog reads the region's log from where it was last read, until the session ends.
+// followLog reads the log of the region under test from the last position read, until the connection fails or ctx ends.
 func (p *player) followLog(ctx context.Context, link *stream.Peer) error {
 	state, err := link.State(ctx)
 	if err != nil {
@@ -92,7 +93,7 @@ func (p *player) followLog(ctx context.Context, link *stream.Peer) error {
 	}
 }
 
-// receiveEntry acknowledges an entry of the region.
+// receiveEntry acknowledges a log entry from the region under test, by marking it as applied in the next status report.
 func (p *player) receiveEntry(e *region.Entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -103,7 +104,8 @@ func (p *player) receiveEntry(e *region.Entry) {
 	}
 }
 
-// receiveReport stores the parts of the region's report r that the player's next report must echo.
+// receiveReport copies the round, probe number and send time of the region's status report r into this peer's next
+// report. The echo shows the region that its report has arrived.
 func (p *player) receiveReport(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -122,7 +124,8 @@ func (p *player) requestReport() {
 	}
 }
 
-// sendReports publishes a report each second, and at once if the region waits for one, as a peer under load does.
+// sendReports publishes a status report once per second, like a real peer under load. It sends one immediately when the
+// region under test is waiting for an acknowledgement.
 func (p *player) sendReports(ctx context.Context) error {
 	for {
 		if err := p.server.PublishReport(p.currentReport()); err != nil {
@@ -137,7 +140,7 @@ func (p *player) sendReports(ctx context.Context) error {
 	}
 }
 
-// currentReport returns a copy of the player's report. Its Stored and Applied vectors are always equal.
+// currentReport returns a copy of the fake peer's status report. The report lists every stored entry as applied.
 func (p *player) currentReport() region.Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()

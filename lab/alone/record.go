@@ -34,7 +34,8 @@ func (s *step) readP99() float64  { return 1000 * s.Load.Reads.P99.Seconds() }
 func (s *step) writeP50() float64 { return 1000 * s.Load.Writes.P50.Seconds() }
 func (s *step) writeP99() float64 { return 1000 * s.Load.Writes.P99.Seconds() }
 
-// buildRecord returns the record of the steps. trouble is the result of diagnosePlayers after the last step.
+// buildRecord returns the experiment's result record for the measured steps. The argument trouble says why the region
+// did not treat the fake peers as healthy at the end; it is empty if the region did.
 func buildRecord(world *topology.Topology, steps []*step, trouble string) *report.Record {
 	name, cases := regionUnderTest(world).Name, groupByCase(steps)
 	r := &report.Record{
@@ -60,7 +61,7 @@ func buildRecord(world *topology.Topology, steps []*step, trouble string) *repor
 	return r
 }
 
-// claimLoad adds the claims that the region handled the full nominal load, and handled it on time.
+// claimLoad asserts that the region handled the full nominal load, and handled it on time.
 func claimLoad(r *report.Record, steps []*step) {
 	var failed, all uint64
 	var late time.Duration
@@ -89,14 +90,15 @@ func groupByCase(steps []*step) (cases [][]*step) {
 	return cases
 }
 
-// column defines a table column that shows one value of each step.
+// column defines a column of a result table: its heading, and how to extract and format a value from a load step.
 type column struct {
 	name, format string
 	value        func(*step) float64
 	showRange    bool
 }
 
-// table returns a table with one row per case, showing the medians over its rounds.
+// table returns a table with one row for each combination of rate and route in cases. Each cell is the median over all
+// rounds.
 func table(caption string, cases [][]*step, columns ...column) report.Table {
 	t := report.Table{Caption: caption, Header: []string{"writes/s of the world", "way"}}
 	for _, c := range columns {

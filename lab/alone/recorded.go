@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// recordedLog holds the entries that a peer appended to its log during one step.
+// recordedLog holds the entries that a peer appended to its log during one period of load.
 type recordedLog struct {
 	started time.Time // when the load began
 	entries []*region.Entry
@@ -26,7 +26,7 @@ func (t recordedLog) events() (n int) {
 	return n
 }
 
-// waitTimeout bounds each wait for a stream, a report or the region.
+// waitTimeout limits each wait for a stream connection, a log entry, a status report, or the region's catch-up.
 const waitTimeout = 30 * time.Second
 
 // recordPeerLogs sends each step's load to the peers, and stores the resulting log entries in the step.
@@ -61,7 +61,8 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 	return nil
 }
 
-// readLog returns the entries in a region's stream after the position read, and advances that position.
+// readLog returns the log entries in a region's stream that follow the version vector read. It advances that vector
+// past them.
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -89,7 +90,7 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 	return entries, nil
 }
 
-// nextEntry waits for the next entry of a session, which must have the number seq.
+// nextEntry waits for the next log entry from a stream session. It fails unless the entry's sequence number is seq.
 func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 	for {
 		m, ok, err := session.Next(waitTimeout)

@@ -18,7 +18,7 @@ import (
 
 // step is one period of load at a fixed rate, with its measurements.
 type step struct {
-	Rate     float64       `json:"rate"` // writes per second of the world
+	Rate     float64       `json:"rate"` // writes per second over all regions
 	Routed   bool          `json:"routed"`
 	Round    int           `json:"round"` // round 0 is the warm-up
 	Duration time.Duration `json:"duration_ns"`
@@ -34,20 +34,21 @@ type step struct {
 	recorded map[string]recordedLog // log to replay for each peer
 }
 
-// playbackStats summarises what all players published during a step.
+// playbackStats summarises the log entries that the fake peers replayed during one period of load.
 type playbackStats struct {
 	Events   int           `json:"events"`
 	Entries  int           `json:"entries"`
 	DelayP99 time.Duration `json:"late_p99_ns"`
 }
 
-// regionMetrics holds values from the region's /metrics for one step.
+// regionMetrics holds values from the region's /metrics for one period of load.
 type regionMetrics struct {
-	Entries       float64 `json:"entries"`             // entries that the region shipped from its own log
-	VisibilityP99 float64 `json:"visible_p99_seconds"` // seconds from a replayed commit to its merge, including link latency
+	Entries       float64 `json:"entries"`             // entries of the region's own log that it published to its peers
+	VisibilityP99 float64 `json:"visible_p99_seconds"` // p99 seconds from a fake peer's commit until the region applied it, including link latency
 }
 
-// generate sends a region's share of the step's writes to each address. All loads have the same keys.
+// generate runs the load generator against addresses. Each address gets the step's write rate divided by the number of
+// regions. The argument reads is the percentage of reads. All calls use the same keys.
 func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, reads int, addresses ...string) (*gen.Result, error) {
 	writes := s.Rate * float64(len(addresses)) / float64(len(w.Topology.Regions))
 	flags := []string{
@@ -60,7 +61,7 @@ func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, r
 	return w.RunGenerator(ctx, func(_ int, first bool) { s.Priority = s.Priority && first }, flags...)
 }
 
-// measure runs the step, and waits until the region has applied what was played.
+// measure runs the step's load and records its metrics. It waits until the region has applied all replayed log entries.
 func (s *step) measure(ctx context.Context, w *experiment.World, players []*player) error {
 	region := w.Regions[regionUnderTest(w.Topology).Name]
 	before, err := meter.Metrics(region)
@@ -116,7 +117,7 @@ func processesOf(region string) []string {
 	return []string{"region-" + region, "postgres-" + region, "router-" + region}
 }
 
-// Keys in step.CPU for processes that do not belong to the stack.
+// The names under which CPUByProcess lists the CPU time of the fake peers and of the load generator.
 const playersProcess, clientsProcess = "players", "clients"
 
 // load replays the recorded logs while the region's clients send their operations.

@@ -19,8 +19,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// withPlayers replaces the peers with players, and calls do once the region has accepted them. The peers start as real
-// regions, because a new world needs their votes.
+// withPlayers replaces the peer regions with fake peers, and calls do once the region under test treats them as
+// healthy. The peers must start as real regions, because a new cluster needs their votes in its first election.
 func withPlayers(ctx context.Context, w *experiment.World, do func(context.Context, []*player) error) error {
 	dir, err := os.MkdirTemp("", "pangea-alone-")
 	if err != nil {
@@ -52,7 +52,8 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 	return all.Wait()
 }
 
-// finishSwap kills the routers and databases of the peers, and checks that the region has accepted the players.
+// finishSwap kills the routers and databases of the replaced peers, and checks that the region under test treats the
+// fake peers as healthy.
 func finishSwap(ctx context.Context, w *experiment.World) error {
 	for _, peer := range w.Topology.Regions[1:] {
 		if err := errors.Join(w.Processes.Kill("router-"+peer.Name), w.Processes.Kill("postgres-"+peer.Name)); err != nil {
@@ -65,8 +66,8 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 	return nil
 }
 
-// replacePeer kills peer right after its next report, and starts a player that continues from that report. The gap must
-// be shorter than position.FailoverTimeout, or the region would start an election.
+// replacePeer kills peer right after its next status report, and starts a fake peer that continues from that report.
+// The switch must take less than position.FailoverTimeout, or the region under test would start an election.
 func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
 	last, err := nextReport(ctx, peer)
 	if err != nil {
@@ -111,7 +112,8 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 	}
 }
 
-// listen receives the region's reports and its log through the link, until ctx ends.
+// listen receives the status reports and the log of the region under test over the simulated network link, until ctx
+// ends.
 func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	name := regionUnderTest(world).Name
 	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
@@ -132,7 +134,8 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	}
 }
 
-// diagnosePlayers returns "" if the region treats the players as healthy peers, and otherwise describes the symptom.
+// diagnosePlayers returns "" if the region under test treats the fake peers as healthy, and otherwise describes the
+// symptom.
 func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -156,7 +159,7 @@ func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 	return ""
 }
 
-// awaitApplied waits until the region has applied all entries that the players have published.
+// awaitApplied waits until the region under test has applied all log entries that the fake peers have published.
 func awaitApplied(ctx context.Context, w *experiment.World, players []*player) error {
 	played := crdt.Vector{}
 	for _, p := range players {

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// A segment of the WAL holds about writesPerSegment writes. Postgres keeps about maxSegments, by max_wal_size.
+// A WAL segment holds about writesPerSegment writes. The setting max_wal_size limits Postgres to about maxSegments
+// segments.
 const writesPerSegment, maxSegments = 10_000, 120
 
 // recycleWAL preallocates WAL segments, as if the region's database had run for half an hour. Until its first

@@ -8,8 +8,8 @@
 //	failback   what a region shows while it catches up
 //	loss       which writes are lost with a region's disks
 //
-// Failure handling: a region that does not come back, or a load that cannot be recorded, ends the
-// experiment with an error. A broken claim is a result: the record names the folder of the history.
+// Failure handling: a region that does not recover, or a load that cannot be recorded, ends the experiment with an
+// error. A failed assertion is saved as a result, together with the directory of the client history.
 package away
 
 import (
@@ -44,14 +44,14 @@ type Outage struct {
 	fault chaos.Fault
 }
 
-// The ranges from which randomOutage draws.
+// The ranges from which randomOutage picks the start time and the duration of an outage.
 const (
 	minFaultDelay, maxFaultDelay = 2 * time.Second, 5 * time.Second
 	minDowntime, maxDowntime     = 2 * time.Second, 7 * time.Second
 )
 
-// randomOutage returns outage i, with a random schedule and a random one of regions. The result is deterministic in
-// seed and i.
+// randomOutage returns the i-th outage of a run. Its start time, its duration, and the failing region among regions are
+// random, but determined by seed and i.
 func randomOutage(seed uint64, i int, fault string, regions ...string) Outage {
 	r := rand.New(rand.NewPCG(seed, uint64(i)))
 	between := func(low, high time.Duration) time.Duration {
@@ -88,8 +88,9 @@ func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 	return fault, err
 }
 
-// runUnderLoad runs the outage while sending loads, and calls meanwhile, if not nil, while the region is down. The
-// outage's number i seeds the loads, so that outages send different operations to the same keys.
+// runUnderLoad injects and heals the fault while sending loads. The optional callback meanwhile runs while the region
+// is down. The outage's number i is part of the random seed, so that each outage sends different operations to the same
+// keys.
 func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {

@@ -14,10 +14,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// survivorState is what the surviving regions had stored when a region was lost.
+// survivorState records which log entries the surviving regions had stored when another region failed.
 type survivorState struct {
-	stored crdt.Vector // join of the survivors' stored vectors
-	last   []entry     // each survivor's last entry of each log of the lost region
+	stored crdt.Vector // element-wise maximum of the version vectors that the surviving regions had stored
+	last   []entry     // the newest entry that each surviving region had stored from each log of the failed region
 }
 
 type entry struct {
@@ -26,9 +26,10 @@ type entry struct {
 	payload []byte
 }
 
-// EntryComparison is the result of comparing the regions' logs with a survivorState.
+// EntryComparison is the result of comparing the regions' logs after an outage with the entries that the surviving
+// regions had stored during it.
 type EntryComparison struct {
-	Missing  uint64 `json:"missing"`  // entries that a survivor had stored but a region has not applied
+	Missing  uint64 `json:"missing"`  // entries that were stored during the outage, but that some region has not applied afterwards
 	Compared int    `json:"compared"` // entries that were still retained and could be compared
 	Changed  int    `json:"changed"`  // compared entries whose content differs
 }
@@ -62,8 +63,8 @@ func survivorsOf(w *experiment.World, lost string) (s survivorState, err error) 
 	return s, nil
 }
 
-// compare checks that each of regions has applied everything that the survivors had stored, and holds identical copies
-// of the entries in s.last unless it has trimmed them.
+// compare checks that each of regions has applied every log entry that the surviving regions had stored. It also
+// compares the bytes of the saved entries with each region's copy, if the region still retains one.
 func (s survivorState) compare(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
 		applied, err := w.Applied(name)
@@ -87,7 +88,8 @@ func (s survivorState) compare(w *experiment.World, regions []string) (found Ent
 	return found, nil
 }
 
-// corrupted returns a state with a nonexistent entry and altered payloads, as a self-test that compare must reject.
+// corrupted returns a copy of the state with a nonexistent log entry and altered payloads. It is the input of a
+// self-test: compareWithRegions must detect both defects.
 func (s survivorState) corrupted() survivorState {
 	p := survivorState{stored: crdt.Vector{{Region: "planted"}: 1}}
 	for _, e := range s.last {

@@ -68,7 +68,7 @@ func Failback() experiment.Experiment {
 // FailbackResult holds the measurements of one outage and recovery of the victim region.
 type FailbackResult struct {
 	Outage
-	Readiness         bool                    `json:"readiness"`     // whether the readiness guard was on
+	Readiness         bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
 	EntriesBeforeKill uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
 	Changes           measure.Row             `json:"changes"`       // writes in the other regions during the outage
 	Backlog           uint64                  `json:"lacked_entries"`
@@ -100,8 +100,8 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 	return f, err
 }
 
-// updateLoad returns a load of n writes to the -subjects keys, spread over the given duration and sent directly to
-// regions.
+// updateLoad returns a load of n writes, spread over the given duration and sent directly to regions. The flag
+// -subjects sets the number of keys.
 func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
 	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
@@ -148,8 +148,8 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, rec
 // The timeout and polling interval of trackCatchUp.
 const catchUpTimeout, pollInterval = 2 * time.Minute, 20 * time.Millisecond
 
-// trackCatchUp samples the victim's backlog until it has applied f.target. had is the world's vector when the victim
-// was killed.
+// trackCatchUp samples the restarted region's backlog until it has applied f.catchUpTarget. The argument had is the
+// version vector that the other regions had applied when the region was killed.
 func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
 	f.Backlog = had.Missing(f.target)

@@ -70,7 +70,8 @@ type FailoverResult struct {
 	Check    *experiment.CheckResult `json:"told"`
 }
 
-// FailoverRound is one kill. Gap is the longest time in which clients near the victim got no successful response.
+// FailoverRound is the result of killing the region once. LongestResponseGap is the longest time in which clients near
+// that region got no successful response.
 type FailoverRound struct {
 	Outage
 	Gap time.Duration `json:"gap_ns"`
@@ -100,7 +101,8 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 	return f, err
 }
 
-// analyseHistory computes each round's gap and counts the outcomes of the operations in h.
+// analyseHistory computes each round's longest time without a successful response from the client history h. It also
+// counts the operations by outcome.
 func (f *FailoverResult) analyseHistory(h *history.History) {
 	for i := range f.Rounds {
 		f.Rounds[i].Gap, _ = f.Rounds[i].longestGap(h, func(r *history.Record) bool { return r.Target == victim })

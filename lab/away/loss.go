@@ -101,7 +101,7 @@ type LossResult struct {
 	Acks   map[WriteKind]Acks      `json:"own_acks"` // writes that the failed regions acknowledged before their faults
 	Check  *experiment.CheckResult `json:"told"`
 
-	Unchecked int `json:"unchecked"` // (round, region, class) combinations without a peer-acknowledged write
+	Unchecked int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
 }
 
 // LossRound holds the results of one outage in the loss experiment.
@@ -159,13 +159,14 @@ func lossLoads(w *experiment.World, fault string) []gen.Config {
 	return []gen.Config{routers, alone, both}
 }
 
-// run runs the outage, and then compares all regions with what the survivors had stored during it.
+// run injects and heals the round's fault under load. It then checks that all regions have the log entries that the
+// surviving regions had stored during the outage.
 func (r *LossRound) run(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
 	var had survivorState
 	err := r.runUnderLoad(ctx, w, recording, i, func() (err error) {
-		if had, err = survivorsOf(w, r.Region); err == nil { // peers do not trim a region's log while that region is down
+		if had, err = survivorsOf(w, r.Region); err == nil { // the self-test runs now, because peers retain all of a region's log while that region is down
 			r.SelfTest, err = had.corrupted().compare(w, w.Topology.Peers(r.Region))
 		}
 		return err

@@ -26,7 +26,8 @@ somebody waits for 1 s when a region is stopped, or if a history is not lineariz
 
 For example: pangea exp ownership, or pangea exp ownership -rounds 6`
 
-// Ownership returns the experiment that measures the failover of handles when their owner fails.
+// Ownership returns the experiment that measures how long handles (unique names) are unavailable when the region that
+// owns them fails.
 func Ownership() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "ownership",
@@ -51,14 +52,15 @@ func Ownership() experiment.Experiment {
 type OwnershipResult struct {
 	Rounds  []OwnershipRound        `json:"rounds"`
 	Handles int                     `json:"handles"`
-	Writes  uint64                  `json:"writes"` // claims and releases that were granted
+	Writes  uint64                  `json:"writes"` // number of successful claims and releases of handles (unique names)
 	Check   *experiment.CheckResult `json:"told"`
 }
 
-// OwnershipRound is one outage of an owner, and its effect on clients in other regions.
+// OwnershipRound is one outage of a region that owns handles (unique names), and its effect on clients in other
+// regions.
 type OwnershipRound struct {
 	Outage
-	LongestGap time.Duration `json:"silent_ns"` // longest time in which no request for the region's handles succeeded
+	LongestGap time.Duration `json:"silent_ns"` // longest time in which no request succeeded for a handle (unique name) of the failed region
 	MaxLatency time.Duration `json:"waited_ns"` // highest latency of a successful request
 }
 
@@ -67,7 +69,7 @@ const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 
 func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
-	load := w.LoadConfig("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
+	load := w.LoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
 	load.Rate, load.Workload.Releases = 150, true
 	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
@@ -94,7 +96,8 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 	return f, err
 }
 
-// analyseHistory computes from h how long each failed region's handles were unavailable, and counts handles and writes.
+// analyseHistory computes from the client history h how long each failed region's handles (unique names) were
+// unavailable. It also counts the distinct handles and the successful writes.
 func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Handles) {
 	for i := range f.Rounds {
 		o := &f.Rounds[i]

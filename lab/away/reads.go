@@ -45,7 +45,8 @@ func readLoad(w *experiment.World) gen.Config {
 	return load
 }
 
-// countReads classifies the reads of readLoad in h.
+// countReads counts the reads in the client history h that were sent to the recovering region, by outcome and
+// staleness.
 func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 	r := Reads{Stale: map[workload.Class]int{}}
 	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.HealedAt.Sub(h.Started) }
@@ -84,8 +85,9 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 
 func (r Reads) stale() int { return r.DuringCatchUp.Stale + r.AfterCatchUp.Stale }
 
-// asExpected reports whether the reads confirm the effect of the readiness guard. With the guard, the region must have
-// received reads during its catch-up and served no stale read. Without the guard, some read must have been stale.
+// asExpected reports whether the reads show the effect of the readiness guard, which makes a region refuse reads until
+// it has caught up. With the guard, reads must have arrived during the catch-up, and none may be stale. Without the
+// guard, some read must be stale.
 func (r Reads) asExpected(guard bool) bool {
 	if !guard {
 		return r.stale() > 0
@@ -93,7 +95,7 @@ func (r Reads) asExpected(guard bool) bool {
 	return r.stale() == 0 && r.DuringCatchUp.Served+r.DuringCatchUp.Refused > 0 && r.DuringCatchUp.Served+r.AfterCatchUp.Served > 0
 }
 
-// String summarises the counts for a claim.
+// String summarises the numbers of stale, served and refused reads in one line.
 func (r Reads) String() string {
 	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.stale(), r.DuringCatchUp.Served, r.DuringCatchUp.Refused, r.AfterCatchUp.Served)
 }

@@ -28,7 +28,7 @@ const ackLocal, ackPeer = "local", "peer"
 func (k WriteKind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
 
 func kindOf(r *history.Record) WriteKind {
-	if r.Class == workload.Handle { // a write to a handle always waits for a peer
+	if r.Class == workload.Handle { // a write to a handle (unique name) is never acknowledged before a peer has stored it
 		return WriteKind{r.Class, ackPeer}
 	}
 	return WriteKind{r.Class, cmp.Or(r.Ack, ackLocal)}
@@ -63,7 +63,8 @@ func (a Acks) String() string {
 
 func (a Acks) ms() float64 { return 1000 * a.OldestLostAge.Seconds() }
 
-// countAcks counts the acknowledged and the lost writes of each failed region, and sets f.Unchecked.
+// countAcks counts the acknowledged and the lost writes of each failed region. It also counts the combinations of
+// round, region and data class that had no peer-acknowledged write to check.
 func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	type kept struct {
 		round  int
@@ -87,8 +88,8 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
-// addAcks returns the round of the write r. It adds a to the totals if that round's failed region acknowledged r before
-// the fault.
+// addAcks returns the index of the round in which the write r completed. If that round's failed region acknowledged the
+// write before the fault, addAcks also adds the counts in the argument a to the totals.
 func (f *LossResult) addAcks(h *history.History, r *history.Record, a Acks) (round int) {
 	at := h.Started.Add(time.Duration(r.End))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
@@ -176,8 +177,8 @@ func (f *LossResult) claim(of report.ClaimGroup) {
 	}
 }
 
-// claimEntries adds the claims that all regions have the survivors' entries, and that the comparison detects corrupted
-// entries.
+// claimEntries asserts that all regions end up with the log entries that the surviving regions had stored during each
+// outage. It also asserts that the comparison detects deliberately corrupted entries.
 func (f *LossResult) claimEntries(of report.ClaimGroup) {
 	var found, planted EntryComparison
 	for _, r := range f.Rounds {
@@ -192,7 +193,7 @@ func (f *LossResult) claimEntries(of report.ClaimGroup) {
 // maxRPO limits the age of a locally acknowledged write that may be lost with a region's disks.
 const maxRPO = time.Second
 
-// claimKind adds the claim about the recovery point (RPO) for writes of kind k.
+// claimKind asserts that writes of kind k meet their recovery point objective (RPO).
 func (f *LossResult) claimKind(of report.ClaimGroup, k WriteKind) {
 	a, text := f.Acks[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == destroyed && k.Ack == ackLocal {

@@ -123,7 +123,7 @@ type Run struct {
 	Load              *measure.Report `json:"load"`
 	Cost              *meter.Report   `json:"cost"`
 	DrainTime         time.Duration   `json:"drain_ns"` // time from the last response until replication finished
-	GeneratorCPUPerOp time.Duration   `json:"gen_ns"`   // CPU of an operation in the generator
+	GeneratorCPUPerOp time.Duration   `json:"gen_ns"`   // the load generator's CPU time per operation
 }
 
 // The values of Run.Route: directly to the regions, or through the routers.
@@ -138,7 +138,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	defer file.Close()
-	if err := os.Unsetenv(trust.TokenVariable); err != nil { // the fresh world has tokens of its own
+	if err := os.Unsetenv(trust.TokenVariable); err != nil { // ignore the user's access token: the benchmark's cluster generates its own
 		return err
 	}
 	l, world := experiment.Open(c, s, nil), applySecureFlag(c, *s.Topology())
@@ -155,7 +155,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		if err := r.measure(ctx, w); err != nil {
 			return err
 		}
-		return w.Verify(ctx) // compare only after the meter has stopped its probe writes
+		return w.Verify(ctx) // compare the regions only now that the lag probes have stopped writing
 	})
 	if len(r.Runs) == 0 {
 		return err
@@ -195,12 +195,12 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 	m.Watch("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
 	ctx, stop := context.WithCancel(ctx)
-	metering.Go(func() error { return m.Run(ctx) }) // a failure of the meter cancels the benchmark
+	metering.Go(func() error { return m.Run(ctx) }) // if metric sampling fails, the benchmark is cancelled
 	defer func() {
 		stop()
 		err = errors.Join(metering.Wait(), err)
 	}()
-	w.Logf("warming up") // fills caches, and the routers' pools of connections
+	w.Logf("warming up") // the warm-up fills caches and the routers' connection pools
 	if _, err := r.runGenerator(ctx, w, m, routed, 0, 5*time.Second); err != nil {
 		return err
 	}
@@ -232,7 +232,8 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 	}, err
 }
 
-// runGenerator runs the generator. The runs of a bench have the same keys, and different operations.
+// runGenerator runs the load generator once. All rounds use the same keys, but a different random seed for the
+// operations.
 func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
 	started := func(pid int, first bool) {
 		r.GeneratorHadPriority = first

@@ -110,7 +110,8 @@ func (s *tableBuilder) addLoadRows() {
 	}
 }
 
-// addLinkRows adds the rows for link i. Each row shows how far a measured latency exceeds a baseline.
+// addLinkRows adds the rows for the i-th replication link. Each row shows how far a measured latency exceeds the link's
+// configured or measured network delay.
 func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
 	s.addHeading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
 	above := func(name string, spreads func(meter.Link) (of, above meter.Distribution)) {

@@ -32,11 +32,12 @@ func openLogMonitor(w *experiment.World, origin string) (*logMonitor, error) {
 
 func (l *logMonitor) close() {
 	for _, db := range l.databases {
-		_ = db.Close() // nothing was written
+		_ = db.Close() // ignore the error: the connection was used only for reads
 	}
 }
 
-// positionIn returns how far region has applied the log, summed over all its epochs (us, us.2 and so on).
+// positionIn returns how much of the monitored log the given region has applied. An origin starts a new log in each
+// epoch (us, us.2 and so on), so the result is the sum over those logs.
 func (l *logMonitor) positionIn(ctx context.Context, region string) (r logPosition, err error) {
 	const reached = `SELECT coalesce(sum(applied), 0), coalesce(sum(writes), 0) FROM vector WHERE split_part(origin, '.', 1) = $1`
 	if err := l.databases[region].QueryRowContext(ctx, reached, l.origin).Scan(&r.entries, &r.events); err != nil {

@@ -17,7 +17,8 @@ const (
 	pollInterval = 100 * time.Millisecond
 	// quietPeriod is how long a log must stop growing to count as quiescent.
 	quietPeriod = time.Second
-	// waitTimeout limits the waits for quiescence and for the catch-up. A longer load extends the second wait.
+	// waitTimeout limits the wait for the log to stop growing, and the wait for the catch-up. If the load lasted longer
+	// than waitTimeout, the catch-up may take as long as the load.
 	waitTimeout = 2 * time.Minute
 )
 
@@ -26,7 +27,7 @@ type round struct {
 	Load    load.ResponseStats `json:"load"`
 	Entries uint64             `json:"backlog_entries"`
 	Events  uint64             `json:"backlog_events"`
-	Missing []trend.Point      `json:"missing"` // remaining events by seconds since healing, from the full backlog down to 0
+	Missing []trend.Point      `json:"missing"` // time series of the backlog in events, from the healing of the link until the backlog is 0
 }
 
 // catchUpSeconds returns the time from healing until the backlog was empty.
@@ -43,7 +44,7 @@ func (r *round) idleSeconds() (last float64) {
 	return last
 }
 
-// overallRate returns the events applied per second, counted from healing.
+// overallRate returns the events applied per second, measured from the moment the link was healed.
 func (r *round) overallRate() float64 { return float64(r.Events) / r.catchUpSeconds() }
 
 // transferRate returns the events applied per second, excluding the idle time before the first event arrived.

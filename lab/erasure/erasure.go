@@ -68,11 +68,11 @@ const partitionedRegion, killedRegion, restoredRegion = "ap", "us", "eu"
 // findings holds the measurements of one run.
 type findings struct {
 	Rounds          []*round                `json:"rounds"`
-	RetainedMarkers map[string]int          `json:"others"`    // final marker counts of people who were not erased, by storage location
+	RetainedMarkers map[string]int          `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
 	Leftovers       []string                `json:"left"`      // traces of erased people found by the final search
-	Expected        int                     `json:"sought"`    // records and handles of retained people expected in tables and snapshots
+	Expected        int                     `json:"sought"`    // number of records and handles of people who were not erased that the final search must find
 	Missing         []string                `json:"missing"`   // expected records and handles that were not found
-	Conflicts       [2]int                  `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
+	Conflicts       [2]int                  `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
 	Check           *experiment.CheckResult `json:"told"`
 	Logs            []*logUsage             `json:"logs"`
 }

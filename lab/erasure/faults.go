@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/lab/people"
 )
 
-// eraseUnderFaults requests the erasures of r while one region is partitioned for at least log_age. During the
-// partition a second region is killed and a third is restored from a backup.
+// eraseUnderFaults requests the erasures of round r while one region is partitioned for at least the log retention time
+// (log_age). During the partition a second region is killed and a third is restored from a backup.
 func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
 	cut, err := t.Chaos().Partition([]string{partitionedRegion}, "refuse")
 	kill, err2 := t.Chaos().Kill([]string{killedRegion})
@@ -52,8 +52,8 @@ func injectAndHeal(ctx context.Context, fault chaos.Fault) error {
 	return err
 }
 
-// writeLate writes each erased person again in the partitioned region, and counts the erasures that report waiting for
-// that region.
+// writeLate writes new data for each erased person to the partitioned region, which has not received the erasures yet.
+// It also counts the erasures whose status says that they are waiting for that region.
 func (t *trial) writeLate(r *round) error {
 	for _, o := range r.orders {
 		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.ErrUnknownErasure) {

@@ -22,22 +22,23 @@ type logUsage struct {
 	Responses load.ResponseStats `json:"answers"`
 	Samples   []sample           `json:"samples"`
 	AfterLoad sample             `json:"loaded"` // sample taken once all regions had applied the load
-	Idle      *idleResult        `json:"quiet"`  // nil if log_age is too long to wait for
+	Idle      *idleResult        `json:"quiet"`  // what remained after idling for the log retention time; nil if that time is too long to wait for
 }
 
 // sample is the size of the logs at one time. Each value is the maximum over all regions.
 type sample struct {
 	At          float64 `json:"at"`     // seconds since the load began
-	TableBytes  int64   `json:"tables"` // bytes of outbox and inbox, with their indexes
+	TableBytes  int64   `json:"tables"` // size of the tables that hold log entries, including their indexes
 	StreamBytes int64   `json:"stream"` // bytes of the stream's files
 	Entries     int64   `json:"entries"`
 	Oldest      float64 `json:"oldest"` // age of the oldest entry, in seconds
 }
 
-// idleResult records what remains of a world's last writes after the world has been idle for log_age.
+// idleResult records what the logs still hold of the last writes after the cluster has been idle for the log retention
+// time (log_age).
 type idleResult struct {
-	Before map[string]int `json:"before"` // marker counts by storage location, right after the writes
-	After  map[string]int `json:"after"`  // marker counts by storage location, log_age after the writes
+	Before map[string]int `json:"before"` // markers (unique test strings) found in each storage location right after the writes
+	After  map[string]int `json:"after"`  // markers found in each storage location once the log retention time has passed
 	End    sample         `json:"end"`
 	Writes uint64         `json:"writes"`
 }
@@ -45,7 +46,8 @@ type idleResult struct {
 // sampleEvery is the interval between samples. Each sample scans all log entries.
 const sampleEvery = 2 * time.Second
 
-// measureLogs sends the same load to a world with the default log_age, and to one with -age.
+// measureLogs measures log sizes under the same load in two clusters. The first has the default log retention time
+// (log_age), and the second the shorter time from the flag -age.
 func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
 	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
@@ -77,8 +79,8 @@ func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load
 	return f.Idle.measure(ctx, w, begun)
 }
 
-// measure writes one person's records and stays idle for log_age. It searches for the person's markers before and after
-// the wait.
+// measure writes one person's records and then stays idle for the log retention time (log_age). It searches all regions
+// for the person's data before and after the wait.
 func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.LogAgeOrDefault(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// recordLogs adds the measured log sizes to r. long is from the world with the default log_age, short from the world
-// with -age.
+// recordLogs adds the measured log sizes to the result record r. The argument long was measured with the default log
+// retention time, and short with the time from the flag -age.
 func recordLogs(r *report.Record, steady load.Load, long, short *logUsage) {
 	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
 		steady.DescribeRate(), steady.Duration, long.Age, short.Age)
@@ -57,8 +57,8 @@ func sizesTable(long, short *logUsage) report.Table {
 	return table
 }
 
-// calculatedTable extrapolates log sizes at the given rate from the bytes per write in long, where no entry was
-// deleted.
+// calculatedTable extrapolates log sizes at the given write rate. It takes the bytes per write from the run with the
+// long retention time, because that run deleted no log entries.
 func calculatedTable(rate float64, long, short *logUsage) report.Table {
 	writes := float64(max(long.Responses.Writes, 1))
 	tables, stream := float64(long.AfterLoad.TableBytes)/writes, float64(long.AfterLoad.StreamBytes)/writes

@@ -37,7 +37,7 @@ func (t *trial) measure(ctx context.Context) error {
 	return t.finalSearch(ctx)
 }
 
-// search waits for replication, and then searches all regions for markers.
+// search waits for replication, and then searches all regions for the unique marker strings in the test persons' data.
 func (t *trial) search(ctx context.Context) (people.Traces, error) {
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return nil, err
@@ -48,23 +48,23 @@ func (t *trial) search(ctx context.Context) (people.Traces, error) {
 // round is the erasure of one group of people, with its results.
 type round struct {
 	Name          string          `json:"name"`
-	Before        map[string]int  `json:"before"`   // marker counts by storage location, before the erasure
-	After         map[string]int  `json:"after"`    // marker counts by storage location, as each erasure finished
-	Expected      int             `json:"sought"`   // records and handles expected before the erasure, over all regions
+	Before        map[string]int  `json:"before"`   // markers (unique test strings) found in each storage location before the erasure
+	After         map[string]int  `json:"after"`    // markers still found in each storage location when each erasure finished
+	Expected      int             `json:"sought"`   // number of records and handles that the search before the erasure must find, over all regions
 	Missing       []string        `json:"unfound"`  // expected records and handles that the search did not find
-	Leftovers     []string        `json:"left"`     // descriptions of the markers counted in After
+	Leftovers     []string        `json:"left"`     // descriptions of the data that was still found after its erasure had finished
 	LateWrites    int             `json:"late"`     // writes that the partitioned region accepted after the erasure requests
 	Blocked       int             `json:"held"`     // erasures that waited for the partitioned region
 	FaultDuration time.Duration   `json:"fault_ns"` // time from the first request until all faults were healed
-	TimeToAging   []time.Duration `json:"aging_ns"` // time from each request until the erasure reached the stage "aging"
+	TimeToAging   []time.Duration `json:"aging_ns"` // time from each request until all regions had deleted the records (the stage "aging")
 	TimeToDone    []time.Duration `json:"done_ns"`
 
 	persons []int
 	orders  []*people.Order
 }
 
-// erase rewrites the people of r, so that their data is in the logs and in stored idempotent responses, and then erases
-// them by calling order.
+// erase erases the people of round r by calling order, and searches for their data before and after. It first writes
+// their data again, so that the logs and the stored idempotent responses also hold a copy to erase.
 func (t *trial) erase(ctx context.Context, r *round, order func(context.Context, *round) error) error {
 	t.Logf("erasing %d people %s", len(r.persons), r.Name)
 	regions := clientsOf(t.World, t.Topology.Names()...)
@@ -92,7 +92,7 @@ func (t *trial) erase(ctx context.Context, r *round, order func(context.Context,
 	return err
 }
 
-// countMarkers adds the number of markers in each storage location to the map to, and returns that map.
+// countMarkers adds the number of marker strings found in each storage location to the given map, and returns that map.
 func countMarkers(to map[string]int, traces people.Traces) map[string]int {
 	for _, place := range people.Places() {
 		to[place] += traces.Count(place)
@@ -104,7 +104,8 @@ func (t *trial) eraseWithoutFaults(_ context.Context, r *round) error {
 	return t.requestErasures(r, t.Topology.Names()...)
 }
 
-// requestErasures sends the erasure requests of r round-robin to the named regions.
+// requestErasures requests the erasure of each person of round r, sending the requests round-robin to the named
+// regions.
 func (t *trial) requestErasures(r *round, at ...string) error {
 	r.orders = make([]*people.Order, len(r.persons))
 	var ordering errgroup.Group
@@ -134,8 +135,9 @@ func (t *trial) finalSearch(ctx context.Context) error {
 	return nil
 }
 
-// countConflictMarkers counts the markers of retained people in stored conflicts. It skips the restored region, because
-// a region that is restored to a point before a finished erasure drops all its conflicts.
+// countConflictMarkers counts the marker strings in the regions' conflict tables that belong to people who were not
+// erased. It skips the restored region, because a region drops all its stored conflicts when it is restored to a point
+// before a finished erasure.
 func (t *trial) countConflictMarkers(traces people.Traces) int {
 	traces = traces.ForPersons(t.retained)
 	delete(traces, restoredRegion)

@@ -50,8 +50,8 @@ func (t Suite) Commands() []*cli.Command {
 	return append(commands, t.ledgerCommand())
 }
 
-// selectByName returns the named experiments, or all if names is empty. Only experiments with a Duration can be
-// selected.
+// selectByName returns the named experiments, or all if names is empty. Experiments without an EstimatedDuration are
+// not part of `exp all`, and cannot be selected.
 func (t Suite) selectByName(names []string) (Suite, error) {
 	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.Duration == 0 })
 	for _, name := range names {
@@ -130,7 +130,8 @@ func (t Suite) ledgerCommand() *cli.Command {
 	}
 }
 
-// writeLedger generates ledger.md from the directory records, and writes it to the parent of that directory.
+// writeLedger generates ledger.md, the summary page of all experiment results in the directory records. It writes the
+// page to the parent of that directory.
 func (t Suite) writeLedger(records string, out io.Writer) error {
 	wanted, err := t.selectByName(nil)
 	if err != nil {

@@ -1,13 +1,13 @@
-// Package experiment is the framework for experiments. An experiment measures one or more worlds, checks claims about
-// them, and saves the results as a report.Record.
+// Package experiment is the framework for experiments. An experiment measures one or more worlds (clusters of regions),
+// checks assertions about them, and saves the results as a report.Record.
 //
 //	Experiment ─▶ a command ─▶ Lab: its flags ─▶ World: a fresh one each time ─▶ findings ─▶ report.Record
 //
 // Guarantees: a fresh world starts empty, is the only world on the machine, and is always deleted afterwards. The
 // metadata that a record requires, such as the commit, is collected before any measurement.
 //
-// Failure handling: a failed claim is recorded as a result, and the command exits with status 1. A measurement that
-// cannot be completed is an error, and leaves no record.
+// Failure handling: a failed assertion is recorded as a result, and the command exits with status 1. A measurement that
+// cannot be completed is an error, and saves no results.
 package experiment
 
 import (
@@ -25,20 +25,20 @@ import (
 
 // Experiment defines an experiment: its command line and the function that runs it.
 type Experiment struct {
-	Name                 string // name of the command, the task and the record
+	Name                 string // name of the subcommand, of its Taskfile task, and of its result files
 	Aliases              []string
 	Usage                string // one-line summary
-	Help                 string // description of the method and the claims
+	Help                 string // help text that describes the method and the assertions
 	Flags                []cli.Flag
 	ShortFlags           map[string]string // flag values that -short implies
-	SupportsRunningWorld bool              // whether -running can target an already running world
-	// Duration and ShortDuration estimate the run time on two processors, without and with -short. `exp all` skips
-	// experiments whose Duration is zero.
+	SupportsRunningWorld bool              // whether the experiment offers the flag -running, which uses the user's running cluster
+	// EstimatedDuration and EstimatedShortDuration are the run time on two processors, without and with the flag
+	// -short. `exp all` skips experiments whose EstimatedDuration is zero.
 	Duration, ShortDuration time.Duration
 	Run                     func(context.Context, *Lab) error
 }
 
-// Directories for the records of full runs and of -short runs, relative to the root.
+// The directories for the results of full runs and of -short runs, relative to the directory given by the flag -root.
 const resultsDir, scratchResultsDir = "docs/results", ".pangea/results"
 
 // Command returns the command that runs the experiment.

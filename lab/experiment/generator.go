@@ -15,8 +15,9 @@ import (
 // gets a new connection for each waiting operation, and spends seconds accepting them.
 const maxInFlight = "600"
 
-// RunGenerator runs `gen run` with flags against a fresh world. The generator is a separate process, so that its CPU
-// time can be measured separately. The callback started receives its pid and whether its priority was raised.
+// RunGenerator runs the load generator (`gen run`) with flags against the experiment's temporary cluster. The generator
+// is a separate process, so that its CPU time can be measured separately. The callback started receives its pid and
+// whether its priority was raised.
 func (w *World) RunGenerator(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
 	out, err := os.MkdirTemp("", "pangea-gen-")
 	if err != nil {

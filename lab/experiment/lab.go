@@ -26,16 +26,16 @@ import (
 // Lab is the environment of a running experiment. It provides the command's flags, starts worlds, and saves results.
 type Lab struct {
 	*cli.Command
-	stack       *stack.Stack // the user's stack, whose programs and ports fresh stacks reuse
-	jsonOut     io.Writer    // receives the record with -json; other output goes to Out
+	stack       *stack.Stack // the user's local installation; temporary clusters reuse its binaries and ports
+	jsonOut     io.Writer    // receives the results as JSON if the flag -json is set
 	out         io.Writer    // progress output; nil selects the command's writer
 	started     time.Time
 	machine     gen.Machine
-	commandLine string // command line that reproduces the record
+	commandLine string // command line that repeats this run
 }
 
-// newLab returns a Lab for c. It collects the record's metadata up front, so that a long run cannot fail at its end for
-// lack of them.
+// newLab returns a Lab for the command c. It collects the metadata that saved results require, such as the Git commit,
+// up front, so that a long run cannot fail at its end because some are missing.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	l := &Lab{Command: c, stack: s, jsonOut: c.Root().Writer, started: time.Now(), machine: gen.ThisMachine()}
 	c.Root().Writer = program.ProgressWriter(c)
@@ -52,7 +52,7 @@ func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	return l, report.WriteIndex(outputDir(c))
 }
 
-// Open returns a Lab for a command that saves no record. Progress is printed to out.
+// Open returns a Lab for a command that starts clusters but saves no result record. Progress is printed to out.
 func Open(c *cli.Command, s *stack.Stack, out io.Writer) *Lab {
 	return &Lab{Command: c, stack: s, out: out}
 }
@@ -74,10 +74,11 @@ func (l *Lab) applyShortFlags(values map[string]string) error {
 	return nil
 }
 
-// UseSmallDisks puts the databases of fresh worlds on small disks that a fault can fill, if the system permits it.
+// UseSmallDisks puts the databases of clusters started later on small disks, so that fault injection can fill them. It
+// has no effect if the system does not permit such disks.
 func (l *Lab) UseSmallDisks() { l.stack.SmallDisks = true }
 
-// UseAllProcessors lets the programs of fresh worlds use all processors.
+// UseAllProcessors lets the processes of clusters started later use all processors.
 func (l *Lab) UseAllProcessors() { l.stack.AllProcessors = true }
 
 // BaseTopology returns the topology from the user's topology.yaml.
@@ -92,8 +93,8 @@ func (l *Lab) Out() io.Writer { return cmp.Or(l.out, l.Root().Writer) }
 // Logf prints one line of progress to Out.
 func (l *Lab) Logf(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n", args...) }
 
-// SaveRecord adds the run's metadata to r, writes and prints r, and returns an error if a claim failed. With -running
-// it ignores timing-dependent claims, which assume an otherwise idle machine.
+// SaveRecord adds the run's metadata to the result record r, saves and prints it, and returns an error if an assertion
+// failed. With the flag -running it ignores timing-dependent assertions, because they assume an otherwise idle machine.
 func (l *Lab) SaveRecord(r *report.Record) error {
 	if len(r.Claims) == 0 {
 		return errors.New("nothing was measured: every part of this experiment needs another topology.yaml; leave out -running")
@@ -104,7 +105,7 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 	if r.Network.RTT == nil { // the experiment did not override the latencies
 		r.Network = report.NetworkOf(l.BaseTopology())
 	}
-	l.started = time.Now() // start time of the next record, if there is one
+	l.started = time.Now() // an experiment may save several result records, and the next one starts now
 	if err := r.Write(outputDir(l.Command)); err != nil {
 		return err
 	}
@@ -131,14 +132,14 @@ func explicitFlags(c *cli.Command, except ...string) (flags []string) {
 		}
 		flags = append(flags, "-"+name)
 		if value := c.Value(name); value != true {
-			// A list is written as one value, with commas.
+			// Format a list as a single comma-separated value.
 			flags = append(flags, strings.ReplaceAll(strings.Trim(fmt.Sprint(value), "[]"), " ", ","))
 		}
 	}
 	return flags
 }
 
-// outputDir returns the directory in which c saves its records.
+// outputDir returns the directory in which the command c saves its results.
 func outputDir(c *cli.Command) string {
 	dir := c.String("out")
 	_, err := os.Stat(resolvePath(c, resultsDir)) // this directory exists only in a checkout

@@ -10,13 +10,14 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// FreshTopology is the path of a fresh world's topology.yaml, for commands returned by Lab.Program.
+// FreshTopology is the path of the topology.yaml of an experiment's temporary cluster. It is relative to the working
+// directory of the commands that Lab.Program returns.
 const FreshTopology = ".pangea/bench/topology.yaml"
 
-// freshRoot returns the root directory of a fresh world.
+// freshRoot returns the root directory of the temporary cluster that an experiment starts.
 func (l *Lab) freshRoot() string { return resolvePath(l.Command, ".pangea/bench") }
 
-// ChangeTopology calls change to edit topology.yaml in the root directory of a fresh world, and applies the edit. It
+// ChangeTopology calls change to edit the topology.yaml of the experiment's temporary cluster, and applies the edit. It
 // returns when added regions are serving and removed regions have stopped.
 func (w *World) ChangeTopology(ctx context.Context, change func(root string) error) error {
 	if err := change(w.freshRoot()); err != nil {
@@ -26,7 +27,7 @@ func (w *World) ChangeTopology(ctx context.Context, change func(root string) err
 	if err != nil {
 		return err
 	}
-	now.Template = w.stack.Template // in production a new region would initialise its database on its own machine
+	now.Template = w.stack.Template // copy new databases from a template: in production, initialising one would not load the other regions' machines
 	if _, err := now.Up(ctx, func(string, string) {}); err != nil {
 		return fmt.Errorf("follow the changed topology.yaml: %w", err)
 	}
@@ -34,7 +35,8 @@ func (w *World) ChangeTopology(ctx context.Context, change func(root string) err
 	return w.connect()
 }
 
-// clean deletes a fresh stack. It rereads the topology first, because regions may have been added or removed.
+// clean stops a temporary cluster and deletes its data. It rereads the topology first, because regions may have been
+// added or removed.
 func (l *Lab) clean(ctx context.Context, fresh *stack.Stack) error {
 	now, err := stack.Open(l.freshRoot())
 	if err != nil {
@@ -71,5 +73,6 @@ func (w *World) disconnect() {
 	}
 }
 
-// StateDir returns the directory that holds the stream files and process logs of a fresh world.
+// StateDir returns the directory that holds the NATS stream files and process logs of the experiment's temporary
+// cluster.
 func (w *World) StateDir() string { return filepath.Join(w.freshRoot(), ".pangea") }

@@ -23,7 +23,7 @@ type outcome struct {
 	err     error          // always set if record is nil
 }
 
-// runWithFlagsOf runs the experiment's command with the flags that were passed to the command all.
+// runWithFlagsOf runs the experiment's command with the flags that the user passed to `exp all`.
 func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) outcome {
 	command := &cli.Command{Writer: all.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
 	begun := time.Now()
@@ -49,7 +49,8 @@ func (o outcome) row() []string {
 	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.failures(), "\n")}
 }
 
-// failures describes the failed claims or, if there are none, any error that occurred after the record was saved.
+// failures describes the failed assertions. If there are none, it describes any error that occurred after the results
+// were saved.
 func (o outcome) failures() (all []string) {
 	for _, c := range o.record.FailedClaims() {
 		text := fmt.Sprintf("%s: %s", c.Text, c.Found)

@@ -9,11 +9,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// ownershipTimeout limits the wait for home regions to regain their handles, which requires 30 s of good health.
+// ownershipTimeout limits the wait for a recovered region to regain ownership of its handles (unique names). The region
+// must first be healthy for 30 s.
 const ownershipTimeout = 2 * time.Minute
 
-// AwaitOwners waits until all regions agree that each region in homes owns the handles that topology.yaml assigns to
-// it. After a fault, another region may still own them.
+// AwaitOwners waits until all regions agree that each region in homes owns the handles (unique names) that
+// topology.yaml assigns to it. After a fault, another region may still own them.
 func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	var reason error
 	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
@@ -29,8 +30,8 @@ func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	return nil
 }
 
-// checkOwners returns an error if any region refuses claims of handles, or reports that a region in homes does not own
-// its assigned handles.
+// checkOwners returns an error if any region refuses writes to handles (unique names). It also fails if the handles
+// assigned to a region in homes are still failed over to another region.
 func (w *World) checkOwners(homes []string) error {
 	for _, name := range w.Topology.Names() {
 		var world region.WorldStatus

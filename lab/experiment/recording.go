@@ -21,8 +21,8 @@ import (
 // Recording records the requests and responses of a world's clients as a history.
 type Recording struct{ *gen.Recording }
 
-// LoadConfig returns the standard load of experiments, which is sent to all routers at -rate. name becomes the key
-// prefix, and must be unique among the loads on this world.
+// LoadConfig returns the configuration of the standard workload, which goes to all routers at the rate from the flag
+// -rate. The argument name becomes the key prefix, and must be unique among the workloads on this cluster.
 func (w *World) LoadConfig(name, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
@@ -35,9 +35,11 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 	}
 }
 
-// RecordAndCheck records the history of the loads that do sends, and checks that history against the final state of the
-// regions. The loads must have the same key prefix as load. No other client may write meanwhile, unless HasOtherWriters
-// is set. The history's directory is preserved if the check fails.
+// RecordAndCheck records the client history of the workloads that the callback do sends, and checks it against the
+// final state of the regions. The history's directory is preserved if the check fails.
+//
+// All workloads must use the key prefix of the argument load. No other client may write meanwhile, unless
+// HasOtherWriters is set.
 func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(Recording) error) (j *CheckResult, err error) {
 	dir := w.HistoryDir
 	if dir == "" {
@@ -71,7 +73,8 @@ func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error
 	return r.Run(ctx, load), nil
 }
 
-// SendDuring sends loads for as long as do runs, and returns their results. It cancels do if a load cannot be recorded.
+// SendDuring sends the given workloads for as long as the callback do runs, and returns their results. It cancels the
+// callback's context if a workload cannot be recorded.
 func (r Recording) SendDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
 	results := make([]*gen.Result, len(loads))
 	ctx, stop := context.WithCancel(ctx)
@@ -92,7 +95,7 @@ func (r Recording) SendDuring(ctx context.Context, do func(context.Context) erro
 // CheckResult is the result of checking a history against the final state of the regions.
 type CheckResult struct {
 	audit.Report
-	Difference      string           `json:"difference"` // how the regions differ; if set, no property was checked
+	Difference      string           `json:"difference"` // how the regions' final states differ; if not empty, the history was not checked
 	SelfTestFailure string           `json:"unfound"`    // deliberately injected violations that the checker missed
 	Folder          string           `json:"folder,omitempty"`
 	History         *history.History `json:"-"`
@@ -111,7 +114,7 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 	}
 	for _, name := range w.Topology.Names() {
 		if _, recorded := h.Ledgers[name]; !recorded {
-			h.Ledgers[name] = nil // the region joined during the run, with an empty ledger
+			h.Ledgers[name] = nil // the region joined during the run, so its write counts (ledger) start at zero
 		}
 	}
 	w.Logf("comparing %d operations with what the regions hold", len(h.Records))
@@ -135,7 +138,8 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 	return j, ctx.Err()
 }
 
-// SumProperties adds up the counts of the named properties. An inconclusive check counts as a violation.
+// SumProperties adds up the numbers of checks, unknown outcomes and violations of the named consistency properties. An
+// inconclusive check counts as a violation.
 func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
@@ -148,7 +152,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	return sum
 }
 
-// ClaimNoViolations adds the claim that every property was checked conclusively and none was violated.
+// ClaimNoViolations asserts that every consistency property was checked conclusively and none was violated.
 func (j *CheckResult) ClaimNoViolations(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
@@ -174,7 +178,7 @@ func PropertiesTable(column string) report.Table {
 	}
 }
 
-// AddTo adds a row for each property to t, which must come from PropertiesTable.
+// AddTo adds a row for each checked consistency property to the table t, which must come from PropertiesTable.
 func (j *CheckResult) AddTo(t *report.Table, of any) {
 	for _, p := range j.Properties {
 		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated)

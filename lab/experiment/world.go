@@ -27,20 +27,22 @@ type World struct {
 	Topology        *topology.Topology
 	Processes       running.Processes         // the world's processes, for fault injection and measurement
 	Regions         map[string]*client.Client // direct client for each region, bypassing routers and simulated links
-	Databases       Databases                 // nil with -running, because the databases belong to the user
-	LostDisks       map[string]bool           // regions that lose their disks; if nil, the checker infers this from the ledgers
-	Skew            time.Duration             // error in expiry times that faults may cause, in addition to audit.UsualSkew
+	Databases       Databases                 // direct database access; nil with the flag -running, which must not touch the user's databases
+	LostDisks       map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them from the regions' write counts
+	Skew            time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualSkew
 	HasOtherWriters bool                      // whether clients outside the recorded history also write or erase
 	HistoryDir      string                    // directory for the recorded history; temporary if empty
 }
 
-// Databases gives direct access to each region's Postgres. Callers may create databases there without dropping them.
+// Databases gives direct access to each region's Postgres. The servers are temporary, so callers need not drop
+// databases that they create.
 type Databases interface {
 	Database(region string) (*sql.DB, error)
 	DSN(region string) (string, error)
 }
 
-// Measure calls measure in each of the worlds in sequence, and returns the results.
+// Measure starts a cluster for each topology in worlds, one after the other, and calls measure on it. It returns the
+// results in order.
 func Measure[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, measure func(context.Context, *World) (F, error)) (findings []F, err error) {
 	for _, world := range worlds {
 		err := l.WithWorld(ctx, world, func(w *World) error {
@@ -55,8 +57,8 @@ func Measure[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, me
 	return findings, nil
 }
 
-// WithWorld calls do with a fresh world of the given topology. With -running it uses the running world instead, and
-// skips do if the topologies differ.
+// WithWorld calls do with a new, temporary cluster of the given topology. With the flag -running it uses the user's
+// running cluster instead, and skips the call if that cluster has a different topology.
 func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*World) error) error {
 	if !l.Bool("running") {
 		return l.WithFreshStack(ctx, world, func(fresh *stack.Stack) error {
@@ -77,12 +79,12 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 	return l.withClients(ctx, &World{Topology: world, Processes: parts}, do)
 }
 
-// WithFreshStack starts an empty stack, calls do, and deletes the stack.
+// WithFreshStack starts the processes of a new, empty cluster on this machine, calls do, and deletes the cluster.
 func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
 	l.stack.Template = resolvePath(l.Command, ".pangea/template")
 	p := progress.StartParts(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
 	fresh, err := l.stack.StartFresh(ctx, world, func(part, note string) {
-		if note != stack.Stopping && note != stack.Stopped { // hide the cleanup of the previous stack
+		if note != stack.Stopping && note != stack.Stopped { // do not print progress for stopping the processes left over from an earlier run
 			p.Report(part, note)
 		}
 	})
@@ -97,7 +99,7 @@ func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do f
 // timeout bounds one request to a region.
 const timeout = 10 * time.Second
 
-// withClients connects w to its regions, calls do, and disconnects.
+// withClients opens a client for each region of the cluster w, calls do, and closes the clients.
 func (l *Lab) withClients(ctx context.Context, w *World, do func(*World) error) error {
 	w.Lab, w.Regions, w.LostDisks = l, map[string]*client.Client{}, map[string]bool{}
 	defer w.disconnect()
@@ -124,7 +126,7 @@ func (w *World) Applied(region string) (crdt.Vector, error) {
 	return v, nil
 }
 
-// Timeouts of AwaitReplication and of Verify.
+// How long to wait for replication to finish, and for the regions' states to become equal.
 const replicationTimeout, convergenceTimeout = 2 * time.Minute, 5 * time.Minute
 
 // AwaitReplication waits until every region has applied all entries that existed at the call, and returns how long that
@@ -150,7 +152,8 @@ func (w *World) Verify(ctx context.Context) error {
 	return nil
 }
 
-// Difference returns the error text of Verify, or "" if all regions hold the same state.
+// Difference describes how the regions' states differ, or why they could not be compared. It returns "" if all regions
+// hold the same state.
 func (w *World) Difference(ctx context.Context) string {
 	if err := w.Verify(ctx); err != nil {
 		return err.Error()

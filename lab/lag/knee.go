@@ -7,10 +7,11 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// round holds the trials of one ramp, in order of increasing rate.
+// round holds the trials of one pass through all write rates, from the lowest to the highest.
 type round []*load.Trial
 
-// maxLagRatio is how many times the visibility lag may exceed its value at the lowest rate before it counts as grown.
+// maxLagRatio is the factor by which the median visibility lag may exceed its value at the lowest write rate. Beyond
+// that, the link counts as falling behind.
 const maxLagRatio = 2
 
 // knee returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
@@ -25,8 +26,8 @@ func (r round) knee(link string) (rate float64, grew bool) {
 	return rate, false
 }
 
-// lagGrew reports whether the lag of link grew during step. A significant slope alone is not enough: among 72 flat
-// series, two or three appear to rise by chance.
+// lagGrew reports whether the replication lag of link grew during the trial step. A statistically significant slope
+// alone is not enough: a round tests 72 series, so two or three flat ones appear to rise by chance.
 func (r round) lagGrew(step *load.Trial, link string) bool {
 	base, ok := findLink(r[0], link)
 	l, known := findLink(step, link)
@@ -46,8 +47,8 @@ func findLink(step *load.Trial, link string) (load.Link, bool) {
 	return step.Links[i], true
 }
 
-// lowestKnee returns the lowest knee over all links and rounds, and whether any lag grew. If none grew, it returns the
-// highest rate that every round achieved.
+// lowestKnee returns the highest write rate that every link sustained in every round before its lag grew (the knee),
+// and whether any lag grew. If none grew, it returns the highest rate that every round achieved.
 func lowestKnee(rounds []round) (rate float64, any bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {

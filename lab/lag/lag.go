@@ -6,7 +6,7 @@
 // Lag counts as grown if, during one step, it rose by more than its value at the lowest rate; if writes became visible
 // more than twice as late as at the lowest rate; or if replication had not finished 2 s after the load. A link that
 // keeps up with everything the regions accept has no knee. A step whose backlog does not drain in time ends its round
-// and fails a claim.
+// and fails an assertion.
 package lag
 
 import (
@@ -85,8 +85,8 @@ func run(ctx context.Context, l *experiment.Lab) error {
 // unpaced is the Load.Rate that means "as fast as possible". The last step of each round uses it.
 const unpaced = 0
 
-// runRamp runs one trial per rate, followed by an unpaced trial. It skips the remaining rates once the regions are
-// saturated.
+// runRamp runs one trial at each configured write rate, followed by a trial without a rate limit. It skips the
+// remaining rates once the regions are saturated.
 func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
 	try := func(rate float64) (*load.Trial, error) {
 		step, err := asked.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)

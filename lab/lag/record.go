@@ -47,7 +47,8 @@ func buildRecord(rounds []round, difference string) *report.Record {
 	return r
 }
 
-// groupByRate groups the trials of all rounds by offered rate, in ascending order. The unpaced trials come last.
+// groupByRate groups the trials of all rounds by offered rate, in ascending order. Trials without a rate limit come
+// last.
 func groupByRate(rounds []round) (levels [][]*load.Trial) {
 	all := slices.Concat(rounds...)
 	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(sortKey(a), sortKey(b)) })
@@ -120,8 +121,8 @@ func visibilityLag(link string, quantile func(load.Link) time.Duration) func(*lo
 	})
 }
 
-// linkMetric returns a function that applies figure to the named link of a trial, or yields NaN if the trial lacks the
-// link.
+// linkMetric returns a function that extracts one value from a trial, by calling figure on the named link's statistics.
+// That function returns NaN if the trial lacks the link.
 func linkMetric(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := findLink(step, link); ok {

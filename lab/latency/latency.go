@@ -54,16 +54,17 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// WriteKind classifies a write by the client's region and, for a handle, the owning region.
+// WriteKind classifies a write by the client's region and, for a handle (unique name), by the region that owns the
+// handle.
 type WriteKind struct {
 	Region string `json:"region"` // region of the client
-	Owner  string `json:"owner"`  // region that owns the handle; empty for a profile
+	Owner  string `json:"owner"`  // region that owns the written handle (unique name); empty for a profile write, which is local
 }
 
 // Stats holds the latency statistics of one WriteKind.
 type Stats struct {
 	WriteKind
-	RTT    time.Duration `json:"rtt_ns"` // round-trip time to the owner
+	RTT    time.Duration `json:"rtt_ns"` // round-trip time from the client's region to the region that owns the key
 	Count  int64         `json:"count"`
 	Failed int           `json:"failed"`
 	P50    time.Duration `json:"p50_ns"`
@@ -77,7 +78,8 @@ type Finding struct {
 	SlowLink SlowLinkResult `json:"stretch"`
 }
 
-// SlowLinkResult holds the latencies of a remote claim and a local profile write after ExtraRTT was added to one link.
+// SlowLinkResult holds two latencies measured after ExtraRTT was added to one link: that of a write that crosses the
+// link, and that of a local write.
 type SlowLinkResult struct {
 	ExtraRTT    time.Duration `json:"by_ns"`
 	RemoteClaim Stats         `json:"across"`
@@ -119,7 +121,8 @@ type measurement struct {
 	keyCounter atomic.Int64
 }
 
-// sampleCount returns how many writes of kind k to time, given n for each kind of handle.
+// sampleCount returns how many writes of this kind to time: n for writes to handles (unique names), and ten times as
+// many for profile writes.
 func (k WriteKind) sampleCount(n int) int {
 	if k.Owner == "" {
 		return 10 * n // profile writes are fast, and their p99 needs more samples
@@ -178,7 +181,7 @@ func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
 	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
 }
 
-// nextKey returns an unused key. For a handle, the key falls into a shard of kind.Owner.
+// nextKey returns an unused key. If kind names an owner region, the key falls into one of that region's shards.
 func (m *measurement) nextKey(kind WriteKind) string {
 	for {
 		name := fmt.Sprintf("tax-%d-%d", m.Seed(), m.keyCounter.Add(1))
@@ -195,8 +198,8 @@ func write(kind WriteKind, name string) request.Request {
 	return request.Claim(name, "user:1")
 }
 
-// measureSlowLink adds latency between the first two regions, and times a claim that crosses the link and a profile
-// write that does not.
+// measureSlowLink adds latency between the first two regions. It then times writes to handles (unique names) that must
+// cross that link, and local profile writes.
 func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, err error) {
 	a, b := m.Topology.Names()[0], m.Topology.Names()[1]
 	s.ExtraRTT = 100 * time.Millisecond

@@ -13,7 +13,7 @@ import (
 // maxLocalLatency limits the p99 of a write that involves no other region.
 const maxLocalLatency = 15 * time.Millisecond
 
-// record returns the record of the experiment.
+// record returns the experiment's result record, with its table, chart and assertions.
 func (f *Finding) record() *report.Record {
 	r := &report.Record{
 		Title: "What a strongly consistent write costs, and where",
@@ -39,7 +39,8 @@ func (f *Finding) record() *report.Record {
 	return r
 }
 
-// claimSlowLink adds claims that validate the method: added link latency must slow remote claims, but not local writes.
+// claimSlowLink validates the measurement method. It asserts that added link latency slows writes that cross the link,
+// but not local writes.
 func (f *Finding) claimSlowLink(r *report.Record) {
 	s := f.SlowLink
 	before, there := f.statsOf(s.RemoteClaim.WriteKind)
@@ -71,7 +72,8 @@ func (f *Finding) table() report.Table {
 	return t
 }
 
-// chart plots the median latency of handle claims against the round-trip time to the owner, for each client region.
+// chart plots the median latency of claiming a handle (unique name) against the round-trip time to the region that owns
+// it. Each client region has one curve.
 func (f *Finding) chart() report.Chart {
 	c := report.Chart{Title: "A claim of a handle, p50", X: report.Axis{Label: "round trip to the owner, ms"}, Y: report.Axis{Label: "ms"}}
 	for _, from := range f.Stats {

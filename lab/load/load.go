@@ -22,7 +22,7 @@ type Load struct {
 	Seed        int           `json:"seed"`
 
 	ValueBytes int `json:"value_bytes,omitempty"` // size of a profile value; 0 writes a number of up to nine digits
-	Keys       int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects the constant Keys
+	Keys       int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects DefaultKeyCount
 }
 
 // The values of Load.Write.
@@ -37,7 +37,7 @@ const (
 	Zipf = 1.1
 )
 
-// Flags returns more, followed by the flags that FromFlags reads.
+// Flags returns the given flags, followed by the load flags that FromFlags reads.
 func Flags(more ...cli.Flag) []cli.Flag {
 	return append(more,
 		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: validateWrite},

@@ -15,9 +15,12 @@ type ResponseStats struct {
 	Writes   uint64        `json:"writes"`   // rows that were acknowledged
 	P99      time.Duration `json:"p99_ns"`   // p99 request latency in the slowest region
 
-	// Errors counts failures by kind. "connect", "read", "write" and "timeout" are requests without a response, and
-	// "status" counts responses of 400 or above. A numeric key is the status of a line of /batch. Single writes are not
-	// broken down further, because inspecting each response would cost wrk as much as the write costs the server.
+	// Errors counts failures by kind:
+	//
+	//   - "connect", "read", "write" and "timeout" count requests without a response.
+	//   - "status" counts HTTP statuses of 400 and above together, because inspecting each response would slow wrk
+	//     down.
+	//   - A numeric key counts the writes within /batch requests that failed with that status.
 	Errors map[string]uint64 `json:"errors,omitempty"`
 }
 

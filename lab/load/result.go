@@ -117,7 +117,8 @@ func (t *Trial) String() string {
 
 func ms(d time.Duration) float64 { return 1000 * d.Seconds() }
 
-// ClaimAllAcknowledged adds the writes of trials to r.Writes, and adds the claim that no write failed.
+// ClaimAllAcknowledged adds the acknowledged writes of trials to the total in the result record r, and asserts that no
+// write failed.
 func ClaimAllAcknowledged(r *report.Record, trials ...*Trial) {
 	failed := uint64(0)
 	for _, t := range trials {
@@ -127,7 +128,8 @@ func ClaimAllAcknowledged(r *report.Record, trials ...*Trial) {
 	ClaimNoFailures(r, failed)
 }
 
-// ClaimNoFailures adds the claim that every write was acknowledged. r.Writes must already count the successful writes.
+// ClaimNoFailures asserts in the result record r that every write was acknowledged. The caller must set
+// r.AcknowledgedWrites first.
 func ClaimNoFailures(r *report.Record, failed uint64) {
 	r.Claim(failed == 0 && r.Writes > 0, "every write is acknowledged", "%d of %d were not", failed, r.Writes+failed)
 }
@@ -135,8 +137,8 @@ func ClaimNoFailures(r *report.Record, failed uint64) {
 // minAchievedFraction is the fraction of the offered rate that must be acknowledged.
 const minAchievedFraction = 0.98
 
-// ClaimRate adds the claim that the offered rate was achieved. when is an optional suffix of the claim's text, and
-// found is the format for achieved.
+// ClaimRate asserts in the result record r that the offered write rate was achieved. The argument when is appended to
+// the assertion's text. The argument found is the printf format for the achieved rate.
 func ClaimRate(r *report.Record, offered, achieved float64, when, found string) {
 	r.ClaimTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
 }

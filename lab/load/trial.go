@@ -77,7 +77,8 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 	}
 }
 
-// addResults completes t from wrk's statistics and the meter's samples, after the load has ended.
+// addResults fills in the trial's throughput, lag and resource use from wrk's statistics and the sampled metrics. Call
+// it after the load has ended.
 func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
 	t.AchievedRate = responses.Rate()
 	t.Writes += responses.Writes
@@ -85,7 +86,7 @@ func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
 	t.Errors = responses.Errors
 	end := t.started.Add(t.Elapsed)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
-	for i, l := range all.Links { // warm.Links has the same order
+	for i, l := range all.Links { // both reports list the links in the same order
 		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {

@@ -83,7 +83,7 @@ func (l Load) arguments(i int, to []topology.Region, script string) []string {
 
 func (l Load) wrk(ctx context.Context, arguments []string) (ResponseStats, error) {
 	cmd := exec.CommandContext(ctx, "wrk", arguments...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C reaches it through ctx only
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a separate process group, so that Ctrl-C stops wrk only through ctx
 	cmd.WaitDelay = 5 * time.Second
 	var complaint bytes.Buffer
 	cmd.Stderr = &complaint
@@ -91,7 +91,7 @@ func (l Load) wrk(ctx context.Context, arguments []string) (ResponseStats, error
 	if err != nil {
 		return ResponseStats{}, fmt.Errorf("%w: %s", err, lastLine(complaint.String()+string(printed)))
 	}
-	if complaint.Len() > 0 { // a mistake in the script does not change the exit status
+	if complaint.Len() > 0 { // wrk exits with status 0 after a Lua error, so check stderr
 		return ResponseStats{}, errors.New(lastLine(complaint.String()))
 	}
 	responses, err := parseOutput(printed)

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// changeMembership adds the regions in r.joining one by one. It then destroys the first of them and decommissions the
-// second.
+// changeMembership adds the regions in r.joiningRegions one by one. It then destroys the first of them and
+// decommissions the second.
 func (r *Round) changeMembership(ctx context.Context, n *newRegionClients) error {
 	if err := r.runSteadyStage(ctx, n.World); err != nil {
 		return err

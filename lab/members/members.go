@@ -8,7 +8,8 @@
 // Clients near us and eu use the routers. Clients of a new region write directly to that region until it is gone,
 // because writes that it acknowledges during decommissioning must survive too.
 //
-// Failure handling: a change that cannot be completed ends the experiment with an error. A broken claim is a result.
+// Failure handling: a membership change that cannot be completed ends the experiment with an error. A failed assertion
+// is saved as a result.
 package members
 
 import (
@@ -83,13 +84,14 @@ type Round struct {
 	joining        []string
 }
 
-// mix has an unrealistically high share of handle claims, so that short outages of handles are visible.
+// mix is the share of each data class in the workload. Writes to handles (unique names) are unrealistically frequent,
+// so that even a short outage of handles shows in the results.
 const mix = "counter=35,profile=15,tags=15,prefs=15,handle=20"
 
 // keyPrefix is the prefix of all keys that the experiment writes.
 const keyPrefix = "members"
 
-// runRound runs r on a fresh world and checks the recorded history.
+// runRound runs the round r on a new cluster and checks the recorded client history.
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
 		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]

@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// maxSlowdown limits the p99 of local writes, as a multiple of the p99 with all regions and fixed membership.
-// maxClaimGap limits the time between successful responses to handle claims.
+// maxSlowdown limits the p99 latency of local writes during membership changes, as a multiple of the p99 with fixed
+// membership. maxClaimGap limits the time between two successful writes to handles (unique names).
 const maxSlowdown, maxClaimGap = 1.5, 10 * time.Second
 
 func buildRecord(rounds []*Round, rate float64, network report.Network) *report.Record {
@@ -61,7 +61,8 @@ func (r *Round) claim(of report.ClaimGroup) {
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }
 
-// claimSpeed adds the timing-dependent claims.
+// claimSpeed asserts that membership changes neither slow down nor fail local writes, and interrupt writes to handles
+// (unique names) only briefly.
 func claimSpeed(of report.ClaimGroup, rounds []*Round) {
 	of = of.Headline()
 	everything := func(int, *Stage) bool { return true }
@@ -93,8 +94,8 @@ func baselineCPU(rounds []*Round) float64 {
 	return trend.Summarise(busy).Median
 }
 
-// writeLatency summarises the latency in ms of local writes in the stages that wanted selects, over the rounds with or
-// without changes.
+// writeLatency summarises the latency of local writes, in milliseconds. It covers the rounds whose ChangesMembership
+// equals changes, and within them the stages that the predicate wanted selects.
 func writeLatency(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
 	var all []float64
 	for _, r := range rounds {

@@ -22,7 +22,7 @@ type Stage struct {
 	Regions           int           `json:"regions"`   // number of regions serving at the end of the stage
 	CPUPercent        float64       `json:"busy"`      // utilisation of all processors
 	Failed            int           `json:"failed"`    // local writes that did not succeed
-	LongestClaimGap   time.Duration `json:"silent_ns"` // longest gap between responses to handle claims that overlaps the stage
+	LongestClaimGap   time.Duration `json:"silent_ns"` // longest period overlapping the stage in which no write to a handle (unique name) succeeded
 
 	writes []write
 }
@@ -62,8 +62,9 @@ func countServing(w *experiment.World) int {
 
 func (s *Stage) seconds() float64 { return s.End.Sub(s.Begin).Seconds() }
 
-// analyseHistory computes each stage's statistics from h. stay names the initial regions, and left the regions that
-// remain at the end. The load is an open loop, so a slow write does not delay the start of later writes.
+// analyseHistory computes each stage's statistics from the client history h. The argument stay lists the initial
+// regions, and the argument left lists the regions that remain at the end. The load is an open loop, so a slow write
+// does not delay the start of later writes.
 func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	r.FinalStageWrites = map[string]int{}
 	for _, name := range left {
@@ -110,7 +111,7 @@ func (s *Stage) add(o *history.Record, sent time.Time) {
 	s.writes = append(s.writes, write{sent, float64(o.End-o.Start) / 1e6})
 }
 
-// findClaimGaps sets each stage's LongestClaimGap from the times of the responses to handle claims.
+// findClaimGaps sets each stage's LongestClaimGap, given the times at which writes to handles (unique names) succeeded.
 func (r *Round) findClaimGaps(responses []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
 	responses = append(responses, end)

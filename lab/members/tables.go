@@ -64,7 +64,8 @@ func lostWritesTable(rounds []*Round) report.Table {
 	return t
 }
 
-// charts plots write latency and the number of regions over time, for the last round with and the last without changes.
+// charts plots write latency and the number of regions over time. It compares the last round that changed the
+// membership with the last round that did not.
 func charts(rounds []*Round) []report.Chart {
 	if len(rounds) < 2 {
 		return nil

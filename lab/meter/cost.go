@@ -26,8 +26,9 @@ func TotalCPU(ctx context.Context, parts ProcessSet, kinds []string, do func() e
 	return sum, err
 }
 
-// CPUByProcess returns the CPU time that each named process uses while do runs, including unnamed descendants that are
-// still running at the end. The result also holds the machine's steal time, under StealTimeKey.
+// CPUByProcess returns the CPU time that each process in pids uses while the callback do runs. A process's time
+// includes its descendants that are still running at the end, unless pids lists them separately. The result also holds
+// the machine's steal time, under StealTimeKey.
 func CPUByProcess(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
 	names := map[int32]string{}
 	for name, pid := range pids {

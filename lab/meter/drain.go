@@ -15,7 +15,7 @@ import (
 // that took. On timeout, the error names a region that is behind.
 func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duration, error) {
 	var (
-		heads   crdt.Vector // target vector, fixed by the first poll that reaches all regions
+		heads   crdt.Vector // version vector that all regions must reach; set by the first poll to which all respond
 		missing error
 		start   = time.Now()
 	)
@@ -29,8 +29,8 @@ func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duratio
 	return time.Since(start), err
 }
 
-// checkCaughtUp returns an error if a region is unreachable or has not applied *heads. If *heads is nil, it first sets
-// it to the join of all regions' vectors.
+// checkCaughtUp returns an error if a region is unreachable or has not applied the target version vector *heads. A nil
+// target is first set to the element-wise maximum of all regions' vectors.
 func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {
@@ -70,7 +70,8 @@ func Stored(c *client.Client) (crdt.Vector, error) {
 	return crdt.ParseVector(s.Stored)
 }
 
-// FilterByRegion returns the components of v for the logs that region writes, in any epoch.
+// FilterByRegion returns the components of the version vector v that belong to the given region's own logs (one per
+// epoch).
 func FilterByRegion(v crdt.Vector, region string) crdt.Vector {
 	logs := crdt.Vector{}
 	for log, seq := range v {

@@ -8,8 +8,8 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 )
 
-// memory returns the resident bytes of p as private. Only Linux reports shared memory separately, so here it counts
-// once per process.
+// memory returns all resident bytes of the process p as private memory. Only Linux reports shared memory separately, so
+// on other systems it is counted again for each process that maps it.
 func memory(ctx context.Context, p *process.Process) (own, shared int64, err error) {
 	info, err := p.MemoryInfoWithContext(ctx)
 	if err != nil {

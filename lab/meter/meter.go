@@ -48,7 +48,7 @@ type Meter struct {
 
 	mu             sync.Mutex
 	names          []string         // process names, in report order
-	extraProcesses map[int32]string // names of the processes added by Watch, by pid
+	extraProcesses map[int32]string // names of the processes added by WatchProcess, by pid
 	samples        []sample
 }
 
@@ -58,8 +58,8 @@ func New(world *topology.Topology, parts ProcessSet, every time.Duration, databa
 	return &Meter{world: world, processes: parts, interval: every, database: database, names: slices.Clone(parts.PartNames()), extraProcesses: map[int32]string{}}
 }
 
-// Watch adds a process from outside the world, such as a load generator. Processes with the same name are reported as
-// their sum.
+// Watch adds a process that is not part of the cluster, such as a load generator, to the measurements. Processes with
+// the same name are reported as their sum.
 func (m *Meter) Watch(name string, pid int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -97,7 +97,7 @@ func (m *Meter) Run(ctx context.Context) error {
 		defer sender.close()
 		probes.Go(func() { probePeriodically(ctx, sender.send) })
 	}
-	_ = poll.Until(ctx, m.interval, func() (bool, error) { // ends only with ctx
+	_ = poll.Until(ctx, m.interval, func() (bool, error) { // the only possible error is the cancellation of ctx
 		if sample := s.takeSample(ctx, m.watched()); ctx.Err() == nil {
 			m.mu.Lock()
 			m.samples = append(m.samples, sample)

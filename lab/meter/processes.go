@@ -56,7 +56,8 @@ func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[st
 	return uses, nil
 }
 
-// ownerOf returns the name that parts gives to pid or to its nearest ancestor, or "" if there is none.
+// ownerOf returns the name of the tracked process tree that contains pid, or "" if there is none. The map parts holds
+// the name of each tree's root process.
 func (a *cpuTracker) ownerOf(ctx context.Context, pid int32, parts map[int32]string) string {
 	for pid > 1 && parts[pid] == "" {
 		if _, known := a.parent[pid]; !known {
@@ -67,7 +68,7 @@ func (a *cpuTracker) ownerOf(ctx context.Context, pid int32, parts map[int32]str
 	return parts[pid]
 }
 
-// add charges the CPU time that pid has used since the previous sample to part.
+// add charges the CPU time that pid has used since the previous sample to the process tree named part.
 func (a *cpuTracker) add(part string, pid int32, cpu time.Duration) {
 	last, known := a.last[pid]
 	if known || a.sampled { // the first sample only sets the baseline

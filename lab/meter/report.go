@@ -13,9 +13,9 @@ import (
 type Report struct {
 	Elapsed time.Duration `json:"took_ns"`
 
-	Processes []Process `json:"processes"` // in start order, followed by the processes added by Watch
+	Processes []Process `json:"processes"` // the cluster's processes in start order, followed by those added by WatchProcess
 	Logs      []Log     `json:"logs"`      // one log per region, in the order of topology.yaml
-	Links     []Link    `json:"links"`     // ordered by origin, then region
+	Links     []Link    `json:"links"`     // replication links, sorted by origin and then by destination
 }
 
 // Process holds the resource use of one process and its descendants.
@@ -25,7 +25,7 @@ type Process struct {
 	RSS  []trend.Point `json:"rss"`    // resident bytes; shared memory counts once
 }
 
-// Log is how a region's own log grew in the window.
+// Log holds the growth of one region's replication log and WAL during the measured time window.
 type Log struct {
 	Region      string `json:"region"`
 	Events      uint64 `json:"events"`       // events committed by the region's clients
@@ -34,15 +34,15 @@ type Log struct {
 	WALBytes    uint64 `json:"wal_bytes"`    // WAL written for both local and replicated writes
 }
 
-// Link holds the latency and replication lag from Origin to Region.
+// Link holds the latency and replication lag from the region Origin to the region Destination.
 type Link struct {
 	Origin string        `json:"origin"`
 	Region string        `json:"region"`
 	Delay  time.Duration `json:"delay_ns"` // configured one-way latency
 
 	MessageLatency Distribution `json:"message"` // one-way latency of a probe message over the link
-	VisibilityLag  Distribution `json:"visible"` // time from a write's acknowledgement at Origin until Region shows it
-	ApplyLag       Distribution `json:"applied"` // time from commit at Origin to commit at Region, from Region's metrics
+	VisibilityLag  Distribution `json:"visible"` // time from a write's acknowledgement at Origin until it is readable at Destination
+	ApplyLag       Distribution `json:"applied"` // time from commit at Origin to commit at Destination, from the destination's metrics
 
 	Lag []trend.Point `json:"lag"` // age in seconds of the oldest unapplied entry
 }
@@ -99,7 +99,7 @@ func (m *Meter) Report(from, to time.Time) *Report {
 // window holds the samples of a time range, in chronological order.
 type window []sample
 
-// series returns the values of k, with times in seconds since the first sample.
+// series returns the sampled values of the metric k, with times in seconds since the window's first sample.
 func (w window) series(k key) (points []trend.Point) {
 	for _, s := range w {
 		if value, ok := s.values[k]; ok {

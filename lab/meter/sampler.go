@@ -29,7 +29,7 @@ type sample struct {
 // key identifies one metric of a process, region or link.
 type key struct {
 	metric metric
-	linkID // for a process or region, only origin is set
+	linkID // the measured link; for a process or region, origin holds its name and region is empty
 }
 
 type metric int
@@ -55,7 +55,8 @@ type sampler struct {
 	databases map[string]*sql.DB // empty if WAL is not measured
 }
 
-// sampleTimeout limits each read, because a later response would not belong to the sample's time.
+// sampleTimeout limits each request for metrics. A slower response would be too far from the sample's timestamp to be
+// accurate.
 const sampleTimeout = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {

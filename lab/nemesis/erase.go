@@ -31,14 +31,15 @@ type erasureLoad struct {
 	out     io.Writer
 	begun   time.Time
 	names   []string
-	regions []*client.Client // separate clients, because the world replaces its own when membership changes
+	regions []*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
 	orders  []*people.Order  // the acknowledged erasure of each person, or nil
 }
 
 // neverErased reports whether person is in the control group, whose data must remain.
 func neverErased(person int) bool { return person%3 == 0 }
 
-// runWithErasures writes and erases persons while play injects the faults, and then checks what remains of their data.
+// runWithErasures writes and erases test persons while the callback play injects the faults, and then checks what
+// remains of their data.
 func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p plan, play func() error) error {
 	if p.load.erasing.people == 0 {
 		return play()
@@ -96,8 +97,9 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 	}
 }
 
-// writeLate writes more data of the erased person to the regions that have not received the erasure. It skips regions
-// that may be restored: they may have lost the erasure, so that their writes count as new data.
+// writeLate writes more data of an erased person to the regions that have not received the erasure yet. The erasure
+// must remove that data too. Regions that the plan may restore from a backup are skipped: such a region may have lost
+// the erasure, and its writes would then rightly survive as new data.
 func (t *erasureLoad) writeLate(order *people.Order) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
@@ -110,7 +112,8 @@ func (t *erasureLoad) writeLate(order *people.Order) {
 	writing.Wait()
 }
 
-// checkErasures waits for each erasure, and searches the regions for traces as soon as it is done.
+// checkErasures waits for each erasure to finish, and then immediately searches the regions for leftover data of that
+// person.
 func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
 	regions := slices.Collect(maps.Values(w.Regions))
 	orders, err := o.survivingOrders(ctx, w, t)
@@ -134,8 +137,8 @@ func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *era
 	return o.checkFinalTraces(ctx, w, t, erased)
 }
 
-// survivingOrders returns the erasures that the regions still know. Only an erasure with X-Ack: local may be lost with
-// disks.
+// survivingOrders returns the acknowledged erasures that still exist after the faults. A missing erasure is a
+// violation, unless it was requested with X-Ack: local and the plan makes a region lose its disks.
 func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err

@@ -47,13 +47,13 @@ func (p plan) withErasures() plan {
 		people: 12, period: 5 * time.Second,
 		logAge: time.Duration(10+r.IntN(11)) * time.Second, idempotency: time.Duration(1+r.IntN(15)) * time.Second,
 	}
-	if p.load.singleRegion { // the outbox must keep what was written since a backup
+	if p.load.singleRegion { // retain log entries long enough to recover the writes made since a backup
 		p.load.erasing.logAge = 20 * time.Second
 	}
 	p.steps = slices.Clone(p.steps)
 	for i, s := range p.steps {
 		p.load.erasing.period = max(p.load.erasing.period, s.at)
-		if strings.HasPrefix(s.command, "skew ") { // an erasure waits until the stamps of a clock that was ahead have passed
+		if strings.HasPrefix(s.command, "skew ") { // shorten the skew: an erasure cannot finish until real time has passed the timestamps from a fast clock
 			p.steps[i].command = strings.Replace(s.command, " 1h0m0s", " 20s", 1)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// lastingFaults create conditions in which a region may draw a wrong conclusion. Each function adds a fault that lasts
-// about d to the plan, and returns its end time.
+// lastingFaults lists the faults that persist for a while, such as partitions, and may mislead a region about the state
+// of its peers. Each function adds a fault of about the duration d to the plan, and returns its end time.
 var lastingFaults = []func(g *generator, d time.Duration) time.Duration{
 	cutLink, cutLink, slowLink, stallCommits, stallCommits, pauseProcess, fillDisk,
 }
@@ -84,7 +84,7 @@ func fillDisk(g *generator, d time.Duration) time.Duration {
 	}
 	g.addStep(0, "fill %s", region)
 	g.addStep(d, "heal %s", region)
-	g.addStep(d, "start %s -now", region) // Postgres exits when it has no space for its WAL
+	g.addStep(d, "start %s -now", region) // restart the region, because Postgres exits when it has no space for its WAL
 	return g.now + d
 }
 
@@ -157,7 +157,7 @@ func (g *generator) interruptRecovery(after time.Duration) time.Duration {
 	return g.now + after
 }
 
-// upgrade runs a region with another build for some time.
+// upgrade adds plan steps that switch a random region to another build of the program, and later switch it back.
 func upgrade(g *generator) time.Duration {
 	region := g.reservePart("", g.regions...)
 	if region == "" {
@@ -169,7 +169,8 @@ func upgrade(g *generator) time.Duration {
 	return g.now + d
 }
 
-// disableWitness partitions, pauses or kills the witness for some time.
+// disableWitness adds plan steps that temporarily partition, pause or kill the witness, the tie-breaking voter of a
+// two-region cluster.
 func disableWitness(g *generator) {
 	after := g.randomDuration(0, 4*time.Second)
 	end := after + g.faultDuration()

@@ -9,9 +9,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// planForSeed returns the plan of seed. One in five worlds has a single region. Two in five check garbage collection
-// during an outage, half of them with pinned keys. Garbage collection has no time bound with an older build or a skewed
-// clock, so such worlds get neither variant.
+// planForSeed returns the fault plan for a random seed. The seed also selects a variant:
+//
+//   - One plan in five uses a single region.
+//   - Two in five check garbage collection while a region is down. Half of these also pin keys to one region.
+//
+// Plans with an older build or a skewed clock get neither variant, because garbage collection then has no time bound.
 func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 	if seed%5 == 0 && other == "" {
 		return generateSingleRegion(seed, world.Names()[0])
@@ -23,9 +26,10 @@ func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 	return p
 }
 
-// generate returns the plan of seed for world. The faults are targeted, because single faults at random times find
-// nothing. Past bugs needed a region that lost its disks or was restored while its peers were committing, recovering or
-// cut off. Each round therefore starts lasting faults, such as a stalled commit, and injects sudden faults during them.
+// generate derives a fault plan for the topology world from a random seed. The faults overlap on purpose, because
+// single faults at random times find nothing. Past bugs needed a region that lost its disks or was restored while its
+// peers were committing, recovering or cut off. Each round therefore starts lasting faults, such as a stalled commit,
+// and injects sudden faults during them.
 //
 // Only one region, the victim, ever loses its disks, so no write with X-Ack: peer may be lost.
 //
@@ -56,10 +60,12 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 	p.steps = g.steps
 	p.sort()
 	p.load.atomic = 25
-	if other == "" { // an older build has no stock and no feed
+	if other == "" { // an older build supports neither stocks (bounded counters) nor the change feed
 		p.load.buyers, p.load.watchers = 2, 4
 	}
-	// A restored region may write against a deletion that the others have garbage-collected, if its clock is behind or it does not detect the restore.
+	// Enable deletions only if no fault can legitimately resurrect a record. A restored region may write to a deleted
+	// record whose tombstone its peers have already garbage-collected. That can happen if its clock is behind, or if it
+	// does not detect the restore.
 	if (!p.hasVerb("skew") || len(p.regionsLosingDisks()) == 0) && !p.mayHideRestore(g.regions) {
 		p.load.deletions, p.load.expiries, p.load.wide = 20, 20, pick(g, []int{0, 3000})
 	}
@@ -69,7 +75,7 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 type generator struct {
 	*rand.Rand
 	regions    []string
-	linked     []string // the regions, and the witness if there is one
+	linked     []string // nodes whose links can fail: the regions, and the witness (tie-breaking voter) if there is one
 	otherBuild string   // the path of another build of the region program, or ""
 	victim     string   // the only region whose disks may be lost
 	now        time.Duration
@@ -77,8 +83,8 @@ type generator struct {
 	steps      []step
 }
 
-// targetedRound impairs most peers of the victim, each for its own duration, and meanwhile injects a fault into the
-// victim.
+// targetedRound adds faults that keep most peers from receiving or storing the victim region's writes, each for a
+// random duration. During those faults the victim loses its disks, restarts, or has its clock skewed.
 func (g *generator) targetedRound() {
 	g.busy = map[string]bool{g.victim: true}
 	begun := g.now
@@ -98,7 +104,8 @@ func (g *generator) targetedRound() {
 	g.now = end + g.randomDuration(0, 3*time.Second)
 }
 
-// impairPeer prevents region from receiving or storing the victim's writes for d, and returns the end time.
+// impairPeer adds a fault that keeps region from receiving or storing the victim region's writes for the duration d. It
+// returns the fault's end time.
 func (g *generator) impairPeer(region string, d time.Duration) time.Duration {
 	switch g.IntN(6) {
 	case 0:
@@ -139,8 +146,8 @@ func (g *generator) randomRound() {
 	g.now = begun + time.Duration(float64(end-begun)*(0.6+0.6*g.Float64()))
 }
 
-// faultDuration returns a log-uniform duration from 0.3 s to 12 s, which is longer than a region waits for an
-// unreachable peer.
+// faultDuration returns a random, log-uniform duration from 0.3 s to 12 s. The upper limit exceeds the time for which a
+// region waits for an unreachable peer.
 func (g *generator) faultDuration() time.Duration {
 	const least, most = 0.3, 12.0
 	return time.Duration(least * math.Pow(most/least, g.Float64()) * float64(time.Second))
@@ -154,8 +161,8 @@ func (g *generator) addStep(after time.Duration, format string, words ...any) {
 	g.steps = append(g.steps, step{(g.now + after).Round(10 * time.Millisecond), fmt.Sprintf(format, words...)})
 }
 
-// reservePart picks one of regions that has no fault in this round, marks it busy, and returns its name after prefix.
-// It returns "" if all are busy.
+// reservePart picks one of regions that has no fault in this round yet, and marks it as having one. It returns prefix
+// followed by the region's name, such as "postgres-eu", or "" if every region already has a fault.
 func (g *generator) reservePart(prefix string, regions ...string) string {
 	for _, i := range g.Perm(len(regions)) {
 		if part := prefix + regions[i]; !g.busy[regions[i]] {

@@ -15,7 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// load configures the client traffic of a run. Its text form is the flags that follow "load" in a scenario.
+// load configures the client traffic of a run. In a plan file it is written as flags on the line that starts with
+// "load".
 type load struct {
 	seed uint64
 	rate float64 // operations per second, half through the routers and half directly to the regions
@@ -23,15 +24,15 @@ type load struct {
 	mix  string
 	ack  string // the X-Ack header of writes
 
-	deletions, expiries, wide, atomic int // as in workload.Config
+	deletions, expiries, wide, atomic int // values for Deletions, Expiries, MaxPrefsFields and Atomic in workload.Config
 
-	buyers   int // the number of stock buyers in each region
+	buyers   int // the number of clients in each region that buy from the stocks (bounded counters)
 	watchers int // the number of clients that watch the change feed
 	erasing  erasureConfig
 
-	singleRegion bool   // the world has only its first region
-	pinHome      string // the region to which keys under pinPrefix are pinned, if any
-	absentRegion string // the region that is away for a while after the faults, if any
+	singleRegion bool   // whether to run only the first region of the topology
+	pinHome      string // the only region that may store keys under pinPrefix; empty if no keys are pinned
+	absentRegion string // the region to kill after the faults, to check that garbage collection continues; may be empty
 }
 
 func (l load) String() string {
@@ -49,7 +50,7 @@ func (l load) String() string {
 	return text
 }
 
-// world returns a copy of topology t that is adapted to the load.
+// world returns a copy of the topology t with the retention times, regions and pinned keys that the load requires.
 func (l load) world(t topology.Topology) *topology.Topology {
 	if e := l.erasing; e.people > 0 {
 		t.Retention.LogAge, t.Retention.Idempotency = e.logAge, e.idempotency
@@ -63,7 +64,7 @@ func (l load) world(t topology.Topology) *topology.Topology {
 	return &t
 }
 
-// parseLoad parses the output of load.String. Omitted flags get their defaults.
+// parseLoad parses the output of loadConfig.String. Omitted flags get their defaults.
 func parseLoad(text string) (l load, err error) {
 	flags := flag.NewFlagSet("load", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
@@ -116,15 +117,19 @@ func defaultMix() string {
 // keyPrefix is the prefix of all keys that the loads write.
 const keyPrefix = "nemesis-"
 
-// clientTimeout is longer than any region takes to say that an outcome is unknown.
+// clientTimeout is the clients' request timeout. It exceeds the regions' own timeouts, so that clients receive a
+// region's "outcome unknown" response.
 const clientTimeout = 14 * time.Second
 
 // clientConfigs returns one load through the routers, whose clients move between regions and send their version
 // vectors, and one direct load per region.
 //
-// Direct loads retry writes of unknown outcome with an Idempotency-Key. They do not at regions in lost, whose keys are
-// lost with the database, nor in worlds with erasures, which purge keys within seconds. If builds are mixed, they send
-// no expiries or atomic batches, which an older build would treat as plain writes.
+// Direct loads retry writes of unknown outcome with an Idempotency-Key, unless the region may no longer have that key.
+// That applies to the regions in lost, which lose their database, and to plans with erasures, which purge keys within
+// seconds.
+//
+// If mixed is set, regions may run an older build. Direct loads then send no expiries or atomic batches, because that
+// build would treat them as plain writes.
 func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.mix)
 	if err != nil {

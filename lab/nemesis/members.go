@@ -14,7 +14,8 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// worldPrefix begins the steps that change membership, as the commands of `pangea world` do.
+// worldPrefix is the prefix of plan steps that change the membership, such as "world add eu". They mirror the
+// subcommands of `pangea world`.
 const worldPrefix = "world "
 
 // placeholder returns a step without effect that has the same time as s.
@@ -23,16 +24,17 @@ func (s step) placeholder() step {
 	return step{s.at, fmt.Sprintf("await %s ready -within 1ms", words[len(words)-1])}
 }
 
-// membershipChanger runs a plan's membership changes concurrently with its faults. A change waits for processes that
-// the faults have stopped.
+// membershipChanger runs a plan's membership changes concurrently with its faults. If a fault has stopped a process
+// that a change needs, the change is retried until the process is back.
 type membershipChanger struct {
 	world *experiment.World
 	steps []step
 	done  []script.Step // the attempted changes, and whether each succeeded
 }
 
-// split separates the membership changes, which chaos/script does not support, from the rest of the plan. The rest is
-// padded to the same duration, because all faults are repaired when it ends.
+// split separates the plan's membership changes from its faults, because package chaos/script can run only the faults.
+// That package repairs all faults after the last step, so a no-op step is added at the time of the last membership
+// change.
 func (p plan) split() (changes []step, faults plan) {
 	faults = p
 	faults.steps = nil
@@ -69,8 +71,8 @@ func parseChange(line string, regions []string) (s step, is bool, err error) {
 	return s, true, nil
 }
 
-// begin starts making the changes at their scheduled times. The returned function waits for the last change and repairs
-// the remaining faults, which the scenario could not repair while their region was removed.
+// begin starts making the membership changes at their scheduled times. The returned function waits for the last change
+// and then heals all faults. That is necessary because a fault cannot be healed while its region is removed.
 func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 	ended, begun := make(chan struct{}), time.Now()
 	go func() {
@@ -112,7 +114,7 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	case verb == "recover":
 		return m.applyTopology(ctx, func(root string) error { return stack.ForceRemoveRegions(root, []string{name}) })
 	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
-		return errors.New("a region does not run") // it would restart without the removed region, and miss the end of that region's log
+		return errors.New("a region does not run") // a stopped region would restart without the removed region as a peer, and miss its last log entries
 	case verb == "remove":
 		return m.leave(ctx, remove, add)
 	}
@@ -131,7 +133,8 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	})
 }
 
-// leave decommissions a region. If the region exits before it has handed over its log, leave adds it again.
+// leave removes a region gracefully. If the region exits before its peers have all of its log, the region is added
+// back.
 func (m *membershipChanger) leave(ctx context.Context, remove, add func(root string) error) error {
 	err := m.applyTopology(ctx, remove)
 	if errors.Is(err, stack.ErrDecommissionIncomplete) {
@@ -141,8 +144,8 @@ func (m *membershipChanger) leave(ctx context.Context, remove, add func(root str
 }
 
 const (
-	// changeTimeout bounds a membership change with all its retries. attemptTimeout bounds one attempt, which holds the
-	// stack's lock.
+	// changeTimeout limits a membership change with all its retries. attemptTimeout limits one attempt, because an
+	// attempt holds the lock on the cluster's processes.
 	changeTimeout, attemptTimeout = 4 * time.Minute, 40 * time.Second
 )
 

@@ -106,7 +106,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(err, h.tally.save(context.WithoutCancel(ctx), c))
 }
 
-// faultSearch is one invocation of the command.
+// faultSearch holds the state of one run of `pangea nemesis`, which tries fault plans until one violates a guarantee.
 type faultSearch struct {
 	command *cli.Command
 	stack   *stack.Stack
@@ -119,7 +119,8 @@ func (h *faultSearch) logf(format string, args ...any) {
 	fmt.Fprintf(h.command.Root().Writer, format+"\n", args...)
 }
 
-// runSeeds runs the plans of consecutive seeds until the time is up or a guarantee is broken.
+// runSeeds generates and runs a fault plan for each consecutive random seed, until the time is up or a guarantee is
+// violated.
 func (h *faultSearch) runSeeds(ctx context.Context) error {
 	seed := h.command.Uint64("seed")
 	if !h.command.IsSet("seed") {
@@ -147,7 +148,7 @@ func (h *faultSearch) runSeeds(ctx context.Context) error {
 	return nil
 }
 
-// erases reports whether people are erased in the world of a plan.
+// erases reports whether to add erasures of personal data to the plan p. The flag -erase overrides the choice by seed.
 func (h *faultSearch) erases(p plan) bool {
 	if h.command.IsSet("erase") {
 		return h.command.Bool("erase")

@@ -14,24 +14,27 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// operator injects faults into a stack and performs the manual steps that must follow them. A region whose database and
-// stream are both rolled back may not detect that it lacks sales (I18). The shop is therefore closed until the region
-// has detected the rollback or the operator has frozen its stock. A restore of only the database gets no such help.
+// operator injects faults, and performs the manual steps that a human operator must take after them.
+//
+// If a region's database and stream are both rolled back, the region may not notice, and could sell the same stock
+// units again (I18). Buyers are therefore paused until the region has detected the rollback, or the operator has frozen
+// its stock. If only the database is restored, the region must cope by itself.
 type operator struct {
 	*stack.Stack
 	shop             *shop
-	toFreeze         chan string // the regions to freeze
+	toFreeze         chan string // restored regions whose stock may have to be frozen (taken off sale)
 	saved            map[string]bool
-	restored, harmed map[string]bool // the regions whose database, and whose stream, was replaced since they were saved
-	backup           backupStatus    // the status around the latest backup; used only in a world of one region
-	violation        error           // the first promise that a restore has broken
+	restored, harmed map[string]bool // by region: whether its database was restored, and whether its stream was damaged, since its last backup
+	backup           backupStatus    // the region's status before and after its latest backup; set only in a single-region cluster
+	violation        error           // the first violation of a guarantee that was detected after a restore
 }
 
 func newOperator(parts *stack.Stack, s *shop) *operator {
 	return &operator{Stack: parts, shop: s, toFreeze: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
-// Save implements chaos.LocalProcesses, as do Restore and DamageStream.
+// Save backs up region, and records that the backup exists. Like Restore and DamageStream, it implements
+// chaos.LocalProcesses.
 func (o *operator) Save(ctx context.Context, region string) error {
 	var b backupStatus
 	if o.shop.plan.load.singleRegion {
@@ -71,15 +74,15 @@ func (o *operator) Destroy(ctx context.Context, region string) error {
 	return o.Stack.Destroy(ctx, region)
 }
 
-// closeShop stops the buyers before a fault. The caller must call the returned function after the fault, to queue
-// region for freezing.
+// closeShop pauses all buyers before a fault that rolls region back. The caller must call the returned function after
+// the fault. That function hands the region to runFreezes, which resumes the buyers when selling is safe.
 func (o *operator) closeShop(region string) (after func()) {
 	o.shop.closures.Add(1)
 	return func() { o.toFreeze <- region }
 }
 
-// runFreezes handles the queued regions until ctx ends. It freezes the stock of each region that has not detected its
-// rollback, and reopens the shop.
+// runFreezes processes the queue of restored regions until ctx ends. If a region has not detected its rollback,
+// runFreezes freezes its stock, so that no unit is sold twice. It then lets the buyers resume.
 func (o *operator) runFreezes(ctx context.Context) {
 	var freezing sync.WaitGroup
 	defer freezing.Wait()
@@ -99,9 +102,11 @@ func (o *operator) runFreezes(ctx context.Context) {
 	}
 }
 
-// awaitRestored waits until the named region serves again, and returns the stocks that had takes in flight just before.
-// The result sign is true if the region fetched later entries of its own log before it served. It has then detected the
-// rollback, and must freeze its stock by itself.
+// awaitRestored waits until the named region serves again. It returns the stocks that had purchases in flight just
+// before that.
+//
+// The boolean result reports whether the region detected its rollback, which shows in its fetching lost entries of its
+// own log before it serves. Such a region must take its stock off sale without the operator's help.
 func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, sign bool) {
 	var first region.Status
 	pending = o.shop.stocksBeingTaken()
@@ -109,7 +114,7 @@ func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*s
 		var now region.Status
 		taking, asked := o.shop.stocksBeingTaken(), time.Now()
 		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
-			stored, _ := crdt.ParseVector(now.Stored) // an invalid vector counts as no detection
+			stored, _ := crdt.ParseVector(now.Stored) // an unparsable vector is treated as "rollback not detected"
 			later := first.Epoch > 0 && now.Epoch != first.Epoch && stored[crdt.Origin{Region: name, Epoch: first.Epoch}] > first.Head.Seq
 			return pending, later && time.Since(unready) < detectionWindow
 		}
@@ -120,12 +125,14 @@ func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*s
 	return nil, false
 }
 
-// detectionWindow is too short for a region to serve in isolation, reach a peer and fetch entries. Entries seen within
-// this time of becoming ready were therefore fetched before.
+// detectionWindow limits the time between the last poll that finds a restored region unready and the first that finds
+// it ready. The region cannot start serving, reach a peer and fetch log entries that quickly. Any recovered entries
+// were therefore fetched before it served.
 const detectionWindow = 250 * time.Millisecond
 
-// permitOversale marks the stocks in pending, whose in-flight takes may get units that region had already sold. The
-// fault has a fixed time and could not wait for those takes.
+// permitOversale exempts the stocks in pending from the check against overselling. They had purchases in flight when
+// region came back from a restore, and those may get units that were already sold. The restore runs at a fixed time, so
+// it could not wait for them.
 func (o *operator) permitOversale(pending []*shopStock, region string) {
 	for _, a := range pending {
 		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
@@ -133,8 +140,8 @@ func (o *operator) permitOversale(pending []*shopStock, region string) {
 	}
 }
 
-// freeze freezes the stock of region after a random delay, so that the other loads first use the region in its restored
-// state.
+// freeze takes the stock units of region off sale, retrying until that succeeds. It first waits a random time, so that
+// other clients use the region in its restored state.
 func (o *operator) freeze(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Sleep(ctx, wait) == nil; wait = 300 * time.Millisecond {
 		if o.shop.sendOnce(region, request.Freeze(region)).outcome == audit.Durable {
@@ -143,7 +150,7 @@ func (o *operator) freeze(ctx context.Context, region string) {
 	}
 }
 
-// beginRequest records that e is in flight. It returns false if the shop is closed.
+// beginRequest records that the request e is in flight. It returns false, and records nothing, while buyers are paused.
 func (s *shop) beginRequest(e *stockRequest) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -160,7 +167,7 @@ func (s *shop) endRequest(e *stockRequest) {
 	delete(s.pending, e)
 }
 
-// stocksBeingTaken returns the stocks that have takes in flight.
+// stocksBeingTaken returns the stocks for which a purchase request (take) is in flight.
 func (s *shop) stocksBeingTaken() (stocks []*shopStock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

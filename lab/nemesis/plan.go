@@ -99,9 +99,9 @@ func (p plan) hasVerb(verb string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
-// mayHideRestore reports whether the plan restores a machine that may then serve without reaching a peer that would
-// reveal the restore. That requires a fault of every peer, or of its link, that lasts until the region has stopped
-// waiting.
+// mayHideRestore reports whether the plan restores a region's whole machine in a way that the region may not detect.
+// Only a peer can reveal such a restore. It goes undetected if every peer stays unreachable until the region stops
+// waiting and serves alone.
 func (p plan) mayHideRestore(regions []string) bool {
 	return slices.ContainsFunc(p.steps, func(restore step) bool {
 		words := strings.Fields(restore.command)
@@ -115,10 +115,11 @@ func (p plan) mayHideRestore(regions []string) bool {
 	})
 }
 
-// maxExpirySkew returns how far the plan's faults may shift the time at which a record expires. Clock skew counts three
-// times: a region may be wrong about its own clock and about two that it compares. There is no bound with membership
-// changes, because peers do not wait for TTL extensions from a removed region, nor with an older build, which has other
-// rules of expiry.
+// maxExpirySkew returns how far the plan's faults may shift the time at which a record expires.
+//
+//   - Clock skew counts three times, because a region's own clock and two clocks that it compares may each be wrong.
+//   - A membership change removes the bound, because peers do not wait for TTL extensions from a removed region.
+//   - An older build removes the bound, because its expiry rules differ.
 func (p plan) maxExpirySkew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)

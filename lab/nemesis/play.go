@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// outcome is the result of running a plan.
+// outcome holds the statistics of running one fault plan, and the guarantee that was violated, if any.
 type outcome struct {
 	brokenPromise string // the violated guarantee; "" if there is none
 	detail        string // the observations that show the violation
@@ -27,7 +27,7 @@ type outcome struct {
 	erased        int // the number of persons erased without a trace
 	sales         sales
 	feedStats     feedStats
-	inconclusive  int            // the number of handles whose linearizability check timed out
+	inconclusive  int            // the number of handles (unique names) whose linearizability check timed out
 	faults        map[string]int // the number of injected faults, by kind
 	recoveryTime  time.Duration  // the time from the last fault until all regions had converged
 	duration      time.Duration
@@ -94,7 +94,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 		return err
 	}
 	defer closeShop()
-	op, broken := newOperator(w.Processes.(*stack.Stack), shop), w.Chaos() // a fresh world is a stack
+	op, broken := newOperator(w.Processes.(*stack.Stack), shop), w.Chaos() // the type assertion holds because nemesis always starts its own local processes
 	broken.Processes = op
 	scenario, err := script.Parse(p.title, faults.String(), broken)
 	if err != nil {
@@ -132,7 +132,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *operator, s *script.Scenario) error {
 	w, end, l := m.world, m.begin(ctx), op.shop.plan.load
 	if l.pinHome != "" {
-		go writePinned(ctx, op.shop.regions[l.pinHome]) // ctx ends with the loads
+		go writePinned(ctx, op.shop.regions[l.pinHome]) // the goroutine stops when the client loads end, which cancels ctx
 	}
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
@@ -166,7 +166,8 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	return chaos.Sleep(ctx, time.Second) // let the clients read the recovered state
 }
 
-// fail records a broken promise and returns an error, which stops the load.
+// fail records that the guarantee named promise was violated. It returns an error for the caller to pass on, so that
+// the load stops.
 func (o *outcome) fail(promise, detail string) error {
 	o.brokenPromise, o.detail = promise, detail
 	return errors.New(promise)
@@ -204,7 +205,7 @@ func (o *outcome) saveArtifacts(h *faultSearch, p plan) error {
 	return os.WriteFile(o.folder+".txt", []byte(p.String()), 0o644)
 }
 
-// parse parses the text of a plan and validates it against the regions of stack s.
+// parse parses the text of a fault plan, and checks that the regions it names exist in the local cluster s.
 func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {

@@ -21,8 +21,8 @@ import (
 // expiry.
 const pinPrefix = "pinned/"
 
-// withAbsence returns a copy of the plan in which one region is down for a while after the faults. If pin is true,
-// pinPrefix is pinned to another region.
+// withAbsence returns a copy of the plan in which one region is down for a while after the faults. If pin is true, the
+// keys under pinPrefix are also pinned to (stored only in) a different region.
 func (p plan) withAbsence(regions []string, pin bool) plan {
 	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
 	p.load.absentRegion = regions[r.IntN(len(regions))]
@@ -37,22 +37,24 @@ func (p plan) withAbsence(regions []string, pin bool) plan {
 	return p
 }
 
-// expiringWrite returns a request that writes two fields of the prefs at key and lets the record expire after ttl.
+// expiringWrite returns a request that sets two fields of the preferences record at key, and makes the record expire
+// after ttl.
 func expiringWrite(key string, ttl time.Duration) request.Request {
 	r := request.PatchPrefs(key, fmt.Appendf(nil, `{"a":1,"f%d":1}`, rand.N(100)))
 	r.Expires = time.Now().Add(ttl).Format(time.RFC3339Nano)
 	return r
 }
 
-// writePinned writes pinned records that soon expire, until ctx ends.
+// writePinned keeps writing short-lived records under pinPrefix to home, the only region that stores them, until ctx
+// ends.
 func writePinned(ctx context.Context, home *client.Client) {
 	for chaos.Sleep(ctx, 100*time.Millisecond) == nil {
 		_, _ = home.Call(expiringWrite(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
 	}
 }
 
-// checkGCDuringOutage kills one region of a healthy world, checks that the others still collect the garbage that does
-// not depend on it, and restarts it.
+// checkGCDuringOutage kills one region of a healthy cluster, and checks that the other regions still purge the rows of
+// erased, deleted and expired records. It then restarts the region.
 func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error {
 	serving := w.Topology.Peers(l.absentRegion)
 	if w.Regions[l.absentRegion] == nil || len(serving) == 0 {
@@ -62,7 +64,8 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	if l.pinHome != "" {
 		at, expired = w.Regions[l.pinHome], pinPrefix+"absence"
 	}
-	// A region's first erasure, deletion and expiry need all regions.
+	// A region accepts its first erasure, deletion or expiry only while all regions are reachable, so send one of each
+	// before the outage.
 	writes := []request.Request{
 		request.Erase(nil, []string{"absence/nobody"}), request.Delete("prefs", "absence/nothing"), expiringWrite(expired, 0),
 		request.PatchPrefs("absence/person/prefs", []byte(`{"a":1}`)),
@@ -84,7 +87,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	if err != nil {
 		return err
 	}
-	if err := kill.Inject(ctx); err != nil { // skip a failed fault, as scenarios do; the checks below must pass either way
+	if err := kill.Inject(ctx); err != nil { // continue if the kill fails: the checks below must pass either way
 		w.Logf("left out: %s: %v", kill.Name, err)
 	}
 	err = writeWithRetry(ctx, at, request.Erase([]string{"absence/person/"}, nil), request.Delete("prefs", "absence/wide"), expiringWrite(expired, time.Second))
@@ -119,8 +122,9 @@ func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Re
 	return nil
 }
 
-// awaitExpiredDeleted waits until no region has a pinned record, or a record that expired before the given time. It
-// skips plans with another build or with clock skew, which may delay the deletion by the size of the skew.
+// awaitExpiredDeleted waits until every region has deleted the records that expired before the given time. That
+// includes all records under pinPrefix, which are short-lived. The check is skipped if the plan uses another build or
+// skews a clock, because deletion may then take longer.
 func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p plan, before time.Time) error {
 	if p.hasVerb("skew") || p.hasVerb("swap") {
 		return nil
@@ -130,7 +134,8 @@ func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p plan, befor
 		string(region.ExpiryAt(before)), pinPrefix)
 }
 
-// awaitNoRows waits until query returns no keys in any of regions. After cleanupTimeout it reports promise as broken.
+// awaitNoRows waits until the SQL query returns no keys in any of regions. After cleanupTimeout it returns a violation
+// of the guarantee named promise.
 func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
 	for _, name := range regions {
 		db, err := w.Databases.Database(name)

@@ -23,27 +23,28 @@ import (
 // must accept.
 const maxBuyers = 16
 
-// shop holds the stocks of a run and the state that their buyers share.
+// shop simulates a shop during a run. It holds the stocks (bounded counters) on sale, and the state that the buying
+// clients share.
 type shop struct {
 	plan       plan
 	log        *log.Logger
-	regions    map[string]*client.Client // separate clients, because the world replaces its own when membership changes
+	regions    map[string]*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
 	stocks     []*shopStock
-	closures   atomic.Int32           // the number of unresolved restores; buyers pause while it is positive
-	unexpected atomic.Pointer[string] // the first response that no fault explains
+	closures   atomic.Int32           // the number of restored regions that could still oversell; buyers pause while it is positive
+	unexpected atomic.Pointer[string] // the first error response that injected faults cannot have caused
 
 	mu      sync.Mutex
 	pending map[*stockRequest]bool
 }
 
-// shopStock is one stock of the shop, with the record of the writes to it.
+// shopStock is one stock (bounded counter) on sale, with the totals that clients have added and bought.
 type shopStock struct {
 	audit.Stock
 	maxRestock int64 // the largest number of units that one write adds
 }
 
-// openShop creates a shop with four stocks: one that is mostly sold out, two that run out often, and one of which every
-// region always has units.
+// openShop creates a workload with four stocks (bounded counters) of different sizes. One is sold out most of the time,
+// two run out often, and the largest always has units in every region.
 func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), err error) {
 	file, err := os.Create(filepath.Join(folder, "stock.log"))
 	if err != nil {
@@ -69,7 +70,8 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 	}, nil
 }
 
-// runWithBuyers runs buyers in every region while play injects the faults, and then checks the stocks.
+// runWithBuyers runs buying clients in every region while the callback play injects the faults. It then checks that no
+// stock unit was oversold or lost.
 func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
 	s, regions := op.shop, w.Topology.Names()
 	if s.plan.load.buyers == 0 {
@@ -93,8 +95,8 @@ func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *op
 	return o.checkStocks(ctx, w, s)
 }
 
-// buy takes units at one region until ctx ends, from one stock or atomically from two. It sometimes refills a stock
-// that it finds empty.
+// buy keeps buying units in one region until ctx ends. Each purchase is from one stock, or atomically from two. When it
+// finds a stock empty, it sometimes refills it.
 func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
 	for chaos.Sleep(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
 		e := &stockRequest{region: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/shrink"
 )
 
-// shrink searches for a shorter plan that breaks the same promise, and saves it to a file.
+// shrink searches for a shorter fault plan that violates the same guarantee as the plan p, and saves it to a file.
 func (h *faultSearch) shrink(ctx context.Context, p plan, o *outcome) error {
 	h.logf("  looking for a shorter plan that breaks it, for %v at most", h.command.Duration("shrink"))
 	s := &shrinker{faultSearch: h, broken: o.brokenPromise, best: p}
@@ -30,7 +30,7 @@ func (h *faultSearch) shrink(ctx context.Context, p plan, o *outcome) error {
 	return errors.Join(os.RemoveAll(trials), os.RemoveAll(trials+".txt"))
 }
 
-// shrinker holds the state of the search for the smallest plan that breaks a given promise.
+// shrinker holds the state of the search for the smallest fault plan that violates a given guarantee.
 type shrinker struct {
 	faultSearch *faultSearch
 	broken      string
@@ -39,13 +39,15 @@ type shrinker struct {
 	err         error // the error that prevents further runs
 }
 
-// attemptsPerPlan is how often a plan must pass before it counts as harmless. Most failures depend on timing.
+// attemptsPerPlan is how many times a candidate plan is run before concluding that it does not reproduce the failure.
+// One run is not enough, because most failures depend on timing.
 const attemptsPerPlan = 2
 
-// reproduces reports whether p breaks the same promise. If so, p becomes the best plan.
+// reproduces reports whether the plan p violates the same guarantee as the original plan. If so, p is kept as the
+// smallest failing plan.
 func (s *shrinker) reproduces(ctx context.Context, p plan) bool {
 	if len(p.steps) == 0 {
-		return false // there is nothing to play
+		return false // a plan without steps cannot be run
 	}
 	for range attemptsPerPlan {
 		if ctx.Err() != nil || s.err != nil {
@@ -77,7 +79,7 @@ func (s *shrinker) shrinkSteps(ctx context.Context) {
 	})
 }
 
-// shrinkLoad tries to reduce the load to one class and to a lower rate.
+// shrinkLoad tries to reproduce the failure with only one data class in the load, and at lower request rates.
 func (s *shrinker) shrinkLoad(ctx context.Context) {
 	for _, class := range workload.Classes() {
 		p := s.best
@@ -93,7 +95,8 @@ func (s *shrinker) shrinkLoad(ctx context.Context) {
 	}
 }
 
-// savePlan writes p to a file beside the outcome's folder and returns the path.
+// savePlan writes the plan p to a text file next to the directory with the failed run's logs, and returns the file's
+// path.
 func (h *faultSearch) savePlan(p plan, o *outcome) (file string, err error) {
 	p.title += ": " + o.brokenPromise
 	file = o.folder + ".txt"

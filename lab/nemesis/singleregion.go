@@ -11,9 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// generateSingleRegion returns the plan of seed for a world of one region. The region's database is restored at about
-// the time when the first erasures replace its stream. A restore may lose the last writes, so the load has no handles
-// and no stock.
+// generateSingleRegion derives a fault plan for a single-region cluster from a random seed. The plan restores the
+// database at about the time when the first erasures make the region recreate its stream.
+//
+// Without peers, a restore may lose the last writes. The load therefore omits handles (unique names) and stocks
+// (bounded counters), whose guarantees such a loss would break.
 func generateSingleRegion(seed uint64, name string) plan {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
 	for _, backup := range []time.Duration{g.randomDuration(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
@@ -44,12 +46,14 @@ func (o *operator) status(name string) (s region.Status) {
 // backupStatus holds the status of a region just before and just after a backup.
 type backupStatus struct{ before, after region.Status }
 
-// maxUnshipped is the number of most recent entries that a region's stream may lack.
+// maxUnshipped is how many of a region's newest log entries may be committed but not yet published to its stream.
 const maxUnshipped = 50
 
-// restoreSingleRegion restores the database of a world's only region. If the process has not restarted since the backup
-// and the outbox still has all later entries, the stream has them too, and the region must recover at least the first
-// of them.
+// restoreSingleRegion restores the database of a cluster's only region, and checks that the region recovers at least
+// one lost log entry from its stream.
+//
+// The check runs only if the stream certainly has the lost entries. That requires that the process has not restarted
+// since the backup, and has not trimmed any entry written since.
 func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	b, now := o.backup, o.status(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
@@ -70,7 +74,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	return err
 }
 
-// hasEntry reports whether the outbox of log's region contains entry seq.
+// hasEntry reports whether the region that writes log still has entry number seq in its database.
 func (o *operator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
 	db, err := o.Database(log.Region)
 	if err != nil {

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// sales counts the units of one or more stocks that were sold, frozen and released.
+// sales counts the stock units that were sold, frozen (taken off sale after a data loss), and put back on sale.
 type sales struct {
 	Sold        int64 `json:"sold,omitempty"` // units sold during the faults
 	Frozen      int64 `json:"frozen,omitempty"`
 	Released    int64 `json:"released,omitempty"`
-	MayOversell int64 `json:"excused,omitempty"` // the number of stocks for which overselling was a permitted anomaly
+	MayOversell int64 `json:"excused,omitempty"` // the number of stocks exempt from the overselling check, because a purchase overlapped a restore
 }
 
 func (s *sales) add(t sales) {
@@ -41,7 +41,7 @@ func (s sales) String() string {
 	return text
 }
 
-// checkStocks checks every stock after all faults are repaired.
+// checkStocks checks that no stock (bounded counter) was oversold or lost units. It runs after all faults are repaired.
 func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop) error {
 	err := awaitOrFail(ctx, "a region freezes its stock", func() (string, error) {
 		if s.closures.Load() > 0 {
@@ -66,8 +66,8 @@ func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop)
 	return o.recordIfBroken(err)
 }
 
-// awaitOrFail polls step, which returns a description of what it still waits for, until that is empty. After
-// recoveryTimeout it reports promise as broken.
+// awaitOrFail polls the callback step until it returns "". Any other string describes what step is still waiting for.
+// After recoveryTimeout, awaitOrFail returns a violation of the guarantee named promise.
 func awaitOrFail(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
 	err := experiment.PollUntil(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
@@ -80,15 +80,15 @@ func awaitOrFail(ctx context.Context, promise string, step func() (waits string,
 	return err
 }
 
-// stockCheck is the final check of one stock.
+// stockCheck checks the final balance of one stock (bounded counter) against the clients' writes.
 type stockCheck struct {
 	shop *shop
 	*shopStock
 	world *experiment.World
 }
 
-// run checks the stock's level against the recorded writes, releases the frozen units, sells all remaining units, and
-// checks again.
+// run checks the stock's remaining units against the recorded writes. It then puts units that were frozen after a data
+// loss back on sale, sells all units, and checks the balance again.
 func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	l, err := t.agreedLevel(ctx)
 	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
@@ -109,11 +109,12 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 		return err
 	}
 	l, err = t.agreedLevel(ctx)
-	t.MayLoseUnits = true // the release may have dropped frozen units
+	t.MayLoseUnits = true // unfreezing may have written off units that could not be accounted for
 	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.StockLevel))
 }
 
-// agreedLevel waits until the regions have converged and report the same level, and returns that level.
+// agreedLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
+// those numbers.
 func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
 	err = awaitOrFail(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.AwaitReplication(ctx); err != nil {
@@ -137,15 +138,16 @@ func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err e
 	return l, err
 }
 
-// mayFreeze reports whether the plan may freeze stock of region: by destroying or restoring its disks, damaging its
-// stream, or removing it.
+// mayFreeze reports whether the plan may cause the stock units of region to be frozen (taken off sale). That happens if
+// the region's disks are destroyed or restored, its stream is damaged, or it is removed.
 func (p plan) mayFreeze(region string) bool {
 	return p.regionsLosingDisks()[region] || slices.ContainsFunc(p.steps, func(s step) bool {
 		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == worldPrefix+"remove "+region
 	})
 }
 
-// release puts counted frozen units on sale, drops the other frozen units, and checks that onSale units are left.
+// release puts some of the stock's frozen units back on sale, and writes off the rest. The argument counted is the
+// number to put back. It then checks that the stock has exactly onSale units.
 func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseStock(t.Key, counted)
@@ -163,8 +165,8 @@ func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	return cmp.Or(err, t.CheckReleased(l.StockLevel, onSale))
 }
 
-// sellOut takes units in all regions concurrently until each reports the stock as sold out, and returns the units
-// taken.
+// sellOut buys units in all regions concurrently until each region reports the stock as sold out. It returns the number
+// of units bought.
 func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) {
 	before := t.Taken
 	var regions errgroup.Group

@@ -26,7 +26,7 @@ type stockRequest struct {
 
 type stockLine struct {
 	*shopStock
-	verb  string // add or take
+	verb  string // "add" to restock, or "take" to buy
 	units int64
 }
 
@@ -53,8 +53,8 @@ type reply struct {
 	soldOut      bool // whether all regions together have too few units
 }
 
-// send sends e and records its outcome, unless the shop is closed. Like the other loads, it retries a request of
-// unknown outcome with the same idempotency key.
+// send sends the request e and records its outcome. It does nothing while buyers are paused. If the region will retain
+// idempotency keys, a request of unknown outcome is retried with the same key.
 func (s *shop) send(ctx context.Context, e *stockRequest) (result reply) {
 	if !s.beginRequest(e) {
 		return result
@@ -75,7 +75,7 @@ func (s *shop) send(ctx context.Context, e *stockRequest) (result reply) {
 		}
 		if again := s.sendOnce(e.region, r); again.outcome == audit.Durable {
 			result.outcome = audit.Durable
-		} else if again.insufficient { // the first attempt may still take effect
+		} else if again.insufficient { // the outcome stays unknown: although the retry was refused, the first attempt may still take effect
 			break
 		}
 	}
@@ -85,14 +85,14 @@ func (s *shop) send(ctx context.Context, e *stockRequest) (result reply) {
 	return result
 }
 
-// sendOnce sends r to region at without retrying, and classifies the response.
+// sendOnce sends the request r to the named region without retrying, and classifies the response.
 func (s *shop) sendOnce(at string, r request.Request) (result reply) {
 	var body bytes.Buffer
 	begun := time.Now()
 	response, err := s.regions[at].Do(r, &body)
 	if err == nil {
 		_, err = r.ParseBody(response.Status, body.Bytes())
-		_ = json.Unmarshal(body.Bytes(), &result.StockLevel) // responses to batches and most errors have no top-level stock level
+		_ = json.Unmarshal(body.Bytes(), &result.StockLevel) // ignore failure: batch responses and most error responses contain no stock level
 	}
 	result.soldOut = errors.Is(err, request.SoldOut)
 	result.insufficient = result.soldOut || errors.Is(err, request.EscrowUnavailable)

@@ -42,7 +42,8 @@ func (t *tally) add(p plan, o *outcome) {
 	t.merge(world)
 }
 
-// save appends the tally to its file. Several searches may append concurrently.
+// save appends the totals as a JSON line to the file given by the flag -tally. Several fault searches may append
+// concurrently.
 func (t *tally) save(ctx context.Context, c *cli.Command) error {
 	if t.Worlds == 0 {
 		return nil
@@ -61,7 +62,8 @@ func (t *tally) save(ctx context.Context, c *cli.Command) error {
 	return errors.Join(err, file.Close())
 }
 
-// printTotals prints the sums of the tallies in files, both overall and for the most recent commit.
+// printTotals adds up the summaries of fault searches stored in files. It prints the sums overall and for the most
+// recent commit.
 func printTotals(out io.Writer, files []string) error {
 	var all, last tally
 	for _, file := range files {

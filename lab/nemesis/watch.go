@@ -19,7 +19,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// maxWatchers bounds -watchers.
+// maxWatchers is the highest valid value of the flag -watchers, the number of change feed clients.
 const maxWatchers = 16
 
 // feedPromise names the guarantee of the change feed.
@@ -34,15 +34,16 @@ type watcherGroup struct {
 	watchers []*watcher
 }
 
-// feedStats counts the changes that watchers received, their moves between regions, and their restarts.
+// feedStats counts the changes that feed clients received, how often they switched regions, and how often their feed
+// had to start over.
 type feedStats struct{ changes, moves, restarts int }
 
 func (w feedStats) String() string {
 	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
 }
 
-// runWithWatchers runs watchers while play injects the faults, and then compares the changes that they received with
-// the history.
+// runWithWatchers runs change feed clients while the callback play injects the faults. It then checks the changes that
+// they received against the history of acknowledged writes.
 func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
 	if p.load.watchers == 0 {
 		return play()
@@ -77,9 +78,9 @@ func urls(endpoints []gen.Endpoint) (all []string) {
 	return all
 }
 
-// watchAndMove repeatedly connects w to a random router or region until ctx ends. A connection lasts up to 8 s, so that
-// faults hit it, or ends after a random number of changes, possibly within an entry. A pause before reconnecting forces
-// the feed to resume from the logs.
+// watchAndMove repeatedly connects the watcher w to a random router or region until ctx ends. A connection lasts up to
+// 8 s, long enough for faults to hit it. It ends earlier after a random number of changes, possibly in the middle of a
+// log entry. A pause before reconnecting forces the region to serve the missed changes from its stored logs.
 func (a *watcherGroup) watchAndMove(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
 	for ctx.Err() == nil {
 		cfg.Addresses = slices.Clone(a.regions)
@@ -93,11 +94,12 @@ func (a *watcherGroup) watchAndMove(ctx context.Context, cfg client.Config, w *w
 		if err != nil {
 			a.log.Printf("%s: %v", w.name, err)
 		}
-		_ = chaos.Sleep(ctx, 10*time.Millisecond+time.Duration(r.Float64()*r.Float64()*float64(time.Second))) // the loop ends with ctx
+		_ = chaos.Sleep(ctx, 10*time.Millisecond+time.Duration(r.Float64()*r.Float64()*float64(time.Second))) // the loop condition checks for cancellation
 	}
 }
 
-// watchOnce resumes the feed of w and records changes until it has the given number or ctx ends.
+// watchOnce resumes the change feed of the watcher w, and records changes until ctx ends. The argument most limits the
+// number of changes.
 func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watcher, most int) error {
 	cfg.Observe = func(_ context.Context, at client.Attempt) {
 		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)

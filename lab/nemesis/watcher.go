@@ -30,8 +30,9 @@ func (w write) String() string {
 	return fmt.Sprintf("%s %s, changed by entry %d of %s", w.Class, w.Key, w.Seq, w.Origin)
 }
 
-// certainWrites returns the acknowledged writes whose responses identify their entries, if applied covers those
-// entries. It skips regions for which mayRollBack is true, because they may have reused a sequence number.
+// certainWrites returns the acknowledged writes that the change feed must deliver. A write qualifies if its response
+// identifies its log entry, and the version vector applied includes that entry. Regions for which mayRollBack is true
+// are skipped, because they may have reused a sequence number.
 func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
 		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.Lines, workload.Line.UsesHandle) {
@@ -51,8 +52,9 @@ func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(reg
 	return writes, nil
 }
 
-// alwaysChanges reports whether r certainly changed its record in the entry that its response names. A removal may find
-// nothing, and the response to a text edit may name a later entry.
+// alwaysChanges reports whether the write r certainly changed its record, in the log entry that its response names.
+// Removals do not qualify, because there may be nothing to remove. Nor do text edits, whose response may name a later
+// entry.
 func alwaysChanges(r history.Record) bool {
 	if r.Kind == workload.Patch {
 		return !bytes.Contains(r.Arg, []byte("null"))
@@ -66,7 +68,8 @@ func mayBeDelayed(r history.Record, started time.Time) bool {
 	return err == nil && expiry.Before(started.Add(time.Duration(r.End)+audit.UsualSkew))
 }
 
-// entryOf returns the serving region's last entry in the version vector of r's response.
+// entryOf returns the log position of the write r. That is the serving region's own newest position in the version
+// vector of the response.
 func entryOf(r history.Record) (at region.Position) {
 	var response struct {
 		Vector string `json:"version_vector"`
@@ -87,15 +90,16 @@ type watcher struct {
 	prefixes []string
 
 	mu          sync.Mutex
-	lastVersion string         // the version after which to resume
+	lastVersion string         // the ID of the last feed event received, from which the next connection resumes
 	region      string         // the region that responded last
 	moves       int            // how often the responding region changed
-	spans       []span         // one span for each Start event of the feed
-	notified    map[write]bool // each changed record, paired with the last entry of every log in the change's ID
+	spans       []span         // the log ranges that the feed has covered; a new range begins whenever the feed starts over
+	notified    map[write]bool // delivered changes; an event's ID is a version vector, so each is stored once per component
 	unexpected  error
 }
 
-// span is the range of entries that a watcher has passed since a Start event.
+// span is the range of log entries that a watcher's change feed has covered since the feed last started over (a Start
+// event).
 type span struct{ after, upTo crdt.Vector }
 
 // newWatcher returns watcher number i. Even-numbered watchers watch all keys of the load, and odd-numbered ones a
@@ -126,7 +130,7 @@ func (w *watcher) watches(key string) bool {
 	return slices.ContainsFunc(w.prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
-// recordChange records c. It returns an error if a correct feed could not have sent c.
+// recordChange records the feed event c. It returns an error if a correct feed could not have sent that event.
 func (w *watcher) recordChange(c client.Change) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -148,15 +152,16 @@ func (w *watcher) recordChange(c client.Change) error {
 	return nil
 }
 
-// verdict is the result of checking one watcher.
+// verdict is the result of checking that one change feed client was notified of all writes.
 type verdict struct {
 	feedStats
 	missed  string // describes a write that the feed skipped
 	awaited string // describes a write that the feed may still deliver
 }
 
-// check verifies that the watcher was notified of each write between a Start event and the last ID before the next
-// Start. Writes outside these spans need no notification, because an application rereads its data at each Start.
+// check verifies that the watcher was notified of each write in the log ranges that its feed has covered. Writes
+// between those ranges need no notification: the feed then starts over with a Start event, at which an application
+// rereads its data.
 func (w *watcher) check(writes []write) (v verdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -10,20 +10,21 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// outcome is the result of one run of orders, with either atomic or plain batches.
+// outcome is the result of placing all orders of the simulated shop, with either atomic or plain batches.
 type outcome struct {
 	Orders          int           `json:"orders"`
 	Confirmed       int           `json:"confirmed"`
-	Abandoned       int           `json:"left"`       // orders whose visitors left before confirmation
+	Abandoned       int           `json:"left"`       // orders that the simulated customer gave up before confirmation
 	Failure         string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
-	Retried         int           `json:"repeated"`   // orders that the shop retried, not counting retries inside package client
+	Retried         int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
 	Elapsed         trend.Summary `json:"took_s"`     // seconds until an order was confirmed
-	ReservedLatency trend.Summary `json:"reserved_s"` // seconds until confirmation for orders that found their handle reserved
+	ReservedLatency trend.Summary `json:"reserved_s"` // seconds until confirmation, for orders whose unique name an unreachable region had reserved
 	Faults          []outage      `json:"faults"`
 	Regions         []tally       `json:"regions"`
 }
 
-// outage describes one fault, and how long orders waited for handles that the failed region had reserved.
+// outage describes one fault, and the latency of the orders that had to wait because the failed region had reserved
+// their handle (unique name).
 type outage struct {
 	Fault           string        `json:"fault"`
 	Duration        time.Duration `json:"lasted_ns"`
@@ -69,7 +70,8 @@ func (t *tally) add(o order, r orderState) {
 	}
 }
 
-// checkOrders summarises what the visitors observed, waits for replication, and checks every order in every region.
+// checkOrders summarises the responses that the simulated customers got. It then waits for replication, and checks in
+// every region whether each order was applied exactly once.
 func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
 	found := summariseOrders(s.orders)
 	found.Faults = s.faults

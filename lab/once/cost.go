@@ -22,7 +22,7 @@ type timings []float64
 
 func (t timings) median() float64 { return trend.Summarise(t).Median }
 
-// send sends r directly to region and appends the latency to t.
+// send sends the request r directly to region, and appends its latency to the list.
 func (t *timings) send(w *experiment.World, region string, r request.Request) error {
 	begun := time.Now()
 	a, err := w.Regions[region].Call(r)
@@ -36,8 +36,8 @@ func (t *timings) send(w *experiment.World, region string, r request.Request) er
 	return nil
 }
 
-// batch returns a batch of n writes across four classes, on keys that start with prefix, plus a handle claim for each
-// of names.
+// batch returns a batch request with n writes across four data classes, on keys that start with prefix. The batch also
+// claims each of names as a handle (unique name).
 func batch(atomic bool, prefix string, n int, names ...string) request.Request {
 	writes := []string{`"op":"profile.put","value":{"units":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`, `"op":"prefs.patch","value":{"a":1}`}
 	var body []byte
@@ -61,8 +61,8 @@ type batchSizeCost struct {
 	CPU     [2]time.Duration `json:"cpu_ns"` // total CPU time of all regions and their databases
 }
 
-// timeBatchSizes sends batches without handles sequentially to the first region. Plain and atomic batches alternate in
-// going first.
+// timeBatchSizes measures the cost of plain and atomic batches of 4 and 100 writes, sent one at a time to the first
+// region. The batches claim no unique names. The two kinds take turns in going first.
 func timeBatchSizes(ctx context.Context, w *experiment.World) ([]*batchSizeCost, error) {
 	costs := []*batchSizeCost{{Lines: 4}, {Lines: 100}}
 	for _, c := range costs {
@@ -93,15 +93,16 @@ func (c *batchSizeCost) measureRound(ctx context.Context, w *experiment.World, k
 	return err
 }
 
-// handleLatency is how long a client in Region takes to claim one handle from each of Owners.
+// handleLatency is how long a client in ClientRegion takes to claim one handle (unique name) from each of OwnerRegions.
 type handleLatency struct {
 	Region string   `json:"region"`
 	Owners []string `json:"owners"`
-	Claim  float64  `json:"claim_ms"` // median latency of a single claim at the slowest owner
-	Batch  float64  `json:"batch_ms"` // median latency of a batch with all the claims
+	Claim  float64  `json:"claim_ms"` // median latency of claiming one name, for the slowest owner region
+	Batch  float64  `json:"batch_ms"` // median latency of an atomic batch that claims one name from every owner region
 }
 
-// timeHandles measures claims from every region to every set of up to three owners, concurrently.
+// timeHandles measures the latency of claiming handles (unique names). It covers every combination of a client region
+// with up to three owner regions, concurrently.
 func timeHandles(ctx context.Context, w *experiment.World) (costs []*handleLatency, err error) {
 	regions := w.Topology.Names()
 	if err := w.AwaitOwners(ctx, regions...); err != nil {
@@ -123,8 +124,8 @@ func timeHandles(ctx context.Context, w *experiment.World) (costs []*handleLaten
 	return costs, clients.Wait()
 }
 
-// measureRounds repeatedly claims one handle from each owner individually, and then one from each owner in an atomic
-// batch with four other writes.
+// measureRounds repeatedly times two ways of claiming one handle (unique name) from each owner region: with separate
+// requests, and in one atomic batch with four other writes.
 func (c *handleLatency) measureRounds(ctx context.Context, w *experiment.World) error {
 	claims, batches := make([]timings, len(c.Owners)), timings{}
 	for turn := 0; turn < w.Int("turns") && ctx.Err() == nil; turn++ {
@@ -144,7 +145,7 @@ func (c *handleLatency) measureRounds(ctx context.Context, w *experiment.World) 
 	return ctx.Err()
 }
 
-// handleOwnedBy returns a handle that starts with prefix and that the topology assigns to owner.
+// handleOwnedBy returns a handle (unique name) that starts with prefix and falls into a shard of the region owner.
 func handleOwnedBy(w *experiment.World, owner, prefix string) string {
 	for i := 0; ; i++ {
 		if name := fmt.Sprintf("%s:%d", prefix, i); w.Topology.Handles.Owner(name) == owner {

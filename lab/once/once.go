@@ -65,7 +65,8 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(f.record(l.BaseTopology().Jitter))
 }
 
-// measure runs all parts of the experiment. It times batches first, because faults can move handles to other owners.
+// measure runs all parts of the experiment. It measures latencies before injecting faults, because a failover moves
+// handles (unique names) to other regions and would change those latencies.
 func (f *findings) measure(ctx context.Context, w *experiment.World) (err error) {
 	if f.Names, err = timeHandles(ctx, w); err != nil {
 		return err

@@ -15,24 +15,24 @@ const (
 	buyers          = 1000
 	abandonOneIn    = 20
 	maxAbandonDelay = 300 * time.Millisecond
-	attemptTimeout  = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
+	attemptTimeout  = 3 * time.Second // limits one attempt with a plain batch; matches the per-region timeout built into Session.Atomic
 	giveUpAfter     = time.Minute
 )
 
-// order is one order of the shop, with the outcome that its visitor observed.
+// order is one purchase in the simulated shop, with the outcome that the customer observed.
 type order struct {
 	n              int
 	confirmed      bool
-	abandoned      bool // the visitor left before the order was confirmed
+	abandoned      bool // whether the simulated customer gave up before the order was confirmed
 	calls          int
 	elapsed        time.Duration
-	hitReservation bool  // an attempt was refused because an unreachable region had reserved the handle
+	hitReservation bool  // whether an attempt was refused because an unreachable region had reserved the order's unique name
 	err            error // error of the last attempt
 }
 
 func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.prefix, what, n) }
 
-// placeOrder tries o in one region after another until the order is confirmed or its visitor leaves.
+// placeOrder tries the order o in one region after another, until it is confirmed or the simulated customer gives up.
 func (s *shop) placeOrder(ctx context.Context, o *order) {
 	begun, stay := time.Now(), giveUpAfter
 	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.n)))
@@ -94,7 +94,8 @@ func firstError(results []client.Result, err error) error {
 // orderKey is the context key for the order that is being placed.
 type orderKey struct{}
 
-// noteReservation marks the order in ctx if attempt a was refused because its handle is reserved.
+// noteReservation sets hitReservation on the order stored in ctx, if the given attempt was refused because the order's
+// handle (unique name) is reserved.
 func noteReservation(ctx context.Context, a client.Attempt) {
 	o, placing := ctx.Value(orderKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {

@@ -34,7 +34,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 	return r
 }
 
-// worst returns the tally of the region with the most incorrect orders.
+// worst returns the order counts of the region with the most lost, duplicated or partially applied orders.
 func (o outcome) worst() tally {
 	if len(o.Regions) == 0 {
 		return tally{}

@@ -27,7 +27,8 @@ type shop struct {
 	bar     *progress.Bar
 }
 
-// runOrders places all orders, divided evenly among the faults, and checks the result.
+// runOrders injects a series of faults, places an equal share of the orders during each, and checks the final state of
+// every order.
 func runOrders(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
 	s := &shop{World: w, atomic: atomic, orders: make([]order, w.Int("orders"))}
 	if !atomic {
@@ -134,7 +135,8 @@ func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 	return restore, errors.Join(err, save.Do(ctx))
 }
 
-// injectAndHeal injects fault, heals it after -away, and returns the total time until the region served again.
+// injectAndHeal injects fault, and heals it after the time given by the flag -away. It returns the total time until the
+// region served again.
 func (s *shop) injectAndHeal(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	s.bar.Printf("%sorders: %s", s.prefix, fault.Name)

@@ -72,10 +72,11 @@ func crdtRecord(f *Finding) *report.Record {
 	return r
 }
 
-// sampleRows is the number of pairs that the record lists individually.
+// sampleRows is the number of conflicting write pairs that the results list individually, as examples.
 const sampleRows = 10
 
-// sampleTable lists the first pairs, with the write that the profile lost and the final value in each class.
+// sampleTable lists the first few pairs of conflicting writes. Each row shows which write the last-writer-wins profile
+// lost, and the final value in each data class.
 func (f *Finding) sampleTable() report.Table {
 	t := report.Table{
 		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", sampleRows),
@@ -113,7 +114,7 @@ func lostWrites(v *conflict.Verdict) string {
 // curvePoints is the number of points in each curve of the chart.
 const curvePoints = 100
 
-// chart plots the cumulative number of pairs that lost a write, for each class.
+// chart plots, for each data class, the cumulative number of conflicting write pairs of which one write was lost.
 func (f *Finding) chart() report.Chart {
 	c := report.Chart{Title: "Pairs that lost a write, of the same pairs", X: report.Axis{Label: "pairs"}, Y: report.Axis{Label: "lost one"}}
 	for _, n := range f.Pairs {

@@ -74,7 +74,7 @@ type Scenario struct {
 	ClockMode string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
 	Skew      time.Duration `json:"skew_ns"`
 	Gap       time.Duration `json:"gap_ns"`
-	Causal    bool          `json:"seen"` // the second client had seen the first write
+	Causal    bool          `json:"seen"` // whether the second client sees the first write before making its own
 
 	*Finding
 }
@@ -150,7 +150,7 @@ func lwwRecord(scenes []Scenario) *report.Record {
 	return r
 }
 
-// claimOrder adds the scenario's claim about whether the older or the newer write wins.
+// claimOrder asserts which of two conflicting writes, the older or the newer, wins with the scenario's clocks.
 func (s Scenario) claimOrder(of report.ClaimGroup) {
 	switch o := s.Pairs[0]; {
 	case s.Causal && s.ClockMode == "hlc":

@@ -25,21 +25,22 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Finding holds the results of sending the same pairs (keys, regions and timing) to several classes.
+// Finding holds the results of sending the same pairs of conflicting writes (same keys, regions and timing) to several
+// data classes.
 type Finding struct {
 	Pairs      []Outcome `json:"pairs"`
 	Difference string    `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// Outcome holds the results of the pairs of one class.
+// Outcome holds the results of the conflicting writes to one data class.
 type Outcome struct {
 	*conflict.Report
-	Ledger         conflict.LedgerCounts `json:"booked"`  // overwritten writes according to the regions' ledgers
+	Ledger         conflict.LedgerCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
 	SelfTestPassed bool                  `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
-// runPairs sends the pairs of all classes concurrently and checks the results. during must call send, and may inject a
-// fault around that call.
+// runPairs sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
+// The callback during must call its argument send, and may inject a fault around that call.
 func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.Regions(w.Topology)
 	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))
@@ -92,7 +93,7 @@ func withoutFault(send func()) error {
 // writes returns the number of writes sent, excluding those with an unknown outcome.
 func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.UnknownOutcome) }
 
-// outcomeTable returns an empty table with the given leading columns, followed by the columns of Outcome.cells.
+// outcomeTable returns an empty table with the given leading columns, followed by those of ClassOutcome.tableCells.
 func outcomeTable(caption string, columns ...string) report.Table {
 	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "lost by the ledgers", "of these by clock skew", "no response", "differ")}
 }
@@ -102,7 +103,7 @@ func (o Outcome) cells() []any {
 	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Ledger.Lost(), o.Ledger.ClockSkew, o.UnknownOutcome, len(o.Wrong)}
 }
 
-// claim adds the claims about which writes the outcome's class must preserve.
+// claim asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
 func (o Outcome) claim(of report.ClaimGroup) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
@@ -121,7 +122,7 @@ func (o Outcome) claim(of report.ClaimGroup) {
 	}
 }
 
-// claim adds the claims that cover all classes: the checker's self-test and convergence.
+// claim asserts that the checker passed its self-test for every data class, and that the regions converged.
 func (f *Finding) claim(of report.ClaimGroup) {
 	var missed []string
 	for _, o := range f.Pairs {

@@ -26,8 +26,8 @@ what profiles lost, or if it takes more than 3 s.
 
 For example: pangea exp partition, or pangea exp partition -short`
 
-// Partition returns the experiment that partitions us from eu while both accept writes to the same keys, and then heals
-// the link.
+// Partition returns the experiment that cuts the link between the regions "us" and "eu" while both accept writes to the
+// same keys, and then heals it.
 func Partition() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "partition",
@@ -59,14 +59,14 @@ var sides = [2]string{"us", "eu"}
 type PartitionResult struct {
 	Relay           bool             `json:"relay"`
 	Duration        time.Duration    `json:"cut_ns"`
-	Backlog         [2]uint64        `json:"behind_entries"` // entries of the other side's log that each side lacked when the link healed
+	Backlog         [2]uint64        `json:"behind_entries"` // for each side of the partition, how many of the other side's log entries it lacked when the link healed
 	BacklogAge      [2]time.Duration `json:"late_ns"`        // estimated age of each side's oldest missing entry
 	ConvergenceTime time.Duration    `json:"converged_ns"`   // time from healing until replication finished
 	Samples         []BacklogSample  `json:"course"`
 	*Finding
 }
 
-// BacklogSample is the number of entries that each side lacks of the other side's log at one time.
+// BacklogSample records, at one moment, how many log entries each side of the partition is missing from the other side.
 type BacklogSample struct {
 	At      time.Duration `json:"at_ns"` // time since the partition began
 	Backlog [2]uint64     `json:"behind_entries"`
@@ -119,7 +119,7 @@ func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.Wor
 	return err
 }
 
-// appliedVectors holds the applied version vector of each side.
+// appliedVectors holds the version vector that each of the two partitioned regions has applied.
 type appliedVectors [2]crdt.Vector
 
 func readVectors(w *experiment.World) (a appliedVectors, err error) {
@@ -131,7 +131,7 @@ func readVectors(w *experiment.World) (a appliedVectors, err error) {
 	return a, nil
 }
 
-// backlog returns the number of entries of the other side's log that side has not applied.
+// backlog returns how many log entries the given side of the partition (0 or 1) has yet to apply from the other side.
 func (a appliedVectors) backlog(side int) uint64 {
 	return a[side].Missing(meter.FilterByRegion(a[1-side], sides[1-side]))
 }
@@ -139,8 +139,8 @@ func (a appliedVectors) backlog(side int) uint64 {
 // maxConvergenceTime is how long replication may take to finish after the link heals.
 const maxConvergenceTime = 3 * time.Second
 
-// partitionRecord returns the record of the partitions. relayAfter is how long an origin must be unreachable before its
-// log is relayed.
+// partitionRecord returns the result record of the partition experiment. relayAfter is how long a region must be
+// unreachable before a third region relays its log.
 func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",

@@ -19,15 +19,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Order is an erasure that a region has acknowledged.
+// Order is a request to erase one person's data, which a region has acknowledged.
 type Order struct {
 	Person      int
 	ID          string
 	Sent        time.Time
-	Aging, Done time.Time // when AwaitDone first observed each stage
+	Aging, Done time.Time // when polling first found the records deleted (the stage "aging"), and the erasure done
 }
 
-// Erase requests the erasure of person from the region at, with ack as the X-Ack header.
+// Erase asks the given region to erase all data of person, with ack as the X-Ack header.
 func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
 	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, keyItem))}}) // marshalling strings cannot fail
 	o := &Order{Person: person, Sent: time.Now()}
@@ -39,7 +39,7 @@ func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error
 	return o, err
 }
 
-// ErrUnknownErasure is returned by Order.Status if the region has not received the erasure.
+// ErrUnknownErasure is returned by Erasure.Status if the region has not received the erasure.
 const ErrUnknownErasure = request.Reason("absent")
 
 // Status asks a region how far the erasure has come.
@@ -66,8 +66,8 @@ var ErrOverdue = errors.New("an erasure is not done")
 // pollInterval is the delay between two status requests for an erasure.
 const pollInterval = 300 * time.Millisecond
 
-// AwaitDone polls the regions in turn until all orders are done. It calls done with the persons whose erasures have
-// just finished.
+// AwaitDone polls the regions in turn until all the given erasures have finished. Whenever some finish, it passes their
+// persons to the callback done.
 func AwaitDone(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
 	ended := make(chan int, len(orders))
 	both, ctx := errgroup.WithContext(ctx)
@@ -114,7 +114,8 @@ func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Order,
 	return err
 }
 
-// poll records the stage that a region reports. It returns what the erasure waits for, or "" if it is done.
+// poll fetches the erasure's status from a region, and records when each stage was first seen. It returns a description
+// of what the erasure is waiting for, or "" if it is done.
 func (o *Order) poll(at *client.Client) string {
 	s, err := o.Status(at)
 	if s.Stage == "aging" || s.Status == "done" {

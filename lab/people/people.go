@@ -16,10 +16,12 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// MaxPeople is the number of persons that markers can distinguish. Persons are numbered from 0.
+// MaxPeople is the maximum number of test persons, limited by the digits in the marker strings that identify their
+// data. Persons are numbered from 0.
 const MaxPeople = 5000
 
-// markersPerPerson is the number of markers reserved for each person.
+// markersPerPerson is how many markers (unique searchable strings) are reserved for each person. Each data item uses
+// one.
 const markersPerPerson = 20
 
 // People writes and tracks the test persons of one world. It is safe for concurrent use.
@@ -29,10 +31,10 @@ type People struct {
 	writes atomic.Uint64 // the number of acknowledged writes
 
 	mu           sync.Mutex
-	acknowledged search.MarkerSet // markers that must stay unless their person is erased
+	acknowledged search.MarkerSet // marker strings of acknowledged writes, which regions must keep unless the person is erased
 }
 
-// New returns a People whose markers derive from seed. It writes nothing.
+// New returns a set of test persons whose unique marker strings derive from the random seed. It writes no data yet.
 func New(seed uint64) *People {
 	return &People{token: search.NewToken(seed), items: dataItems(), acknowledged: search.MarkerSet{}}
 }
@@ -40,11 +42,12 @@ func New(seed uint64) *People {
 // dataItem is one kind of personal data, such as a profile or a tag.
 type dataItem struct {
 	name       string
-	persistent bool                                          // whether the marker must remain in every region's record tables
+	persistent bool                                          // whether every region's record tables must hold the item until the person is erased
 	writes     func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
 }
 
-// Indexes of the data items that have a special role.
+// Indexes into dataItems of the items that other code refers to: the person's key prefix, a key outside that prefix,
+// and a write made after the erasure.
 const (
 	prefixItem = iota
 	keyItem
@@ -117,7 +120,8 @@ func (p *People) Write(person int, regions []*client.Client, ack string) error {
 	return errors.Join(errs...)
 }
 
-// WriteAll writes some persons with X-Ack: peer. It tries each three times, as a busy region may refuse a write.
+// WriteAll writes the data of the given persons with X-Ack: peer. It tries each person up to three times, because a
+// busy region may refuse a write.
 func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons []int) error {
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(25)
@@ -137,7 +141,7 @@ func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons
 	return all.Wait()
 }
 
-// Writes returns how many writes Write and WriteAll have had acknowledged.
+// Writes returns the number of acknowledged writes made by Write and WriteAll.
 func (p *People) Writes() uint64 { return p.writes.Load() }
 
 // send sends requests in order, and stops at the first that is not acknowledged.

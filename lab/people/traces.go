@@ -14,7 +14,8 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// The places in a region that are searched. The first four together cover all of its tables.
+// The storage locations in a region that are searched for personal data. The first four together cover all of the
+// region's tables.
 const (
 	Records         = "tables of records"
 	Conflicts       = "table of conflicts"
@@ -26,15 +27,17 @@ const (
 	ProcessLogs     = "lines of processes"
 )
 
-// Places returns all places that are searched.
+// Places returns all storage locations in a region that are searched for personal data.
 func Places() []string {
 	return []string{Records, Conflicts, IdempotencyKeys, Entries, Log, Stream, Snapshot, ProcessLogs}
 }
 
-// Traces are the markers that one search has found, by region and place.
+// Traces holds the markers (unique strings in the test persons' data) that one search found, by region and storage
+// location.
 type Traces map[string]map[string]search.MarkerSet
 
-// Search searches all regions of a fresh world at once.
+// Search looks for the test persons' data in all regions concurrently. It reads databases and files directly, so the
+// experiment must have started the cluster itself.
 func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error) {
 	traces := Traces{}
 	var all errgroup.Group
@@ -87,7 +90,7 @@ func (p *People) searchServed(w *experiment.World, region string, in map[string]
 	return errors.Join(p.token.SearchLogs(w.Regions[region], in[Log]), p.token.SearchPages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
 }
 
-// ForPersons returns the traces that belong to the given persons.
+// ForPersons returns the subset of the found marker strings that belong to the given persons.
 func (t Traces) ForPersons(persons []int) Traces {
 	some := Traces{}
 	for region, places := range t {
@@ -104,7 +107,7 @@ func (t Traces) ForPersons(persons []int) Traces {
 	return some
 }
 
-// Count returns the number of markers found in place, summed over all regions.
+// Count returns the number of marker strings found in the given storage location, summed over all regions.
 func (t Traces) Count(place string) (n int) {
 	for _, places := range t {
 		n += len(places[place])
@@ -112,7 +115,8 @@ func (t Traces) Count(place string) (n int) {
 	return n
 }
 
-// List returns a sorted description of each trace in t.
+// List returns one line for each found marker string, naming its region, storage location, data item and person. The
+// lines are sorted.
 func (p *People) List(t Traces) (list []string) {
 	for region, places := range t {
 		for place, found := range places {
@@ -125,8 +129,8 @@ func (p *People) List(t Traces) (list []string) {
 	return list
 }
 
-// Missing describes the acknowledged records and handles of persons that some region lacks in place. It also returns
-// the number of markers that it looked for.
+// Missing describes the acknowledged data items of persons that the search result t lacks in the given storage location
+// of some region. It also returns the number of items that it looked for.
 func (p *People) Missing(t Traces, place string, persons []int) (missing []string, sought int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -80,12 +80,13 @@ type system struct {
 
 // instance is a running system under comparison.
 type instance interface {
-	// send writes to every region until the duration is over.
+	// send runs the given write load against every region, for the load's duration.
 	send(context.Context, load.Load) (load.ResponseStats, error)
 	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)
-	// processes returns the system's processes, and the kinds of processes that serve writes.
+	// processes returns the system's processes, and the name prefixes (such as "postgres") of those whose CPU time
+	// counts as the cost of writes.
 	processes() (all meter.ProcessSet, kinds []string)
 	// countDifferingKeys returns the number of keys whose values differ between regions. The system must be idle.
 	countDifferingKeys(context.Context) (int, error)
@@ -121,7 +122,8 @@ type benchmark struct {
 	results comparison
 }
 
-// compare finds the best load for each system, and then measures all rounds with rows writes per request.
+// compare finds the best client count and rate for each system, and then measures all rounds. The argument rows is the
+// number of writes per request.
 func (t *benchmark) compare(ctx context.Context, rows int, systems ...system) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {
@@ -150,8 +152,8 @@ const (
 	slowdownFactor = 0.9
 )
 
-// findSustainedRate measures fresh instances of s at decreasing rates until replication keeps up. A rate that held
-// during the short search may not hold for a whole round.
+// findSustainedRate measures new instances of the system s at decreasing rates until replication keeps up. The initial
+// rate comes from a short tuning run, and may be too high for a full-length measurement.
 func (t *benchmark) findSustainedRate(ctx context.Context, s system, l load.Load, round int) error {
 	for range maxAttempts {
 		var m *measurement

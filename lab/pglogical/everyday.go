@@ -57,8 +57,8 @@ func (t *benchmark) measureEverydayRates(ctx context.Context, systems ...system)
 	return nil
 }
 
-// measureAtRate measures r at d.Rate and fills in d. A warm-up of a third of the measured time first fills caches and
-// query plans.
+// measureAtRate writes to the running system r at d.Rate, and stores CPU time and latencies in the result d. It first
+// warms up caches and query plans, for a third of the measured time.
 func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r instance) error {
 	lasts := t.Duration("duration") / time.Duration(len(everydayRates))
 	if _, err := t.write(ctx, r, d.Rate, lasts/3); err != nil {
@@ -112,7 +112,8 @@ func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts t
 // maxRatios limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
 var maxRatios = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
 
-// everydayTable returns the table of results at the everydayRates, and adds the corresponding claims to r.
+// everydayTable returns the table of results at the everydayRates. It also adds assertions about CPU time and latency
+// to the result record r.
 func (c *comparison) everydayTable(r *report.Record) report.Table {
 	t := report.Table{
 		Caption: "Everyday rates: each write is sent when it is due, by the same client to either system. Processor time is that of regions and databases, " +

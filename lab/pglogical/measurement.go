@@ -38,7 +38,8 @@ func (m *measurement) describeClients() string {
 	return fmt.Sprintf("%d at %.0f/s", m.Load.Connections, m.Load.Rate)
 }
 
-// measure sends load l to r while sampling the lag, and then waits for replication to finish.
+// measure sends the load l to the running system r while sampling its replication lag, and then waits for replication
+// to finish.
 func (t *benchmark) measure(ctx context.Context, name string, r instance, l load.Load) (*measurement, error) {
 	regions := t.BaseTopology().Names()
 	beside, stop := context.WithCancel(ctx)
@@ -105,7 +106,8 @@ func sampleLag(ctx context.Context, r instance, regions []string) (lag []trend.P
 	return lag, err
 }
 
-// maxProbeAge returns the age of the stalest probe row that region has from its peers, or 0 if a probe row is missing.
+// maxProbeAge returns the replication lag of region: the age of the oldest probe timestamp that it currently shows from
+// any peer. It returns 0 if some peer's probe row has not arrived yet.
 func maxProbeAge(ctx context.Context, r instance, region string, regions []string) (worst time.Duration, err error) {
 	for _, origin := range regions {
 		if region == origin {

@@ -86,7 +86,8 @@ func parseCount(printed []byte, what string) (uint64, error) {
 	return strconv.ParseUint(string(found[1]), 10, 64)
 }
 
-// p99 returns the p99 transaction latency from the pgbench logs whose names start with prefix, excluding schedule lag.
+// p99 returns the p99 transaction latency from the pgbench logs whose names start with prefix. It excludes the time by
+// which a rate-limited transaction started late.
 func p99(prefix string, paced bool) (time.Duration, error) {
 	files, err := filepath.Glob(prefix + ".*")
 	if err != nil {

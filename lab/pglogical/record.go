@@ -118,8 +118,9 @@ func (c *comparison) measurementsOf(name string, rows int) []*measurement {
 	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.Rows != rows })
 }
 
-// sustainedRates returns the rate at which the named system kept up in each round. If it never kept up in a round,
-// Pangea gets no rate, whereas pglogical gets its slowest attempt, which overstates what it sustains.
+// sustainedRates returns, for each round, the write rate at which the named system's replication kept up. A round in
+// which it never kept up is omitted for Pangea. For pglogical the slowest attempt counts instead, which errs in
+// pglogical's favour.
 func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
 	of := c.measurementsOf(name, rows)
 	for i, m := range of {
@@ -147,7 +148,7 @@ func (c *comparison) ratioText(rows int) string {
 	return "none: the lag of Pangea was never flat"
 }
 
-// claim adds the claims about throughput and convergence for the given batch size to r.
+// claim adds assertions about throughput and convergence at the given batch size to the result record r.
 func (c *comparison) claim(r *report.Record, rows int) {
 	r.ClaimTiming(c.ratio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), minSpeedup, baselineName), "ratio %s", c.ratioText(rows))
 	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)

@@ -53,7 +53,7 @@ func (m *mesh) connect(ctx context.Context) error {
 
 // dsnFor returns the connection string for the database at address.
 func dsnFor(address string) string {
-	host, port, _ := net.SplitHostPort(address) // the topology is valid
+	host, port, _ := net.SplitHostPort(address) // cannot fail: the address comes from a validated topology
 	return fmt.Sprintf("host=%s port=%s user=%s dbname=%s", host, port, postgres.User, postgres.User)
 }
 

@@ -12,13 +12,13 @@ import (
 const (
 	// bisectionSteps is the number of steps in the binary search for the highest sustainable rate.
 	bisectionSteps = 5
-	// margin is the fraction of the rate found by the search that the rounds use, because a rate that holds briefly may
-	// not hold for longer.
+	// margin scales down the rate found in the short tuning runs before the full-length rounds use it. A rate that
+	// holds briefly may not hold for longer.
 	margin = 0.95
 )
 
-// findBestLoad returns the load with the client count and rate at which s performs best. The flag -clients skips the
-// search.
+// findBestLoad returns the load with the client count and rate at which the system s performs best. If the flag
+// -clients is set, it uses that count without trying others.
 func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.Load, error) {
 	l := load.Load{Write: load.Put, Rows: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.results.Duration}
 	if l.Connections > 0 {

@@ -12,7 +12,7 @@ func (t *trial) sendRequest(r request.Request) (request.Response, error) {
 	return t.Regions[t.Topology.Names()[0]].Call(r)
 }
 
-// sendBatches sends n writes in batches of size. line returns the JSON line of write i.
+// sendBatches sends n writes in batches of the given size. The callback line returns the JSON of the i-th write.
 func (t *trial) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte

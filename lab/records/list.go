@@ -21,7 +21,7 @@ type listing struct {
 
 func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
 
-// list writes the records, and lists them.
+// list writes the test records, pages through them to check their order, and times the first and last pages.
 func (t *trial) list(ctx context.Context) error {
 	l := &t.Listing
 	l.Keys = t.Int("keys")

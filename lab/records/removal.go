@@ -25,10 +25,12 @@ type removal struct {
 // purgeTimeout is how long the regions may take to garbage-collect all rows.
 const purgeTimeout = 10 * time.Minute
 
-// tables lists the tables of the deletable classes, and the table that holds tombstones and expiries.
+// tables lists the SQL tables that can hold rows of a deleted record: one per deletable data class, and "life" for
+// tombstones and expiry times.
 const tables = "profile counter tags prefs text_run life"
 
-// sessionWrite returns the class of session record i, and the JSON members of a batch line that writes the record.
+// sessionWrite returns the data class of the i-th simulated user session, and the JSON fields of a batch operation that
+// writes it.
 func sessionWrite(i int) (class, write string) {
 	write = []string{
 		`"op":"profile.put","value":{"user":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`,
@@ -81,8 +83,8 @@ func (t *trial) deleteSet(ctx context.Context) error {
 	})
 }
 
-// measureRemoval calls do under load to remove the records with the key prefix, and waits until none of their rows
-// remain.
+// measureRemoval measures how long the regions take to purge all rows with the key prefix, under a write load. The
+// callback do must delete those records, or wait for them to expire.
 func (t *trial) measureRemoval(ctx context.Context, what, prefix string, do func() error) (err error) {
 	r := removal{Description: what}
 	if r.RowsBefore, err = t.countRows(ctx, prefix, tables, "all"); err != nil {

@@ -1,6 +1,6 @@
 // Package report writes the results of an experiment, called a record, and generates docs/ledger.md from all records.
 //
-//	NAME.md            the claims and whether they held, the tables, the curves, and how to repeat it
+//	NAME.md            the assertions and whether they held, the tables, the curves, and how to repeat it
 //	NAME.json          the same in machine-readable form
 //	NAME.svg           the curves
 //	figures/NAME.json  with the curves and all figures behind it; not committed

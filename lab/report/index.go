@@ -12,7 +12,7 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// WriteIndex writes README.md, which lists the records in dir. It creates dir if necessary.
+// WriteIndex writes a README.md that lists the experiment results stored in dir. It creates dir if necessary.
 func WriteIndex(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of results: %w", err)
@@ -49,7 +49,7 @@ func renderIndex(records []*Record) []byte {
 	return out.Bytes()
 }
 
-// Score formats the number of failed claims or, if none failed, the number that held.
+// Score formats the number of failed assertions or, if none failed, the number that passed.
 func (r *Record) Score() string {
 	if broken := len(r.FailedClaims()); broken > 0 {
 		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Claims))

@@ -42,17 +42,17 @@ type Network struct {
 // NetworkOf returns the latency matrix of t.
 func NetworkOf(t *topology.Topology) Network { return Network{RTT: t.RTT, Jitter: t.Jitter} }
 
-// FailedClaims returns the claims that did not hold.
+// FailedClaims returns the assertions that did not hold.
 func (r *Record) FailedClaims() []Claim {
 	return slices.DeleteFunc(slices.Clone(r.Claims), func(c Claim) bool { return c.Held })
 }
 
-// CorrectnessHeld reports whether all claims held, ignoring timing-dependent claims.
+// CorrectnessHeld reports whether all assertions passed, ignoring the timing-dependent ones.
 func (r *Record) CorrectnessHeld() bool {
 	return !slices.ContainsFunc(r.Claims, func(c Claim) bool { return !c.Held && !c.TimingDependent })
 }
 
-// Err returns an error that describes the first failed claim, or nil if all claims held.
+// Err returns an error that describes the first failed assertion, or nil if all passed.
 func (r *Record) Err() error {
 	broken := r.FailedClaims()
 	switch len(broken) {

@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// pinCheck is the source line that keeps pinned events out of the replicated log. disabledPinCheck replaces it with a
-// condition that is never true.
+// pinCheck is the source line that keeps writes to pinned keys, which must stay in one region, out of the replicated
+// log. For the self-test, disabledPinCheck replaces it with a condition that is never true.
 const (
 	pinCheck         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
 	disabledPinCheck = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
@@ -24,8 +24,8 @@ type build struct{ dir, program string }
 
 func (b *build) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
 
-// buildLeakyRegion builds a region binary from the current checkout with pinCheck disabled, so that it replicates
-// pinned records.
+// buildLeakyRegion builds a deliberately broken region binary from the current checkout. It replicates pinned records,
+// which should stay in one region.
 func buildLeakyRegion(ctx context.Context) (b *build, err error) {
 	const module = "github.com/pangea-db/pangea/"
 	source, err := output(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
@@ -48,7 +48,8 @@ func buildLeakyRegion(ctx context.Context) (b *build, err error) {
 	return b, nil
 }
 
-// overlay writes a copy of file with pinCheck disabled, and returns the path to pass to `go build -overlay`.
+// overlay writes a copy of the Go source file in which disabledPinCheck replaces pinCheck. It returns the path to pass
+// to `go build -overlay`.
 func (b *build) overlay(file string) (overlay string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {

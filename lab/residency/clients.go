@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// route is a kind of request that carries markers. The markers must later be found in the home region only if stores is
-// set.
+// route builds one kind of API request that contains markers (unique searchable strings). If storesData is set, the
+// request is a valid write, and the region that accepts it must store the markers.
 type route struct {
 	name   string
 	stores bool
@@ -51,7 +51,8 @@ func routes() (all []route) {
 	}...)
 }
 
-// markedWrite returns a write that has a new marker in every string that its class stores.
+// markedWrite returns a write of the given data class. Every string value in it is a new marker (unique searchable
+// string).
 func markedWrite(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
 	const blank = "BLANK"
 	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, Increment: 1})
@@ -72,12 +73,12 @@ func batch(key string, mark func() string) request.Request {
 		}
 		lines = fmt.Appendf(lines, `{"key":%q,"op":"%v.%v",%s}`+"\n"+`{"key":"common","op":"counter.incr"}`+"\n", key, class, op, members)
 	}
-	return request.Batch(lines) // no Idempotency-Key: a region that accepts any line legitimately stores that key
+	return request.Batch(lines) // no Idempotency-Key: any region may store it for the unpinned writes, which would look like a leak
 }
 
 func quoted(text string) []byte { return fmt.Appendf(nil, "%q", text) }
 
-// clients sends requests with markers to all regions and routers.
+// clients sends requests that contain markers (unique searchable strings) to all regions and routers.
 type clients struct {
 	markers *markerRegistry
 	at      map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
@@ -95,8 +96,8 @@ func connect(w *experiment.World, m *markerRegistry) (*clients, error) {
 	return c, nil
 }
 
-// write sends a request of every route to the named endpoints concurrently, and returns the number of acknowledged
-// writes.
+// write sends one request of every kind in requestTemplates to each named endpoint, to all endpoints concurrently. It
+// returns the number of acknowledged writes.
 func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 	var sending errgroup.Group
 	counts := make([]int, len(to))
@@ -117,8 +118,8 @@ func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 	return taken
 }
 
-// send sends one request with new markers, and reports whether it was an acknowledged write. A refusal is not an error:
-// only the location of the markers matters.
+// send sends one request with new marker strings, and reports whether it was an acknowledged write. A refusal is not an
+// error, because the experiment only checks where the markers end up.
 func (c *clients) send(r route, mark Marker) bool {
 	var numbers []int
 	next := func() string {

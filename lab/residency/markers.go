@@ -13,21 +13,21 @@ type Marker struct {
 	Route          string `json:"route"`
 	SentTo         string `json:"at"`   // region or router that received the request
 	Kind           kind   `json:"kind"` // where the marker is allowed to appear
-	ExpectedAtHome bool   `json:"kept"` // whether the home region acknowledged the write and must still have it
+	ExpectedAtHome bool   `json:"kept"` // whether the region to which the key is pinned acknowledged the write, and must still have it
 }
 
 func (m Marker) String() string { return fmt.Sprintf("%s at %s (%s)", m.Route, m.SentTo, m.Stage) }
 
-// kind determines in which regions a marker may appear.
+// kind determines in which regions a marker (unique searchable string) may be found.
 type kind string
 
 const (
-	pinned          kind = "pinned"  // allowed only in the home region
+	pinned          kind = "pinned"  // allowed only in the region to which the key is pinned
 	replicated      kind = "shared"  // expected everywhere, because the key is not pinned
-	leakedOnPurpose kind = "planted" // expected everywhere, because the home region runs the leaky build
+	leakedOnPurpose kind = "planted" // pinned, but expected everywhere, because the self-test has disabled pinning
 )
 
-// markerRegistry numbers and remembers all markers that were sent.
+// markerRegistry numbers and remembers all markers (unique searchable strings) that were sent in requests.
 type markerRegistry struct {
 	search.Token
 
@@ -60,8 +60,8 @@ func (m *markerRegistry) count() int {
 	return len(m.sent)
 }
 
-// markLostFrom clears ExpectedAtHome on all markers numbered from or higher, because a fault has destroyed their
-// writes.
+// markLostFrom records that a fault has destroyed the writes of all markers from the given number on. Searches no
+// longer expect to find those markers.
 func (m *markerRegistry) markLostFrom(from int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// measure runs all stages, followed by a self-test with the leaky region binary at the path broken.
+// measure runs all fault stages, and then a self-test of the leak search. The argument broken is the path of the
+// deliberately leaking region binary for that self-test.
 func (f *Finding) measure(ctx context.Context, w *experiment.World, broken string) error {
 	m := &markerRegistry{Token: search.NewToken(w.Seed())}
 	tap, err := startTap(ctx, w.Topology, m)
@@ -55,7 +56,7 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 	return nil
 }
 
-// addPin appends the experiment's pin to the topology.yaml in root.
+// addPin appends a rule to the topology.yaml in root that pins the experiment's key prefix to the home region.
 func addPin(root string) error {
 	f, err := os.OpenFile(filepath.Join(root, "topology.yaml"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -65,8 +66,8 @@ func addPin(root string) error {
 	return errors.Join(err, f.Close())
 }
 
-// runSelfTest switches the home region to the leaky program and writes pinned keys, to show that the search detects
-// leaks.
+// runSelfTest shows that the search detects leaks. It switches the home region to program, a build that wrongly
+// replicates pinned keys, and then writes such keys and searches for them.
 func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) error {
 	fault, err := t.Chaos().SwapBuild([]string{home, program})
 	if err != nil {
@@ -86,7 +87,8 @@ func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) er
 	return s.searchAll(ctx)
 }
 
-// checkLedgers checks that each region's ledger accounts for every committed event.
+// checkLedgers checks that each region's write accounting (its ledger) balances: every committed event must be counted
+// under one fate, such as live, superseded or removed.
 func (f *Finding) checkLedgers(w *experiment.World) error {
 	for name, c := range w.Regions {
 		var ledger struct {
@@ -121,8 +123,8 @@ func (f *Finding) tallyMarkers(sent []Marker, found map[location]map[int]bool) {
 	}
 }
 
-// checkHome checks that every marker expected in the home region is in the given set, and that each marked counter is
-// exactly 1.
+// checkHome checks that the region to which the keys are pinned has kept all acknowledged writes. The argument is the
+// set of marker numbers found in its tables. Each test counter was incremented once, so it must also read exactly 1.
 func (t *trial) checkHome(there map[int]bool) error {
 	for i, m := range t.clients.markers.sent {
 		if !m.ExpectedAtHome || m.Kind == replicated {

@@ -65,17 +65,18 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(buildRecord(f))
 }
 
-// Finding holds the results of all searches for markers.
+// Finding holds the results of the residency experiment: where the markers (unique strings in the test data) were
+// found.
 type Finding struct {
 	Stages       []*Stage         `json:"stages"`
 	Locations    []LocationCounts `json:"places"`
-	Leaks        []string         `json:"leaks"`      // pinned markers found outside their home region
+	Leaks        []string         `json:"leaks"`      // test data found outside the region to which it is pinned
 	Compared     int              `json:"compared"`   // markers expected in the home region, summed over all stages
 	Missing      []string         `json:"missing"`    // expected markers that were not found in the home region
 	Miscounted   []string         `json:"miscounted"` // counters whose value differs from the acknowledged increments
-	Donors       []string         `json:"donors"`     // regions whose snapshots ap installed
+	Donors       []string         `json:"donors"`     // regions from which the wiped region "ap" installed a snapshot
 	Difference   string           `json:"difference"` // how the regions differed before the self-test; empty if they were equal
-	LedgerEvents int64            `json:"booked"`     // committed events in the ledgers of all regions
+	LedgerEvents int64            `json:"booked"`     // total of committed events in the write accounting (ledgers) of all regions
 	Unbalanced   []string         `json:"unbalanced"`
 }
 
@@ -84,15 +85,16 @@ type Stage struct {
 	Name         string        `json:"name"`
 	Times        int           `json:"times"`
 	Elapsed      time.Duration `json:"took_ns"` // total duration over all repetitions
-	Acknowledged int           `json:"taken"`   // writes that the home has acknowledged
-	Sent         int           `json:"sent"`    // number of markers sent
+	Acknowledged int           `json:"taken"`   // writes acknowledged by the region to which the keys are pinned
+	Sent         int           `json:"sent"`    // number of markers (unique searchable strings) sent
 }
 
-// LocationCounts counts the markers found in one kind of location, such as tables or links.
+// LocationCounts counts the markers (unique strings in the test data) found in one kind of location, such as tables or
+// network links.
 type LocationCounts struct {
 	Kind            string `json:"what"`
-	PinnedAtHome    int    `json:"home"`    // pinned markers found in the home region at any time
-	PinnedElsewhere int    `json:"pinned"`  // pinned markers found outside the home region
-	Replicated      int    `json:"shared"`  // unpinned markers found outside the home region
-	LeakedOnPurpose int    `json:"planted"` // markers of the self-test found outside the home region
+	PinnedAtHome    int    `json:"home"`    // markers of pinned keys that were found in the region to which they are pinned
+	PinnedElsewhere int    `json:"pinned"`  // markers of pinned keys that were found anywhere else; each is a leak
+	Replicated      int    `json:"shared"`  // markers of unpinned keys found outside the home region, which show that the search works
+	LeakedOnPurpose int    `json:"planted"` // markers that the self-test's broken build leaked from the home region
 }

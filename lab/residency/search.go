@@ -11,10 +11,11 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// location identifies something that is searched for markers. Owner is the name of a region or link.
+// location identifies a place that is searched for test data: one kind of storage in a region, or the traffic of a
+// link.
 type location struct{ Owner, Kind string }
 
-// The values of location.Kind.
+// The kinds of places that are searched for test data, as values of searchLocation.Kind.
 const (
 	tables   = "tables"
 	database = "files of Postgres"
@@ -65,8 +66,9 @@ func (s *searcher) searchAll(ctx context.Context) error {
 	return nil
 }
 
-// searchDatabase searches the tables through SQL, which sees compressed values, and the data files, which also hold
-// dead rows. The experiment's values are too short for Postgres to compress.
+// searchDatabase searches a region's database for marker strings in two ways. SQL queries find them even in compressed
+// values. A scan of the data files also finds them in dead rows, because the experiment's values are too short for
+// Postgres to compress.
 func (s *searcher) searchDatabase(ctx context.Context, region string) error {
 	db, err := s.Databases.Database(region)
 	if err != nil {

@@ -53,7 +53,7 @@ func (t *trial) runWithoutFault(context.Context) error {
 func (t *trial) partition(ctx context.Context) error {
 	fault, err := t.Chaos().Partition([]string{"us", home}, "refuse")
 	return t.writeDuringFault(ctx, fault, err, func() error {
-		_, err := t.AwaitReplication(ctx) // us gets the log of eu from ap
+		_, err := t.AwaitReplication(ctx) // replication finishes despite the partition, because region "ap" relays the log of "eu" to "us"
 		return err
 	})
 }
@@ -64,7 +64,7 @@ func (t *trial) kill(ctx context.Context) error {
 }
 
 func (t *trial) bootstrapFromHome(ctx context.Context) error {
-	for range 8 { // retry: ap takes its snapshot from the first peer to respond, which may be us
+	for range 8 { // retry until the snapshot comes from the home region: the wiped region uses the first peer to respond
 		if err := t.bootstrapOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
 			return err
 		}
@@ -126,8 +126,8 @@ func (t *trial) upgrade(ctx context.Context) error {
 	return nil
 }
 
-// fillDisk fills the home region's disk. It is skipped if the database has no small disk of its own, which requires
-// root.
+// fillDisk fills the disk of the home region's database, and writes while it is full. That needs a small dedicated
+// disk, which only root can mount; without one, the stage is skipped.
 func (t *trial) fillDisk(ctx context.Context) error {
 	fault, err := t.Chaos().FillDisk([]string{home})
 	if err == nil && fault.Inject(ctx) != nil {
@@ -151,8 +151,9 @@ func (t *trial) writeUntilRefused() error {
 	return errors.New("eu writes on, though its disk is full")
 }
 
-// writeDuringFault injects fault, writes to all endpoints except those in without, calls more if it is not nil, and
-// heals the fault. err is the error from creating the fault, and is returned at once if set.
+// writeDuringFault injects fault, writes pinned keys, runs the optional callback more, and heals the fault. The writes
+// skip the endpoints listed in the last argument. The argument err is the error from creating the fault; if it is not
+// nil, it is returned at once.
 func (t *trial) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
 	if err != nil {
 		return err
@@ -170,7 +171,8 @@ func (t *trial) writeDuringFault(ctx context.Context, fault chaos.Fault, err err
 	return err
 }
 
-// write sends a request of every route, with pinned keys, to all endpoints except those in without.
+// write sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the
+// listed ones.
 func (t *trial) write(without ...string) {
 	var to []string
 	for name := range t.clients.at {

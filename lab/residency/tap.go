@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// tap is a TCP proxy that scans the traffic between regions for markers.
+// tap is a TCP proxy that scans the traffic between regions for markers (unique strings in the test data).
 type tap struct {
 	markers   *markerRegistry
 	listeners []net.Listener
@@ -24,7 +24,7 @@ type tap struct {
 	closed bool
 }
 
-// startTap starts a tap and routes all links of world through it.
+// startTap starts a proxy that scans traffic for marker strings, and routes all links between regions through it.
 func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) (*tap, error) {
 	t := &tap{markers: m, found: map[string]map[int]bool{}, conns: map[net.Conn]bool{}}
 	addresses := map[string]string{}
@@ -75,7 +75,7 @@ func (t *tap) proxy(link string, a, b net.Conn) {
 	both.Wait()
 }
 
-// trackConns adds conns to the set that close must close or, if open is false, removes them.
+// trackConns registers conns, so that they are closed when the proxy shuts down. If open is false, it unregisters them.
 func (t *tap) trackConns(open bool, conns ...net.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -30,7 +30,8 @@ type buyerLoad struct {
 	lastNotSoldOut time.Duration // the time of the last response other than "sold out"
 }
 
-// run sends n buyers, or fewer if ctx ends, and waits for their responses.
+// run sends one purchase request for each of n buyers at the given rate, and waits for the responses. It stops early if
+// ctx ends.
 func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxWaiting)
@@ -82,7 +83,8 @@ type tally struct {
 	Latency             trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
 }
 
-// summarize returns the tally of the purchases for which picked is true, in a sale of the given number of units.
+// summarize returns the statistics of the purchases that the predicate picked selects. The argument units is the number
+// of units that were on sale.
 func summarize(visits []purchase, units int, picked func(purchase) bool) (t tally) {
 	var took []float64
 	for _, v := range visits {

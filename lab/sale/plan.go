@@ -53,7 +53,7 @@ type result struct {
 	All      tally             `json:"all"`
 	Phases   [numPhases]tally  `json:"phases"` // purchases, by the phase in which their response arrived
 	Regions  map[string]tally  `json:"regions"`
-	Waited   [numPhases]uint64 `json:"waited"` // takes that waited for another region
+	Waited   [numPhases]uint64 `json:"waited"` // purchases in each phase that had to wait for units from another region
 
 	phaseEnds [numPhases]time.Duration
 	curve     report.Curve
@@ -101,8 +101,8 @@ func (p plan) runPartition(ctx context.Context, w *experiment.World) error {
 	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Sleep(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
 }
 
-// runPhases runs steps in order. It records when each phase ends, and how many takes waited for another region during
-// it.
+// runPhases runs steps in order, one per phase of the sale. For each phase it records the end time, and how many
+// purchases had to wait for units from another region.
 func (r *result) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]func() error) error {
 	earlier, err := countWaitedTakes(w)
 	if err != nil {
@@ -145,8 +145,8 @@ func (r *result) count(visits []purchase) {
 	}
 }
 
-// countWaitedTakes returns how many takes have waited for another region so far, summed over the metrics of all
-// regions.
+// countWaitedTakes returns how many stock purchases have had to wait for units from another region so far, summed over
+// the metrics of all regions.
 func countWaitedTakes(w *experiment.World) (n uint64, err error) {
 	for name, c := range w.Regions {
 		var body bytes.Buffer

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxWaitedFraction is the fraction of takes that may wait for another region outside the partition. maxLatencyRatio
-// bounds the p99 of a take relative to the p99 of an increment.
+// maxWaitedFraction is the fraction of stock purchases that may wait for units from another region while there is no
+// partition. maxLatencyRatio limits the p99 latency of a purchase, as a multiple of that of a counter increment.
 const maxWaitedFraction, maxLatencyRatio = 0.01, 1.2
 
 func (f *findings) record(p plan) *report.Record {
@@ -55,8 +55,8 @@ func (f *findings) claim(of report.ClaimGroup) {
 		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Turns.Waited)
 }
 
-// soldExactly reports whether every unit may have been sold and none twice. The parameter left is the final level of
-// the stock.
+// soldExactly reports whether the responses are consistent with every unit being sold exactly once. A purchase without
+// a response may count either way. The argument left is the number of units remaining at the end.
 func (r *result) soldExactly(left int64) bool {
 	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.NoResponse)}, left) == nil
 }

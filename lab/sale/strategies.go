@@ -90,14 +90,14 @@ func fromCounter(key string) strategy {
 			if err != nil || a.Value[0] != '-' {
 				return outcomeOf(err)
 			}
-			_, _ = at.Call(request.Add(key, 1)) // if that fails, the counter sells less
+			_, _ = at.Call(request.Add(key, 1)) // undo the decrement; a failure is ignored, because it cannot cause overselling
 			return soldOut
 		},
 	}
 }
 
-// byHandles returns a strategy that claims one handle per unit. Each buyer is given a free handle, so a sale costs one
-// claim; a real shop would have to search for one.
+// byHandles returns a strategy that represents each unit by a handle (unique name), which the buyer claims. Each buyer
+// is given an unclaimed name, so a sale costs one request; a real shop would have to search for a free name.
 func byHandles(prefix string) strategy {
 	var free chan string
 	return strategy{

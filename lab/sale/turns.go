@@ -11,19 +11,20 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// turnDuration is how long one kind of write is sent before switching to the other.
+// turnDuration is how long the latency comparison sends counter increments before it switches to stock purchases, and
+// vice versa.
 const turnDuration = 2 * time.Second
 
-// latencyComparison holds the latencies of counter increments and of takes that the local escrow covers, measured in
-// alternating turns.
+// latencyComparison compares the latency of counter increments with that of stock purchases that a region can serve
+// from its own units. The two are measured in alternating periods.
 type latencyComparison struct {
 	Increments []tally `json:"increments"`
 	Takes      []tally `json:"takes"`
-	Waited     uint64  `json:"waited"` // takes that nevertheless waited for another region
+	Waited     uint64  `json:"waited"` // purchases that had to wait for units from another region; expected to be 0
 }
 
-// measure sends increments and takes in alternating turns, each kind to a single key at the given rate. The kind that
-// goes first alternates too.
+// measure sends counter increments and stock purchases in alternating periods, each kind to a single key at the given
+// rate. The kind that goes first alternates too.
 func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, rate float64) (err error) {
 	w.Logf("timing takes and increments by turns")
 	ways := []strategy{{buy: increment}, fromStock("turns")}
@@ -57,7 +58,8 @@ func p99(turns []tally) trend.Summary {
 	return trend.SummariseBy(turns, func(t tally) float64 { return t.Latency.P99 })
 }
 
-// acknowledged returns how many writes in turns were acknowledged, and how many were not.
+// acknowledged returns how many writes were acknowledged and how many were not, summed over the given measurement
+// periods.
 func acknowledged(turns []tally) (yes, no int) {
 	for _, t := range turns {
 		yes, no = yes+t.Sold, no+t.Buyers-t.Sold

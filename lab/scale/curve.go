@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// curve is a parameter sweep: one parameter varies while all others are fixed.
+// curve is a series of measurements in which one parameter varies while all others are fixed.
 type curve struct {
 	name, title string
 	axis        report.Axis
 	settings    []setting
 }
 
-// setting is the configuration for one point of a curve.
+// setting is the configuration for one value of the varied parameter.
 type setting struct {
 	x     float64
 	world *topology.Topology
@@ -56,7 +56,7 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 	return []curve{rate, regions, present, size}
 }
 
-// selectCurves returns the named curves, or all if names is empty.
+// selectCurves returns the named parameter sweeps, or all if names is empty.
 func selectCurves(all []curve, names []string) ([]curve, error) {
 	var known []string
 	for _, c := range all {
@@ -70,7 +70,8 @@ func selectCurves(all []curve, names []string) ([]curve, error) {
 	return slices.DeleteFunc(all, func(c curve) bool { return len(names) > 0 && !slices.Contains(names, c.name) }), nil
 }
 
-// firstRegions returns a copy of world with only its first n regions, which divide the handle shards evenly.
+// firstRegions returns a copy of the topology with only its first n regions. The shards of handles (unique names) are
+// divided evenly among those regions.
 func firstRegions(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]

@@ -89,11 +89,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return errors.Join(broken...)
 }
 
-// point holds the measurements at one setting.
+// point holds the measurements for one value of the varied parameter.
 type point struct {
 	X          float64       `json:"x"`
 	Rows       int           `json:"rows"` // rows written before measuring
-	Peak       []*load.Trial `json:"peak"` // trials at an unlimited rate, or at the setting's rate if it has one
+	Peak       []*load.Trial `json:"peak"` // throughput trials; their rate is unlimited, unless the rate is the varied parameter
 	Steady     []*load.Trial `json:"steady"`
 	Difference string        `json:"difference,omitempty"`
 }
@@ -129,7 +129,8 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 	return p, nil
 }
 
-// latencyTrials returns the trials from which the point's latency is taken.
+// latencyTrials returns the trials whose latency is reported: the steady-rate trials if there are any, and otherwise
+// the throughput trials.
 func (p *point) latencyTrials() []*load.Trial {
 	if len(p.Steady) == 0 {
 		return p.Peak

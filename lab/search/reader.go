@@ -2,8 +2,8 @@ package search
 
 import "io"
 
-// ScanReader returns a reader that passes all data read to scan. Successive chunks overlap, so scan sees every marker
-// unsplit.
+// ScanReader returns a reader that also passes all data to the callback scan. Successive chunks overlap, so that a
+// marker string that spans two reads is still seen whole.
 func (t Token) ScanReader(from io.Reader, scan func(text []byte)) io.Reader {
 	return &reader{Reader: from, scan: scan, overlap: t.markerSize() - 1}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SearchPages sends a GET request for each path, and adds the markers in the responses to found.
+// SearchPages sends a GET request for each path, and adds the marker strings in the responses to the set found.
 func (t Token) SearchPages(c *client.Client, found MarkerSet, paths ...string) error {
 	for _, path := range paths {
 		body, err := getPage(c, path)
@@ -42,7 +42,8 @@ func getPage(c *client.Client, path string) ([]byte, error) {
 	return body.Bytes(), nil
 }
 
-// SearchLogs searches all entries, of every origin, that a region serves at /log.
+// SearchLogs looks for marker strings in all log entries that a region serves at /log, including those replicated from
+// other regions.
 func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
 	var status region.Status
 	if err := c.Get("/status", &status); err != nil {
@@ -55,8 +56,8 @@ func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
 	return err
 }
 
-// searchLogRange searches the entries numbered from through last. If the log has been trimmed, it finds the first
-// retained entry by bisection.
+// searchLogRange looks for marker strings in the log entries with sequence numbers in [from, last]. If the log has been
+// trimmed, it finds the first retained entry by bisection.
 func (t Token) searchLogRange(c *client.Client, log crdt.Origin, from, last uint64, found MarkerSet) error {
 	for from <= last {
 		n, err := t.searchLogPage(c, log, from, found)

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 )
 
-// SearchTables searches all rows of db in text form, as pg_dump would write them. It adds each table's markers to the
-// set in(table).
+// SearchTables looks for marker strings in all rows of db, in the text form that pg_dump would write. The callback in
+// returns the set that collects the matches of each table.
 func (t Token) SearchTables(ctx context.Context, db *sql.DB, in func(table string) MarkerSet) error {
 	names, err := queryStrings(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
 		where relkind in ('r', 'm') and nspname !~ '^(pg_|information_schema)'`)
@@ -52,7 +52,8 @@ func queryStrings(ctx context.Context, db *sql.DB, query string, args ...any) (v
 	return values, rows.Err()
 }
 
-// SearchProcessLogs searches the log files of a region's processes. state is the stack's state directory.
+// SearchProcessLogs looks for marker strings in the log files of a region's processes. The argument state is the local
+// cluster's state directory.
 func (t Token) SearchProcessLogs(state, region string, found MarkerSet) error {
 	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
 	for _, file := range files {

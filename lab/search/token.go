@@ -8,16 +8,17 @@ import (
 	"strconv"
 )
 
-// Token is the random prefix that all markers of one run share.
+// Token is the random prefix of all markers of one run. A marker is a unique string that is embedded in test data, so
+// that copies of the data can be found.
 type Token string
 
-// MarkerSet is a set of marker numbers.
+// MarkerSet is a set of markers (unique searchable strings), identified by their numbers.
 type MarkerSet = map[int]bool
 
-// markerDigits is the number of decimal digits that follow the token in a marker.
+// markerDigits is the number of decimal digits that follow the random prefix in a marker string.
 const markerDigits = 5
 
-// NewToken derives a token from a random seed.
+// NewToken derives a prefix of 12 lowercase characters from a random seed.
 func NewToken(seed uint64) Token {
 	r := rand.New(rand.NewPCG(seed, 0))
 	token := make([]byte, 12)
@@ -33,7 +34,7 @@ func (t Token) Marker(number int) string { return fmt.Sprintf("%s%0*d", t, marke
 // markerSize returns the length of a marker in bytes.
 func (t Token) markerSize() int { return len(t) + markerDigits }
 
-// Find adds the numbers of all markers in text to found.
+// Find adds the number of each marker string that occurs in text to the set found.
 func (t Token) Find(text []byte, found MarkerSet) {
 	for {
 		i := bytes.Index(text, []byte(t))
@@ -53,7 +54,7 @@ func (t Token) pattern() string {
 	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, markerDigits, hex.EncodeToString([]byte(t)))
 }
 
-// addMatch adds a match of pattern to found, decoding it first if it is hexadecimal.
+// addMatch adds the marker in text, a match of markerRegexp, to the set found. A hexadecimal match is decoded first.
 func (t Token) addMatch(text string, found MarkerSet) {
 	if raw, err := hex.DecodeString(text); err == nil {
 		text = string(raw)

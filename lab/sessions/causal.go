@@ -73,10 +73,12 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(r)
 }
 
-// The region that writes A, the region that reads A and writes B, and the region in which both are read.
+// The region that makes the first write (the cause), the region that reads it and makes a dependent write (the effect),
+// and the region in which both are read.
 const causeRegion, effectRegion, observerRegion = "us", "eu", "ap"
 
-// Round-trip times, chosen so that B reaches the observer long before A does.
+// Round-trip times, chosen so that a dependent write reaches the observer region long before the write that it depends
+// on.
 const nearRTT, farRTT = 20 * time.Millisecond, 800 * time.Millisecond
 
 // rtts returns the round-trip times between the three regions.
@@ -84,7 +86,8 @@ func rtts() map[[2]string]time.Duration {
 	return map[[2]string]time.Duration{{causeRegion, effectRegion}: nearRTT, {effectRegion, observerRegion}: nearRTT, {causeRegion, observerRegion}: farRTT}
 }
 
-// latencyMatrix returns the round-trip times of world, overridden by rtts.
+// latencyMatrix returns the topology's round-trip times, with this experiment's values for the three regions that it
+// uses.
 func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 	all := maps.Clone(world.RTT)
 	for pair, rtt := range rtts() {
@@ -94,18 +97,20 @@ func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 	return all
 }
 
-// Finding holds the results of all pairs in one world, with the causal wait on or off.
+// Finding holds the results of one run of the causality experiment. CausalWaitEnabled says whether regions delayed each
+// write until they had applied its dependencies.
 type Finding struct {
 	CausalWait     bool          `json:"wait"`
 	Observations   []Observation `json:"pairs"`
-	SelfTestPassed bool          `json:"planted"` // whether a deliberate inversion and resurrection were both detected
+	SelfTestPassed bool          `json:"planted"` // whether the checks detected a deliberate effect without its cause, and a deliberately re-added tag
 	Removed        int           `json:"removed"`
 	Reordered      int           `json:"early"` // tag removals that the observer stored before the corresponding add
 	Resurrected    int           `json:"resurrected"`
 	Difference     string        `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// measureCausality runs all pairs and tag removals. Nothing else may load the world or change its latencies meanwhile.
+// measureCausality sends pairs of causally dependent writes, and checks the order in which a third region shows them.
+// It also checks that removed tags stay removed. Nothing else may load the cluster or change its latencies meanwhile.
 func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err error) {
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
@@ -151,10 +156,10 @@ func runPaced[T any](ctx context.Context, w *experiment.World, what string, n in
 	return all[:begun]
 }
 
-// pair is a write a and a write b that causally depends on a.
+// pair is two writes, of which the second causally depends on the first.
 type pair struct{ a, b item }
 
-// pairAt returns pair i, which depends only on seed and i.
+// pairAt returns the i-th pair of dependent writes. Their data classes are random, but determined by seed and i.
 func pairAt(seed uint64, i int) pair {
 	r, classes := rand.New(rand.NewPCG(seed, uint64(i))), workload.Mergeable()
 	draw := func(which string) item {
@@ -163,20 +168,22 @@ func pairAt(seed uint64, i int) pair {
 	return pair{draw("a"), draw("b")}
 }
 
-// Observation is what the observer region showed of one pair of writes, A and B.
+// Observation records the order in which a third region, the observer, showed a write A and a write B that depends on
+// A.
 type Observation struct {
 	A, B     workload.Class
-	Complete bool // every request succeeded, and B became visible
-	Inverted bool // B was shown without A
+	Complete bool // whether every request succeeded and the dependent write B became visible
+	Inverted bool // whether the dependent write B was visible before its cause A
 
-	Behind time.Duration // time from the acknowledgement of B until the observer showed B
-	Alone  time.Duration // how long B was visible without A, if Inverted
+	Behind time.Duration // time from the acknowledgement of the dependent write B until the observer region showed it
+	Alone  time.Duration // how long the dependent write B was visible without its cause A; set only if Inverted
 }
 
 // regionClients holds a direct client for each of the three regions.
 type regionClients struct{ cause, effect, observer *client.Client }
 
-// runPair writes A, waits until the effect region shows A, writes B there, and observes both writes.
+// runPair makes the pair's first write in the cause region. Once the effect region shows that write, it makes the
+// dependent write there. It returns the order in which the observer region shows the two.
 func (p regionClients) runPair(ctx context.Context, at pair) Observation {
 	sight := Observation{A: at.a.class, B: at.b.class}
 	if !at.a.put(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.put(p.effect) {
@@ -189,7 +196,8 @@ func (p regionClients) runPair(ctx context.Context, at pair) Observation {
 	return sight
 }
 
-// observe waits until the observer region shows B, and then checks whether it shows A.
+// observe waits until the observer region shows the pair's dependent write, and then checks whether it also shows the
+// cause.
 func (p regionClients) observe(ctx context.Context, at pair, sight *Observation) {
 	acknowledgedAt := time.Now()
 	if !at.b.awaitVisible(ctx, p.observer) {
@@ -200,7 +208,8 @@ func (p regionClients) observe(ctx context.Context, at pair, sight *Observation)
 	sight.Complete, sight.Inverted = err == nil, err == nil && !there
 }
 
-// detectsInversion is a self-test. It writes B without A, and reports whether observe detects the inversion.
+// detectsInversion is a self-test. It makes the pair's dependent write without its cause, and reports whether
+// observeOrder detects the violation.
 func (p regionClients) detectsInversion(ctx context.Context, at pair) bool {
 	var sight Observation
 	if at.b.put(p.effect) {

@@ -9,7 +9,8 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// causalRecord returns the record of the runs with and without the causal wait.
+// causalRecord returns the result record of the causality experiment, which compares runs with causal ordering enabled
+// and disabled.
 func causalRecord(findings []*Finding) *report.Record {
 	r := &report.Record{
 		Title: "A cause and its effect, where the effect comes first",
@@ -40,7 +41,8 @@ func causalRecord(findings []*Finding) *report.Record {
 	return r
 }
 
-// count returns the numbers of complete and of inverted pairs whose A has a class in a and whose B has a class in b.
+// count returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
+// two arguments select the data classes of the cause and of the effect.
 func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
 	for _, s := range f.Observations {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
@@ -52,8 +54,8 @@ func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
 	return complete, inverted
 }
 
-// times returns, in milliseconds, the sorted delays until B was visible and the periods for which B was visible without
-// A.
+// times returns two lists of milliseconds. The first, which is sorted, holds the delay until each dependent write was
+// visible. The second holds how long dependent writes were visible without their causes.
 func (f *Finding) times() (behind, alone []float64) {
 	for _, s := range f.Observations {
 		if s.Complete {
@@ -88,7 +90,8 @@ func (f *Finding) claim(of report.ClaimGroup, complete, inverted int) {
 	of.ClaimConverged(f.Difference)
 }
 
-// inversionsByClass returns a table of the inversions for each combination of the classes of A and B.
+// inversionsByClass returns a table of how often an effect was visible before its cause, for each combination of the
+// two writes' data classes.
 func inversionsByClass(findings []*Finding) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",

@@ -21,14 +21,14 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// item is the n-th write to a key, counting from 1.
+// item is one write in a sequence of writes to a key. The writes are numbered from 1.
 type item struct {
 	class workload.Class
 	key   string
 	n     int
 }
 
-// mark returns the recognisable content of write n.
+// mark returns the content of the n-th write to a key, by which a later read can recognise that write.
 func mark(n int) workload.Mark {
 	return workload.Mark{Token: strconv.Itoa(n), Field: "field", Increment: 1}
 }
@@ -40,7 +40,7 @@ func (i item) write() request.Request {
 
 func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
 
-// reflectedIn reports whether the response a shows exactly the result of writes 1 to i.n.
+// reflectedIn reports whether a read response shows exactly the result of this write and all earlier writes to the key.
 func (i item) reflectedIn(a request.Response) bool {
 	marks := make([]workload.Mark, i.n)
 	for n := range marks {
@@ -49,7 +49,7 @@ func (i item) reflectedIn(a request.Response) bool {
 	return i.class.MatchesWrites(a, marks...)
 }
 
-// visibleAt reports whether a region shows the item now.
+// visibleAt reports whether a read in the given region shows the write now.
 func (i item) visibleAt(at *client.Client) (bool, error) { return i.checkResponse(at.Call(i.read())) }
 
 func (i item) checkResponse(a request.Response, err error) (bool, error) {
@@ -62,7 +62,7 @@ func (i item) checkResponse(a request.Response, err error) (bool, error) {
 // The polling interval and the timeout of a wait for a write to become visible.
 const pollInterval, visibilityTimeout = 20 * time.Millisecond, 30 * time.Second
 
-// awaitVisible waits until a region shows the item, and reports whether it did.
+// awaitVisible polls until a read in the given region shows the write. It returns false on timeout or error.
 func (i item) awaitVisible(ctx context.Context, at *client.Client) bool {
 	return experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) { return i.visibleAt(at) }) == nil
 }

@@ -36,14 +36,15 @@ func (p regionClients) remove(ctx context.Context, i item) removal {
 	return r
 }
 
-// writePosition returns the position of a write in the region's own log, taken from the write's response a.
+// writePosition returns the position of a write in the log of the region that accepted it, taken from the version
+// vector in the write's response.
 func writePosition(a request.Response, region string) crdt.Vector {
 	v, _ := crdt.ParseVector(a.Vector) // a region's response always has a valid vector
 	return meter.FilterByRegion(v, region)
 }
 
-// storesFirst polls until the observer region has stored either of two log positions, and reports whether it had stored
-// only the first.
+// storesFirst reports whether the observer region stores the first of two log positions before the second. It polls
+// until the region has stored either.
 func (p regionClients) storesFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
 		stored, err := meter.Stored(p.observer)

@@ -57,7 +57,7 @@ func RYW() experiment.Experiment {
 // Mode selects the region from which a client reads, and whether the client sends a version vector.
 type Mode string
 
-// The modes of a client.
+// The ways in which a client reads back its own writes.
 const (
 	SameRegion            Mode = "pinned to its region"
 	OtherRegion           Mode = "reading from another region"
@@ -141,7 +141,8 @@ func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, hig
 	return true
 }
 
-// noteCounter compares a counter with the highest value that its client has read.
+// noteCounter counts a non-monotonic read if the response shows a lower counter value than the client has read before.
+// It updates *highest.
 func (c *ReadStats) noteCounter(a request.Response, highest *int64) {
 	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // an unparsable value counts as 0
 	if n < *highest {
@@ -188,7 +189,7 @@ func (c *ReadStats) claim(r report.ClaimGroup) {
 	}
 }
 
-// rywChart shows the stale reads of each class by the mode of the client.
+// rywChart plots the number of stale reads for each data class, with one curve per read mode.
 func rywChart(counts []*ReadStats) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {

@@ -19,7 +19,8 @@ type Line struct {
 	Samples int     `json:"samples"`
 	Seconds float64 `json:"seconds"` // time from the first sample to the last
 	Slope   float64 `json:"slope_per_second"`
-	// Low and High bound the 95 % confidence interval of the slope, if Known is set.
+	// SlopeLowerBound and SlopeUpperBound are the 95 % confidence interval of the slope, if HasConfidenceInterval is
+	// set.
 	Low              float64 `json:"low_per_second"`
 	High             float64 `json:"high_per_second"`
 	DegreesOfFreedom float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
@@ -27,7 +28,8 @@ type Line struct {
 }
 
 const (
-	// minSamples is the smallest number of samples to fit. Fewer samples always lie near some line.
+	// minSamples is the smallest number of samples for a regression. With fewer, almost any data would appear to fit a
+	// line.
 	minSamples = 8
 	// minIndependentSamples is the smallest effective sample size that yields a confidence interval. A curved series,
 	// such as an accelerating lag, falls below it however many samples it has.

@@ -53,7 +53,8 @@ func Summarise(values []float64) Summary {
 	}
 }
 
-// SummariseBy summarises the result of figure for each element of all. It skips NaN, which marks a missing value.
+// SummariseBy returns the statistics of the values that the callback figure extracts from the given elements. It skips
+// NaN, which marks a missing value.
 func SummariseBy[T any](all []T, figure func(T) float64) Summary {
 	var values []float64
 	for _, one := range all {
@@ -83,8 +84,8 @@ func Values(points []Point) []float64 {
 
 // Series is the analysis of a time series that was sampled during a load.
 type Series struct {
-	Summary Summary `json:"summary"` // statistics of the last two thirds, when caches are warm
-	Line    Line    `json:"line"`    // regression over the last two thirds
+	Summary Summary `json:"summary"` // statistics of the last two thirds of the samples; the first third is warm-up
+	Line    Line    `json:"line"`    // linear regression over the last two thirds of the samples
 	Curve   []Point `json:"-"`       // the whole series, downsampled for a chart
 }
 

@@ -61,7 +61,8 @@ func (s *samples) drain() (t percentiles, n int) {
 // maxConcurrentWrites limits the writes in flight.
 const maxConcurrentWrites = 256
 
-// write sends open-loop increments for the given duration, rotating through the watchers' prefixes.
+// write increments counters at a fixed rate for the given duration, and returns the measured latencies. The keys rotate
+// through the prefixes that the watchers subscribe to.
 func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
 	var latencies samples
 	var sending sync.WaitGroup
@@ -100,7 +101,8 @@ func (t *trial) runPhase(ctx context.Context, watched bool) error {
 	return errors.Join(err, failed, ctx.Err())
 }
 
-// measureIdleCPU returns the cores that the region uses without writes, averaged over up to two feed heartbeats.
+// measureIdleCPU returns the average number of CPU cores that the region uses without writes. It measures for up to 10
+// s, which covers two heartbeats of the change feed.
 func (t *trial) measureIdleCPU(ctx context.Context) (float64, error) {
 	before, err := t.readUsage()
 	waited := chaos.Sleep(ctx, min(10*time.Second, t.Duration("duration")))

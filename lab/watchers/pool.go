@@ -85,8 +85,9 @@ func (c *watcherPool) connect(ctx context.Context, resume bool) error {
 	return all.Wait()
 }
 
-// read consumes the feed of w. It sends once on current, when an event ID covers the response's version vector or when
-// the feed fails before that.
+// read consumes the change feed of the watcher w, and records delivery latencies. It sends one value on the channel
+// current: nil once the feed has caught up with the region's state at connection time, or the error if the feed fails
+// before that.
 func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))
@@ -171,7 +172,8 @@ func (w *watcher) markAcknowledged(key string) {
 	}
 }
 
-// markDelivered records the event for key. On the first delivery it returns the write's scheduled time and true.
+// markDelivered records that the feed delivered the change of key. On the first delivery it returns the write's
+// scheduled time and true.
 func (w *watcher) markDelivered(key string) (due time.Time, first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -37,7 +37,8 @@ func (t *trial) record() *report.Record {
 	return r
 }
 
-// median returns the median of a value over the phases whose Watched field equals watched.
+// median returns the median of a measured value, over the phases with watchers if watched is true, and otherwise over
+// those without.
 func (t *trial) median(watched bool, of func(phase) float64) float64 {
 	var all []float64
 	for _, turn := range t.Phases {

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// While the reader stalls, up to stalledKeys are written in batches of batchLines.
+// While a feed client has stopped reading, at most stalledKeys keys are written, with batchLines writes in each
+// request.
 const stalledKeys, batchLines = 500_000, 2000
 
 // slowReader holds the results of the test with a watcher that stops reading.
@@ -66,8 +67,8 @@ func (t *trial) writeUntilDisconnect() error {
 	return err
 }
 
-// collectKeys adds the keys of the feed's events to delivered, until that set has limit keys or the feed ends. It
-// returns the last event ID.
+// collectKeys adds the keys of the feed's events to the set delivered, until the set's size reaches limit or the feed
+// ends. It returns the last event ID.
 func collectKeys(feed io.Reader, delivered map[string]bool, limit int) (id string) {
 	for e, err := range request.Events(feed) {
 		if err != nil {
