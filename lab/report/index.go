@@ -17,7 +17,7 @@ func WriteIndex(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of results: %w", err)
 	}
-	records, err := readAll(dir)
+	records, err := readRecords(dir)
 	if err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// maxWaiting limits the requests in flight. Further buyers queue, and the time in the queue counts as latency.
-const maxWaiting = 2000
+// maxRequestsInFlight limits the requests in flight. Further buyers queue, and the time in the queue counts as latency.
+const maxRequestsInFlight = 2000
 
 // purchase is the result of one buyer's request. Its times are relative to the scheduled arrival of the first buyer.
 type purchase struct {
@@ -34,7 +34,7 @@ type buyerLoad struct {
 // ctx ends.
 func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
 	var buyers sync.WaitGroup
-	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxWaiting)
+	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxRequestsInFlight)
 	gen.Pace(ctx, c.begun, rate, uint64(n), func(i uint64, due time.Time) {
 		v := purchase{region: regionOf(r.IntN(100)), due: due.Sub(c.begun)}
 		waiting <- struct{}{}
