@@ -6,11 +6,12 @@ import "math/big"
 // grow.
 type PN struct{ P, N int64 }
 
-// MaxPN is the upper bound of PN.P and PN.N. It keeps sums over all origins far from overflow for any realistic number
-// of epochs.
+// MaxPN is the upper bound on one origin's total increments (PN.P) and total decrements (PN.N). The bound keeps the sum
+// over all origins from overflowing.
 const MaxPN = int64(1) << 60
 
-// Counter is a PN-Counter (Shapiro et al., 2011): a share per origin.
+// Counter is a PN-Counter (Shapiro et al., 2011). It maps each origin to its share: the totals of that origin's
+// increments and decrements.
 type Counter map[Origin]PN
 
 // Put raises the share of origin o to pn, and reports whether the counter changed. Shares only grow, so the maximum is
@@ -28,8 +29,8 @@ func (c Counter) Join(d Counter) {
 	}
 }
 
-// Add returns the share that origin o would have after adding by, which may be negative. It returns false if P or N
-// would exceed MaxPN. It does not modify c.
+// Add returns the totals that origin o would have after adding the given amount, which may be negative. It returns
+// false if a total would exceed MaxPN. It does not modify the counter.
 func (c Counter) Add(o Origin, by int64) (PN, bool) { return c[o].add(by) }
 
 func (pn PN) add(by int64) (PN, bool) {
@@ -45,7 +46,8 @@ func (pn PN) add(by int64) (PN, bool) {
 	return pn, true
 }
 
-// Value returns the sum of all shares. The result is a big integer because sixteen full shares overflow an int64.
+// Value returns the counter's value: all increments minus all decrements. The result is a big integer, because the
+// totals of sixteen origins can overflow an int64.
 func (c Counter) Value() *big.Int {
 	sum, part := new(big.Int), new(big.Int)
 	for _, pn := range c {

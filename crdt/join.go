@@ -1,9 +1,10 @@
 package crdt
 
-// JoinRegister merges the registers a and b of two states whose version vectors are av and bv. It reports a loss only
-// if the two writes were certainly concurrent, that is, if the winner's state has not applied the loser. That state is
-// causally closed, so the winning write cannot have seen the loser either. In all other cases only the logs could show
-// why the loser was dropped.
+// JoinRegister merges the registers a and b of two replicas whose version vectors are av and bv, and returns the
+// winning write.
+//
+// It reports the losing write only if the winner's replica has not applied that write, which proves that the two writes
+// were concurrent. Otherwise the vectors cannot distinguish a conflict from an ordinary overwrite.
 func JoinRegister(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	winner, loser, applied := a, b, av
 	if a.Compare(b.Meta) < 0 {
@@ -15,10 +16,11 @@ func JoinRegister(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	return winner, Loss{Loser: loser, Winner: winner, Verdict: Concurrent}, true
 }
 
-// JoinField is like JoinRegister, for classes whose tombstones are garbage-collected. A write is dropped if the other
-// state has applied it but no longer stores it. If that is true of both writes, both lost to a tombstone that has since
-// been collected, and the result is empty. No write in flight can revive them, because the tombstone would otherwise
-// still exist.
+// JoinField is like JoinRegister, for registers whose tombstones are garbage-collected. If one replica has applied the
+// other's write but no longer stores it, that write was overwritten or deleted, and is dropped.
+//
+// If both writes are dropped, both lost to a tombstone that has since been collected, and the result is empty. No write
+// in flight can revive them, because a tombstone is kept until all concurrent writes have arrived.
 func JoinField(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	goneA, goneB := bv[a.Origin] >= a.Seq, av[b.Origin] >= b.Seq
 	switch {

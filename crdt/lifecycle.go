@@ -5,35 +5,38 @@ import (
 	"slices"
 )
 
-// Deletion is the tombstone of a whole record. It ranks above every deletion of that record that the deleting region
-// had applied.
+// Deletion is the tombstone of a whole record. The deletions of a record are ordered by a rank, and the highest wins. A
+// deletion ranks above every deletion of that record that the deleting region had applied.
 type Deletion struct {
 	Meta
-	// Expired is true if the record was deleted because it had expired. Expiry deletions of equal rank are equivalent,
-	// even if different regions wrote them.
+	// Expired is true if the record was deleted because its TTL had passed. Several regions may write a deletion for
+	// the same expiry; if these deletions compare as equal, they count as one.
 	Expired bool
 	// Deps is the version vector that the deleting region had applied.
 	Deps Vector
-	// ExpiryRank is set only for an expiry deletion that is ranked by the generation that it ends.
+	// ExpiryRank orders a deletion that a TTL caused among the record's other deletions. It is zero if the deletion is
+	// ordered by its timestamp alone.
 	ExpiryRank
 }
 
-// ExpiryRank ranks an expiry deletion directly above the deletion that began the expired generation of the record.
-// Regions that expire the same generation therefore write equivalent deletions, even if they know different expiry
-// times, and none of these deletions removes what another region wrote to the next generation.
+// ExpiryRank orders a deletion that a TTL caused among the other deletions of the same record.
 //
-// The stamp of such a deletion is one above Lifecycle.Start of the generation that it ends. The stamp is 0 if the
-// region stored no earlier deletion, because there was none or because its tombstone was collected. The rank then
-// follows from the dependencies.
+// Several regions may expire a record independently, even with different expiry times. Their deletions must count as
+// one, or a late deletion would remove the record after a client has recreated it. Each such deletion therefore ranks
+// directly above the record's previous deletion: its stamp is the previous Lifecycle.Start plus one.
+//
+// If the region stores no previous deletion, the stamp is 0, and causal dependencies determine the order.
 type ExpiryRank struct {
-	// Expiry is when the record expired, and thus when the next generation starts. It is not 0, and not below the deletion's stamp.
+	// Expiry is the time at which the record expired. It is never 0, and never earlier than the deletion's own
+	// timestamp.
 	Expiry Stamp
-	// Previous is the log entry of the deletion that began the expired generation. It is zero if the deletion's stamp
-	// is 0.
+	// Previous is the log entry of the record's preceding deletion. It is zero if the deleting region stored no earlier
+	// deletion.
 	Previous Dot
 }
 
-// Start returns the stamp at which the generation after d starts.
+// Start returns the timestamp at which the deletion ends the old record and a recreated record (the next generation)
+// may begin.
 func (d Deletion) Start() Stamp { return max(d.Stamp, d.Expiry) }
 
 // follows reports whether d causally follows e, that is, whether the region that wrote d had applied e.
@@ -44,10 +47,12 @@ func (d Deletion) follows(e Deletion) bool {
 	return d.Saw(e.Meta)
 }
 
-// unranked reports whether d has no stamp, so that its rank must be derived from its dependencies.
+// isUnstampedExpiry reports whether d is a TTL deletion without a timestamp. Such a deletion is ordered against other
+// deletions by its causal dependencies.
 func (d Deletion) unranked() bool { return d.Expiry != 0 && d.Stamp == 0 }
 
-// compare orders deletions by rank. It returns 0 if d and e are equivalent.
+// compare orders two deletions of one record; the greater deletion wins. It returns 0 if both stand for the same
+// deletion, as when two regions expire the record independently.
 func (d Deletion) compare(e Deletion) int {
 	switch {
 	case !d.unranked() && !e.unranked():
@@ -64,13 +69,14 @@ func (d Deletion) compare(e Deletion) int {
 	case e.Expiry != 0 && d.Saw(Meta{Origin: e.Previous.Origin, Seq: e.Previous.Seq}):
 		return 0
 	}
-	// A tombstone is collected only after every region has applied it. The concurrent deletion e has therefore seen all
-	// deletions that d has seen, so e either ends a later generation or is an explicit deletion.
+	// The deletions are concurrent, and e wins. The region that wrote d stored no earlier tombstone, and a tombstone is
+	// collected only after every region has applied it. So e has seen every deletion that d has seen, and either
+	// expires a later incarnation of the record or was requested by a client.
 	return -1
 }
 
-// tieBreak orders deletions with equal stamps: ranked expiry deletions first, then other expiry deletions, then
-// explicit ones.
+// tieBreakRank orders deletions with equal timestamps: first TTL deletions with an ExpiryRank, then other TTL
+// deletions, then deletions that a client requested.
 func (d Deletion) tieBreak() int {
 	switch {
 	case d.Expiry != 0:
@@ -84,10 +90,11 @@ func (d Deletion) tieBreak() int {
 // Saw reports whether the deleting region had applied write when it wrote d.
 func (d Deletion) Saw(write Meta) bool { return write.SeenBy(d.Origin, d.Deps) }
 
-// Lifecycle identifies the current generation of a record by the record's latest deletion. The generation consists of
-// the writes that had seen this deletion. The slice has several elements only if they are equivalent expiry deletions,
-// sorted by stamp and origin. It is empty if the record was never deleted, or if the tombstone was collected because no
-// concurrent write can still arrive.
+// Lifecycle holds the latest deletion of a record. The writes that had seen this deletion form the record's current
+// generation (incarnation).
+//
+// The slice has several elements only if several regions expired the record independently; they are sorted by stamp and
+// origin. The slice is empty if the record was never deleted, or if its tombstone was garbage-collected.
 type Lifecycle []Deletion
 
 // Stamp returns the stamp of the latest deletion, or 0 if there is none.
@@ -108,11 +115,12 @@ func (l Lifecycle) Latest() (latest Deletion) {
 	return latest
 }
 
-// Start returns the stamp at which the current generation starts. Every later generation starts at a higher stamp.
+// Start returns the timestamp at which the record's latest deletion took effect. Each later deletion of the record has
+// a higher Start.
 func (l Lifecycle) Start() Stamp { return l.Latest().Start() }
 
-// Compare orders generations by the rank of the deletions that began them. It returns 0 if l and m are the same
-// generation.
+// Compare orders two lifecycles of one record by their latest deletions. It returns 0 if both hold the same deletion,
+// or equivalent ones.
 func (l Lifecycle) Compare(m Lifecycle) int {
 	if len(l) == 0 || len(m) == 0 {
 		return cmp.Compare(len(l), len(m))
@@ -120,8 +128,8 @@ func (l Lifecycle) Compare(m Lifecycle) int {
 	return l[0].compare(m[0])
 }
 
-// Join returns the later of the two generations, or the union of their deletions if they are the same. It modifies
-// neither l nor m.
+// Join returns the lifecycle with the later deletion. If the deletions are equivalent, it returns their union. It
+// modifies neither operand.
 func (l Lifecycle) Join(m Lifecycle) Lifecycle {
 	switch order := l.Compare(m); {
 	case order > 0:
@@ -134,16 +142,17 @@ func (l Lifecycle) Join(m Lifecycle) Lifecycle {
 	return slices.CompactFunc(both, func(a, b Deletion) bool { return a.Origin == b.Origin })
 }
 
-// Admits reports whether write belongs to the current generation. deps is the version vector that the writing region
-// had applied.
+// Admits reports whether the write survives the record's latest deletion, normally because the writing region had
+// already applied that deletion. deps is the version vector that the writing region had applied.
 func (l Lifecycle) Admits(write Meta, deps Vector) bool {
 	return len(l) == 0 || l.Spares(write) || slices.ContainsFunc(l, func(d Deletion) bool { return d.SeenBy(write.Origin, deps) })
 }
 
-// Spares reports whether write survives the deletion even without having seen it. That is the case if write has a later
-// stamp and comes from an unsynced epoch. The writing region may have been restored from a backup older than the
-// deletion. Regions that have collected the tombstone cannot reject such a write, so all regions must accept it in
-// order to converge.
+// Spares reports whether the write survives the record's latest deletion even without having seen it. That requires a
+// later timestamp, and a writing region that had not yet synchronized with a peer (Origin.Unsynced).
+//
+// Such a region may have been restored from a backup older than the deletion. Regions that have already
+// garbage-collected the tombstone cannot reject its write, so all regions must accept the write in order to converge.
 func (l Lifecycle) Spares(write Meta) bool { return write.Origin.Unsynced() && write.Stamp > l.Stamp() }
 
 // Saw reports whether write causally precedes any of the deletions in l.

@@ -22,13 +22,15 @@ func (o Origin) String() string {
 	return o.Region + "." + strconv.FormatUint(uint64(o.Epoch), 10)
 }
 
-// FirstUnsynced is the lowest epoch number for which Origin.Unsynced is true.
+// FirstUnsynced is the lowest epoch number that can mark a log as written before its region had synchronized with a
+// peer; see Origin.Unsynced.
 const FirstUnsynced = 1 << 16
 
-// Unsynced reports whether the region wrote this log before it had synchronized with another region. Its database may
-// then have been restored from a backup, and lacked deletions whose tombstones all other regions had collected; see
-// Lifecycle.Spares. The flag is encoded in the epoch number (even, and at least FirstUnsynced), so that builds without
-// deletions can read such a log too.
+// Unsynced reports whether the region wrote this log before it had synchronized with any peer. The region may then have
+// been running on a restored backup, unaware of some deletions; see Lifecycle.Spares.
+//
+// The flag is encoded in the epoch number (even, and at least FirstUnsynced), so that older builds can read such a log
+// too.
 func (o Origin) Unsynced() bool { return o.Epoch >= FirstUnsynced && o.Epoch%2 == 0 }
 
 // ParseOrigin parses the output of Origin.String.

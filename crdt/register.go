@@ -34,7 +34,8 @@ const (
 	Removed
 )
 
-// Verdicts lists every verdict, in the order of the ledger's columns.
+// Verdicts lists every reason for which a write can be dropped, in the column order of the ledger table that counts
+// such writes.
 func Verdicts() []Verdict { return []Verdict{Superseded, Concurrent, ClockSkew, Removed} }
 
 // String returns the name used in the ledger, in metrics and in the conflicts table.

@@ -18,8 +18,8 @@ func (d Dot) Same(e Dot) bool { return d.Origin == e.Origin && d.Ordinal == e.Or
 // that a region applies an add before its removal.
 type Dots []Dot
 
-// Add inserts d and removes the dots in replaces, which the writing region had observed. It returns the resulting dots
-// and the dots that it removed. Add is idempotent.
+// Add records the new addition d of a tag. It drops the earlier additions listed in replaces, which the writing region
+// had observed. It returns the remaining dots and the dropped dots. Add is idempotent.
 func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
 	left, replaced = ds.Remove(replaces)
 	if !left.contains(d) {

@@ -5,15 +5,16 @@ import (
 	"math/big"
 )
 
-// Share is one log's contribution to a deletable counter. Each write event carries the share's running totals, and a
-// deletion carries the totals that the deleting region had observed. A log that sees its share fully deleted starts a
-// new share from 0.
+// Share is one origin's contribution to a counter that can be deleted. An increment replicates the origin's running
+// totals. A deletion replicates the totals that the deleting region had observed, and these are subtracted. Once an
+// origin sees its whole contribution deleted, it starts a new Share from 0.
 type Share struct {
 	PN           // the running totals, including the deleted part
 	Taken PN     // the part of the totals that deletions have removed
-	Born  uint64 // the entry of the share's first write; 0 if it is unknown and the log had no earlier share
-	// Ended maps each log to its first entry that deleted the entire share. It is nil while part of the share remains.
-	// The map is never modified in place.
+	Born  uint64 // the sequence number of the log entry that started this share; may be 0 for an origin's first share
+	// Ended records which deletions removed this entire share of the counter: for each deleting origin, the sequence
+	// number of its first such log entry. It is nil while part of the share remains. The map is never modified in
+	// place.
 	Ended Vector
 }
 
@@ -25,7 +26,8 @@ func (s Share) Equal(t Share) bool {
 	return s.PN == t.PN && s.Taken == t.Taken && s.Born == t.Born && maps.Equal(s.Ended, t.Ended)
 }
 
-// fullyDeletedFor reports whether an event in log with the dependencies deps has seen a deletion of the entire share.
+// fullDeletionSeenBy reports whether an event causally follows a deletion of this entire counter share. The event is
+// described by its log and its dependencies, deps.
 func (s Share) fullyDeletedFor(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
@@ -35,7 +37,7 @@ func (s Share) fullyDeletedFor(log Origin, deps Vector) bool {
 	return false
 }
 
-// join merges two states of one share.
+// join merges two replicas of one origin's share of a counter.
 func (s Share) join(t Share) Share {
 	both := Share{PN: s.max(t.PN), Taken: s.Taken.max(t.Taken), Born: max(s.Born, t.Born)}
 	for _, one := range []Share{s, t} {
@@ -58,7 +60,8 @@ func (pn PN) max(other PN) PN { return PN{P: max(pn.P, other.P), N: max(pn.N, ot
 // concurrent increments survive. Delivery must be causal (I6).
 type Shares map[Origin]Share
 
-// Live returns the running totals of all shares that are not fully deleted. A deletion event carries this value.
+// Live returns the running totals of each origin whose contribution to the counter is not fully deleted. A deletion
+// event carries these totals to state what it removes.
 func (c Shares) Live() Counter {
 	live := make(Counter, len(c))
 	for o, s := range c {
@@ -69,7 +72,7 @@ func (c Shares) Live() Counter {
 	return live
 }
 
-// Exists reports whether any share is not fully deleted.
+// Exists reports whether the counter exists, that is, whether some origin's contribution is not fully deleted.
 func (c Shares) Exists() bool {
 	for _, s := range c {
 		if s.Ended == nil {
@@ -79,7 +82,7 @@ func (c Shares) Exists() bool {
 	return false
 }
 
-// Add is like Counter.Add, but starts a new share if the share of origin o is fully deleted.
+// Add is like Counter.Add, but restarts from 0 if the origin's earlier contribution was fully deleted.
 func (c Shares) Add(o Origin, by int64) (PN, bool) {
 	if c[o].Ended != nil {
 		return PN{}.add(by)
@@ -87,8 +90,8 @@ func (c Shares) Add(o Origin, by int64) (PN, bool) {
 	return c[o].add(by)
 }
 
-// Put merges a write whose log's share now has the running totals pn. deps is the version vector that the writing
-// region had applied.
+// Put applies an increment or decrement to the counter. pn holds the new running totals of the writing origin, and deps
+// is the version vector that the writing region had applied.
 func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	s, known := c[write.Origin]
 	if !known || s.fullyDeletedFor(write.Origin, deps) {
@@ -97,8 +100,9 @@ func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	c[write.Origin] = s.join(Share{PN: pn})
 }
 
-// Take merges a deletion that had observed the totals in seen. It skips a share whose first write the deletion had not
-// seen, because the totals in seen then belong to an earlier share of the same log.
+// Take applies a deletion to the counter: it subtracts the per-origin totals that the deleting region had observed,
+// given in seen. It skips an origin that has since restarted its totals from 0, because the observed totals no longer
+// apply to that origin.
 func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	for o, pn := range seen {
 		if s, known := c[o]; known && (o == deletion.Origin || deps[o] >= s.Born) {
@@ -107,8 +111,8 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	}
 }
 
-// Collect discards the fully deleted shares whose deletion is covered by stable. It reports whether other fully deleted
-// shares remain.
+// Collect garbage-collects the counter's fully deleted per-origin shares, if every region has applied the deletion
+// according to the vector stable. It reports whether fully deleted shares remain for a later call.
 func (c Shares) Collect(stable Vector) (remain bool) {
 	for o, s := range c {
 		if s.fullyDeletedFor(Origin{}, stable) {
@@ -140,9 +144,9 @@ func (c Shares) Union(d Shares) Shares {
 	return both
 }
 
-// JoinShares merges the counters a and b of two states whose version vectors are av and bv. The state that has applied
-// more of a log has that log's current share. If a state lacks a share although it has applied all of the share's
-// writes, the share was deleted and garbage-collected.
+// JoinShares merges the counters a and b of two replicas whose version vectors are av and bv. For each origin, the
+// replica that has applied more of the origin's log has the current totals. If that replica stores no totals for the
+// origin, they were deleted and garbage-collected, and the result omits them.
 func JoinShares(a, b Shares, av, bv Vector) Shares {
 	joined := Shares{}
 	take := func(ahead, behind Shares, aheadAt, behindAt Vector) {

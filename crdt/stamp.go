@@ -23,9 +23,9 @@ func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> counterBits)
 // Next returns the stamp for a write that replaces a write with stamp s. The result is not behind the physical clock,
 // and is greater than s, so a write wins against the writes that it has seen regardless of clock skew.
 //
-// If s is more than a second ahead of physical, the clock that produced s was wrong. Until real time passes s, the low
-// bits of the following stamps count milliseconds, so that the later of two concurrent writes that both replace s still
-// wins.
+// If s is more than a second ahead of the physical clock, a wrong clock produced it. Returning s+1 would then give all
+// concurrent overwrites the same stamp. Next therefore encodes the current millisecond in the low bits, so that the
+// later overwrite still wins.
 func (s Stamp) Next(physical time.Time) Stamp {
 	const (
 		second        = 1000 << counterBits
@@ -42,9 +42,11 @@ func (s Stamp) Next(physical time.Time) Stamp {
 	return next
 }
 
-// NextInTerm returns the stamp for a claim or release of a handle in the given leader term, replacing a write with
-// stamp s. The result is greater than s and than all stamps of earlier terms, and does not depend on any clock.
-// Clock-based stamps remain below the first term until the year 4200.
+// NextInTerm returns the stamp for a write that an elected leader makes in the given term, replacing a write with stamp
+// s. Claims and releases of handles (unique names) use such stamps.
+//
+// The result is greater than s and than all stamps of earlier terms, and depends on no clock. Until the year 4200 it is
+// also greater than every clock-based stamp.
 func (s Stamp) NextInTerm(term uint64) Stamp { return max(s+1, termStamp(term)) }
 
 // After reports whether s belongs to a leader term later than term.
@@ -74,7 +76,8 @@ func (m Meta) Compare(o Meta) int {
 	)
 }
 
-// SeenBy reports whether m causally precedes a write in the log by whose dependencies are deps.
+// SeenBy reports whether the write m causally precedes another write, given that other write's origin (by) and
+// dependencies (deps).
 func (m Meta) SeenBy(by Origin, deps Vector) bool {
 	return m.Origin == by || deps[m.Origin] >= m.Seq
 }

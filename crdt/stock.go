@@ -20,12 +20,14 @@ const (
 	Added   Move = "added"   // units were added to the account
 	Taken   Move = "taken"   // units were sold from the account
 	Given   Move = "given"   // units were transferred to the account Line.Other
-	Counted Move = "counted" // units of the frozen account Line.Other were written off after a recount
+	Counted Move = "counted" // units of the abandoned account Line.Other were written off after an operator recounted the stock
 )
 
-// Line identifies one running total of a Stock. An escrow account holds the right to sell part of the units, and is
-// named after the log in which it was opened. Only the database that owns the account raises the account's totals.
-// Totals are kept per log, so if two copies of that database have both sold units, their sales add up.
+// Line is the key of one running total of a Stock, such as the units that one escrow account has sold.
+//
+// An escrow account holds one region's right to sell part of the units, and is named after the log in which it was
+// opened. Only the database that owns the account raises its totals. Totals are also keyed by log, so that if two
+// copies of that database have both sold units, their sales add up.
 type Line struct {
 	Till  Origin // the escrow account
 	Move  Move
@@ -49,8 +51,8 @@ func (s Stock) Join(t Stock) Stock {
 	return both
 }
 
-// Units returns the balance of each escrow account whose balance is positive. A frozen account can have a negative
-// balance if it sold more than was known when it was written off; it then counts as empty.
+// Units returns the balance of each escrow account whose balance is positive. A balance can be negative if an abandoned
+// account was written off before all of its sales were known; such an account counts as empty.
 func (s Stock) Units() map[Origin]int64 {
 	units := map[Origin]int64{}
 	for line, total := range s {
@@ -70,7 +72,7 @@ func (s Stock) Units() map[Origin]int64 {
 	return units
 }
 
-// Transferred returns the total number of units that the escrow account from has transferred to the account to.
+// Transferred returns the total number of units that the first escrow account has transferred to the second.
 func (s Stock) Transferred(from, to Origin) (n int64) {
 	for line, total := range s {
 		if line.Move == Given && line.Till == from && line.Other == to {

@@ -6,32 +6,35 @@ import (
 	"strings"
 )
 
-// Assignment states which region is the leader for which handles (I10). The regions agree on each version by Paxos; see
-// package election.
+// Assignment states which region is the leader for each group of handles (globally unique names; I10). The regions
+// agree on each version of it by Paxos; see package election.
 type Assignment struct {
 	Version     uint64 `json:"version"`
 	WorldDigest string `json:"world"` // the digest of the topology.yaml from which the assignment was derived
-	// Generation is the generation in topology.yaml. An assignment of a later generation needs no votes from the
-	// members of earlier ones.
+	// TopologyGeneration is the number in topology.yaml that an operator raises after regions are permanently lost. An
+	// assignment with a higher number takes effect without the votes of the previous members.
 	Generation      uint64   `json:"generation,omitempty"`
 	Members         []string `json:"members"`          // the voting regions, sorted
 	PreviousMembers []string `json:"former,omitempty"` // the members of the previous version; set only during a membership change
-	// Holders are the regions that must all store each claim or release if one voter is a witness, which stores no
-	// data. If Holders is empty, any majority suffices.
+	// RequiredReplicas lists the regions that must all store a write to a handle (unique name) before the write counts
+	// as durable. The list is used if one voter is a witness, which stores no data. If the list is empty, any majority
+	// suffices.
 	Holders []string `json:"holders,omitempty"`
-	// Joining is a newly added holder that may lack earlier claims and releases. It cannot be a leader yet.
+	// JoiningReplica is a region that was just added to RequiredReplicas and is still catching up. It may lack earlier
+	// writes, so it cannot be a leader yet.
 	Joining string `json:"joining,omitempty"`
-	// Founding is true for the first assignment on which the regions vote. A region that does not know it yet still
-	// takes handle ownership from its topology.yaml, so all members must accept it before any owner changes.
+	// NeedsUnanimity is true for the first assignment on which the regions vote. All members must accept that
+	// assignment, not just a majority, because a region that has not seen it still follows the static owners in
+	// topology.yaml.
 	Founding bool              `json:"founding,omitempty"`
 	Shards   int               `json:"shards"`
-	Owners   map[string]string `json:"owners"` // the home of each shard, as in topology.yaml
-	// Leaders maps each home region to the leader for its handles. It is empty in a world that is too small to fail
-	// over by majority.
+	Owners   map[string]string `json:"owners"` // for each region, the ranges of shards that topology.yaml assigns to it
+	// LeadersByHome holds the current leader of each group of shards. The key is the group's home: the region to which
+	// topology.yaml assigns the shards. The map is empty if the deployment has too few voters to fail over by majority.
 	Leaders map[string]Leader `json:"leaders,omitempty"`
 }
 
-// Leader is the process that serializes claims and releases for the handles of one home region.
+// Leader is the process that serializes all claims and releases of handles (unique names) in one group of shards.
 type Leader struct {
 	Region  string `json:"region"`
 	Process string `json:"process"`
@@ -43,7 +46,8 @@ func (a *Assignment) HasLeaders() bool {
 	return a != nil && (len(a.Leaders) > 0 || a.PreviousMembers != nil)
 }
 
-// Leader returns the leader for the handles of home, or the zero Leader if there is none.
+// Leader returns the current leader of the shards that topology.yaml assigns to the region home. It returns the zero
+// Leader if there is none.
 func (a *Assignment) Leader(home string) Leader {
 	if a == nil {
 		return Leader{}
@@ -51,8 +55,8 @@ func (a *Assignment) Leader(home string) Leader {
 	return a.Leaders[home]
 }
 
-// String lists the homes and their leaders. For example, "ap by us, eu, us" means that region us has taken over from
-// region ap.
+// String shows which region leads the shards of each region. For example, "ap by us, eu, us" means that us has taken
+// over the shards of ap, while eu and us lead their own.
 func (a *Assignment) String() string {
 	if !a.HasLeaders() {
 		return "as in topology.yaml"
@@ -67,7 +71,7 @@ func (a *Assignment) String() string {
 	return strings.Join(all, ", ")
 }
 
-// Next returns a copy of a with the version incremented.
+// NextVersion returns a copy of the assignment with the version incremented.
 func (a *Assignment) Next() *Assignment {
 	next := *a
 	next.Version++
@@ -75,14 +79,14 @@ func (a *Assignment) Next() *Assignment {
 	return &next
 }
 
-// HasQuorum reports whether the predicate has is true for a majority of the members. During a membership change it also
-// requires a majority of the previous members (joint consensus).
+// HasQuorum reports whether the given predicate is true for a majority of the members. During a membership change it
+// also requires a majority of the previous members (joint consensus).
 func (a *Assignment) HasQuorum(has func(region string) bool) bool {
 	return isMajority(a.Members, has) && (a.PreviousMembers == nil || isMajority(a.PreviousMembers, has))
 }
 
-// Durable reports whether enough regions store a claim or release: all Holders if there are any, and otherwise a
-// quorum.
+// HasDurabilityQuorum reports whether enough regions store a write to a handle (unique name): all RequiredReplicas if
+// there are any, and otherwise a quorum.
 func (a *Assignment) Durable(stores func(region string) bool) bool {
 	if len(a.Holders) == 0 {
 		return a.HasQuorum(stores)
@@ -90,19 +94,19 @@ func (a *Assignment) Durable(stores func(region string) bool) bool {
 	return countMatching(a.Holders, stores) == len(a.Holders)
 }
 
-// CanLead reports whether the named region is eligible to lead. If there are Holders, only a holder that is not Joining
-// has all claims and releases.
+// CanLead reports whether the named region is eligible to be a leader. If the assignment lists RequiredReplicas, the
+// region must be one of them and must have caught up, because other regions may lack acknowledged writes.
 func (a *Assignment) CanLead(name string) bool {
 	return len(a.Holders) == 0 || name != a.Joining && slices.Contains(a.Holders, name)
 }
 
-// Reconfiguring reports whether a change of members or holders is in progress.
+// Reconfiguring reports whether a change of the voting members or of the required replicas is in progress.
 func (a *Assignment) Reconfiguring() bool {
 	return a.Founding || a.PreviousMembers != nil || a.Joining != ""
 }
 
-// IsChosen reports whether enough members have accepted the assignment for it to take effect: all for a founding
-// assignment, and otherwise a quorum.
+// IsChosen reports whether enough members have accepted the assignment for it to take effect. The very first assignment
+// needs all members, and later ones need a quorum.
 func (a *Assignment) IsChosen(has func(region string) bool) bool {
 	if a.Founding {
 		return countMatching(a.Members, has) == len(a.Members)

@@ -26,13 +26,13 @@ func (w *Write) Each() iter.Seq[*Write] {
 	}
 }
 
-// HasHandles reports whether w writes a handle, either directly or as part of an atomic batch.
+// HasHandles reports whether the write changes a handle (unique name), either directly or as part of an atomic batch.
 func (w *Write) HasHandles() bool {
 	return w.Class() == Handle || slices.ContainsFunc(w.Lines, func(line Write) bool { return line.Class() == Handle })
 }
 
-// ReeditedTexts returns the keys of the texts that one write of the batch w edits and a later write uses again, or nil
-// if there are none.
+// TextsReusedAfterEdit returns the keys of the text records that an atomic batch first edits and then writes again. It
+// returns nil if there are none.
 func (w *Write) ReeditedTexts() (keys map[string]bool) {
 	edited := map[string]bool{}
 	for i := range w.Lines {
@@ -51,8 +51,8 @@ func (w *Write) ReeditedTexts() (keys map[string]bool) {
 	return keys
 }
 
-// JoinValues encodes the values of a batch's writes as one Result.Value. Only counters and stock have a value; the
-// others are "".
+// JoinBatchValues encodes the result values of a batch's writes as one comma-separated Result.Value. Only writes to
+// counters and stock return a value; other writes contribute "".
 func JoinValues(values []string) string { return strings.Join(values, ",") }
 
 // Values returns the value of each write in an atomic batch. It is the inverse of JoinValues.
@@ -67,15 +67,14 @@ type BatchLineError struct {
 func (e *BatchLineError) Error() string { return fmt.Sprintf("line %d: %v", e.Line+1, e.Err) }
 func (e *BatchLineError) Unwrap() error { return e.Err }
 
-// ErrInconsistentLines reports that a claim or release in a batch cannot succeed after the batch's earlier writes to
-// the same handle.
+// ErrBatchHandleConflict rejects an atomic batch whose writes to one handle (unique name) contradict each other.
 var ErrInconsistentLines = errors.New("the line conflicts with an earlier line for the same handle")
 
-// HandleDeniedError reports that a batch claims a handle that is not free, or releases a handle that the claimant does
-// not hold.
+// HandleDeniedError reports that a batch claims a handle (unique name) that is not free, or releases a handle that the
+// claimant does not hold.
 type HandleDeniedError struct {
 	Name   string
-	Result Result // its Outcome is Taken or Free
+	Result Result // the result of the denied write; its Outcome is HandleTaken or HandleFree
 }
 
 func (e *HandleDeniedError) Error() string {

@@ -3,7 +3,7 @@ package region
 import "time"
 
 // BootstrapStatus reports the progress of installing a peer's snapshot, and the result of the previous installation.
-// The counts refer to the snapshot of the current donor.
+// The row and byte counts refer to the transfer in progress.
 type BootstrapStatus struct {
 	Reason      string  `json:"why,omitempty"`   // why a snapshot is needed; "" once one is installed
 	Donor       string  `json:"donor,omitempty"` // the peer that is sending the snapshot; "" if there is none

@@ -20,13 +20,15 @@ const (
 	Stock                    // a counter that never falls below 0: each region sells from its share
 )
 
-// Erasures is a pseudo-class: erasures are replicated, stored and counted like records, but Classes does not list them.
+// Erasures is the pseudo-class of requests to erase personal data. The requests are replicated and stored like records,
+// but Classes does not list this class.
 const Erasures Class = 100
 
 // Classes lists every class, in the order used wherever they are shown.
 func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, Text, Stock} }
 
-// classInfo holds the name of each class and the format that introduced it. Both are zero for an unknown class.
+// classInfo holds the name of each data class, and the version of the log format that introduced it. Both are zero for
+// an unknown class.
 var classInfo = [math.MaxUint8 + 1]struct {
 	name  string
 	since format.Version
@@ -54,14 +56,14 @@ func ClassNamed(name string) Class {
 	return 0
 }
 
-// Format returns the format that introduced the class, or 0 if the class is unknown.
+// MinFormat returns the version of the log format that introduced the data class, or 0 if the class is unknown.
 func (c Class) Format() format.Version { return classInfo[c].since }
 
 // Pinnable reports whether keys of the class can be pinned to one region; see Pins.
 func (c Class) Pinnable() bool { return c != Handle && c != Erasures }
 
-// Deletable reports whether records of the class can be deleted and can expire. Handles are released instead, and stock
-// is sold.
+// Deletable reports whether records of the class can be deleted and can expire. Handles (unique names) and stock
+// counters cannot.
 func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.Format() > 0 }
 
 // Op is the operation of a Write. The comment on each constant names the fields of Write that the operation uses.
@@ -69,25 +71,25 @@ type Op uint8
 
 const (
 	PutProfile         Op = iota + 1 // sets the profile Key to Value
-	IncrCounter                      // adds By, which may be negative, to the counter Key
+	IncrCounter                      // adds Amount, which may be negative, to the counter Key
 	AddTag                           // adds Member to the set Key
 	RemoveTag                        // removes Member from the set Key
-	PatchPrefs                       // merges Fields into the prefs Key
-	ClaimHandle                      // claims the handle Key for the claimant in Value
-	ReleaseHandle                    // releases the handle Key if the claimant in Value holds it
-	SpliceText                       // replaces the range Text in version Seen of the text Key with Value
+	PatchPrefs                       // merges Write.Fields into the preferences object Write.Key
+	ClaimHandle                      // claims the unique name Write.Key for the claimant in Write.Value
+	ReleaseHandle                    // releases the unique name Write.Key if the claimant in Write.Value holds it
+	SpliceText                       // edits a text: replaces the character range Write.Text with the string Write.Value
 	DeleteRecord                     // deletes the record Key of RecordClass
-	ExpireRecord                     // like DeleteRecord, if the record's expiry still equals Value and Seen covers the entry that set it
-	UnreserveHandle                  // aborts Handle.Reservation of the handle Key
-	Atomic                           // commits all writes in Lines, or none
-	StartErasure                     // starts Erasure under the ID in Key
-	FinishErasureStage               // records that this region, at version Seen, has finished Erasure.Stage of the erasure Key
-	BeginErasureStage                // advances the erasure Key to Erasure.Stage, after all regions have finished the previous stage
-	AddStock                         // adds By units to the stock Key
-	TakeStock                        // sells By units of the stock Key
-	TransferStock                    // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
-	ReleaseStock                     // puts By frozen units of Key back on sale, and writes off the other frozen units
-	ReclaimExpiry                    // removes the expiry of the absent record Key of RecordClass, if Seen covers the write that emptied it
+	ExpireRecord                     // deletes an expired record, if its expiry still equals Write.Value and was set within Write.BaseVersion
+	UnreserveHandle                  // cancels the reservation that an atomic batch holds on the unique name Write.Key
+	Atomic                           // commits all of Write.BatchWrites, or none
+	StartErasure                     // starts erasing the data that Write.Erasure selects; Write.Key is the erasure's ID
+	FinishErasureStage               // records that this region has finished its work for one stage of the erasure with the ID Write.Key
+	BeginErasureStage                // advances the erasure with the ID Write.Key to its next stage, after all regions have finished the previous one
+	AddStock                         // adds Write.Amount units to the stock counter Write.Key
+	TakeStock                        // sells Write.Amount units of the stock counter Write.Key
+	TransferStock                    // gives a peer half of this region's stock units, capped by StockArgs.MaxTransfer but at least Write.Amount
+	ReleaseStock                     // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
+	ReclaimExpiry                    // removes the expiry that a deleted or emptied record left behind, if Write.BaseVersion includes the emptying write
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.

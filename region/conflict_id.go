@@ -14,7 +14,7 @@ import (
 // was lost, restored or copied continues in a new epoch (I14).
 type ConflictID struct {
 	Region string
-	Number int64 // counts from 1 in epoch 1, and from FirstConflict in a later one; below math.MaxInt64
+	Number int64 // the conflict's serial number in its region; each database epoch starts at FirstConflictNumber; below math.MaxInt64
 }
 
 // FirstConflict returns the number of the first conflict in an epoch.

@@ -13,7 +13,7 @@ import (
 //
 //	class · stamp · 1 if the record has expired, or 0 · deleted counter shares (count; origin, P and N of each)
 //
-// A generational deletion continues with 0, or with 1 and its crdt.ExpiryRank:
+// If Event.UsesGenerationFormat is set, the deletion continues with 0, or with 1 and its crdt.ExpiryRank:
 //
 //	stamp of the expiry · entry of the previous deletion, or 0 · the origin of that entry, unless it is 0
 //

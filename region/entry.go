@@ -64,17 +64,20 @@ type Entry struct {
 	Unawaited bool
 	// Traced is true if the entry contains a write of a traced request. It is not encoded.
 	Traced bool
-	// Pinned lists the pinned records whose events were replaced by Withheld placeholders. It is set only in the
-	// writing region.
+	// PinnedRecords lists the records that this commit changed but that must not leave this region. Events holds only
+	// placeholders for those changes. The list is set only in the writing region.
 	Pinned []Ref
 }
 
 // LastOrdinal returns the number of the entry's last event.
 func (e *Entry) LastOrdinal() uint64 { return e.FirstOrdinal + uint64(len(e.Events)) - 1 }
 
-// RequiredDeps returns the part of Deps that must be applied before e for regions to converge: the tag adds from other
-// logs that e replaces or removes. Sets have no tombstones, so an add that arrived after its removal would survive
-// (I7). A text edit, a deletion, an expiry or an erasure requires all of Deps.
+// RequiredDeps returns the dependencies that must be applied before the entry even if causal delivery is disabled, or
+// regions would diverge (I7).
+//
+// Usually these are only the set additions that the entry replaces or removes. Sets have no tombstones, so an addition
+// that arrived after its removal would survive. An entry with a text edit, a deletion, an expiry or an erasure requires
+// all of Deps.
 func (e *Entry) RequiredDeps() crdt.Vector {
 	v := crdt.Vector{}
 	for i := range e.Events {
@@ -105,6 +108,6 @@ var (
 type EncodedEntry struct {
 	Seq       uint64
 	Payload   []byte
-	Unawaited bool // see Entry.Unawaited; false if unknown
-	Traced    bool // see Entry.Traced; false if unknown
+	Unawaited bool // true if it is known that no client waits for other regions to store the entry
+	Traced    bool // true if the entry is known to contain a write of a traced request
 }

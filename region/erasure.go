@@ -21,21 +21,23 @@ type Stage uint8
 
 const (
 	Deleting Stage = iota + 1 // regions reject writes to the erased keys, and delete their records
-	Aging                     // regions wait until older logs, streams and stored responses with the data have aged out
-	Erased                    // the erasure is complete; only its ID and its counts remain
+	Aging                     // regions wait until retention has removed the erased data from logs, streams and stored responses
+	Erased                    // the erasure is complete; only its ID and the counts of matched records remain
 )
 
-// Erasure is the replicated state of a request to erase a Subject, or a delta (a step) of that state. Steps can be
-// joined in any order. An Erasure is immutable, and nil stands for an unknown erasure.
+// Erasure is the replicated state of a request to erase personal data from all regions. The same type holds an update
+// (a step) to that state; Join merges updates in any order. An Erasure is immutable, and nil stands for an unknown
+// erasure.
 type Erasure struct {
 	Stage           Stage         `json:"stage"`
-	Subject                       // the data to erase; set only in the stage Deleting
-	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // in the stage Aging, a vector that covers every entry that may contain the erased data
-	Finished        []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have recorded that they finished Stage, sorted
-	Matched         *Matched      `json:"matched,omitempty"`  // set by the first step and kept in all stages; build 528b526a drops it
+	Subject                       // the keys and prefixes to erase; discarded once the records are deleted
+	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // an upper bound on the log entries that may contain the erased data; set only in StageAgingOut
+	Finished        []crdt.Origin `json:"finished,omitempty"` // the logs of the regions that have finished the current stage, sorted
+	Matched         *Matched      `json:"matched,omitempty"`  // how much data matched when the erasure was requested; the older build 528b526a drops this field
 }
 
-// Matched counts the data of a Subject that one region stored when it received the request to erase or to preview it.
+// MatchCounts counts the records and handles (unique names) that matched an erasure request, or its preview, in the
+// region that received the request.
 type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
@@ -66,8 +68,8 @@ func (e *Erasure) FinishedBy(name string) bool {
 	return slices.ContainsFunc(e.Finished, func(log crdt.Origin) bool { return log.Region == name })
 }
 
-// Join returns the state with the later stage, or the union of e and f if their stages are equal. It keeps Matched from
-// either.
+// Join merges two states of one erasure. The state with the later stage wins, and states in the same stage are united.
+// The match counts are kept from whichever state has them.
 func (e *Erasure) Join(f *Erasure) *Erasure {
 	switch {
 	case e == nil || f == nil:

@@ -21,16 +21,16 @@ var (
 	ErrFenced               = errors.New("another process writes this region's database")
 )
 
-// RetryLaterError explains why a region that is serving temporarily rejects a write, such as a text edit, a deletion,
-// or a write to a key whose pin is not in effect yet. It wraps ErrUnavailable.
+// RetryLaterError explains why an otherwise healthy region rejects one write temporarily. For example, the region may
+// not yet have applied the version on which a text edit is based. It wraps ErrUnavailable.
 type RetryLaterError struct{ Reason string }
 
 func (e *RetryLaterError) Error() string { return e.Reason }
 
 func (e *RetryLaterError) Unwrap() error { return ErrUnavailable }
 
-// StaleTermError rejects a claim or release because the handle was last written in a later leader term, given by Term.
-// It wraps ErrUnavailable: nothing was written.
+// StaleTermError rejects a deposed leader's write to a handle (unique name): the handle was already written in the
+// later term Term. It wraps ErrUnavailable, and nothing was written.
 type StaleTermError struct {
 	Name string
 	Term uint64

@@ -15,24 +15,24 @@ type Kind uint8
 
 const (
 	ProfilePut Kind = 1 // sets the profile Key to Value at Stamp
-	CounterSet Kind = 2 // sets the origin's share of the counter Key to the running totals PN
-	TagAdd     Kind = 3 // adds Member to the set Key, replacing the adds in Dots
-	TagRemove  Kind = 4 // removes the adds in Dots of Member from the set Key
-	PrefSet    Kind = 5 // sets the field Member of the prefs Key to Value or Null at Stamp
-	HandleSet  Kind = 6 // assigns the handle Key to the claimant in Value at Stamp, or releases it if Null
+	CounterSet Kind = 2 // sets the writing origin's running totals of a counter to Event.PN
+	TagAdd     Kind = 3 // adds the tag Event.Member to a set, superseding the tag's earlier additions in Event.Dots
+	TagRemove  Kind = 4 // removes the tag Event.Member from a set, by cancelling the observed additions in Event.Dots
+	PrefSet    Kind = 5 // sets the field Event.Member of a preferences object to Event.Value, or removes it if Event.Null
+	HandleSet  Kind = 6 // assigns a unique name to the claimant in Event.Value, or releases the name if Event.Null
 	TextSplice Kind = 7 // applies Splice to the text Key
-	Withheld   Kind = 8 // a placeholder for an event on a pinned key; only RecordClass is set (I11)
+	Withheld   Kind = 8 // replaces an event whose key must not leave its region; only RecordClass is set (I11)
 
-	RecordDelete Kind = 9  // deletes the record Key of RecordClass at Stamp; also uses Expired and DeletedShares
-	ExpirySet    Kind = 10 // sets the expiry of the record Key of RecordClass to Value or Null at Stamp
+	RecordDelete Kind = 9  // deletes the whole record identified by Event.RecordClass and Event.Key
+	ExpirySet    Kind = 10 // sets a record's expiry time to Event.Value, or removes the expiry if Event.Null
 
-	HandleReserve Kind = 11 // reserves the handle Key at Stamp; Value is encoded by HandleState.Value
-	ErasureStep   Kind = 12 // joins Erasure into the erasure whose ID is Key
-	StockSet      Kind = 13 // raises the totals of the stock Key to those in Stock
+	HandleReserve Kind = 11 // reserves a unique name for an atomic batch; Event.Value is an encoded HandleState
+	ErasureStep   Kind = 12 // starts a data erasure or records its progress; Event.Key is the erasure's ID
+	StockSet      Kind = 13 // raises the running totals of a stock counter to the values in Event.Stock
 )
 
-// generationalKindOffset is added to the encoded kind of a RecordDelete or ExpirySet event if Event.Generational is
-// set.
+// generationalKindOffset encodes the flag Event.UsesGenerationFormat without an extra byte. If the flag is set, the
+// offset is added to the kind byte of a RecordDelete or ExpirySet event.
 const generationalKindOffset = 5
 
 // Class returns the data class that events of kind k change, or 0 if k applies to several classes.
@@ -58,12 +58,13 @@ func (k Kind) Class() Class {
 	return 0
 }
 
-// Event is one committed change, and the unit that the ledger counts (I9). Kind determines which fields are set.
+// Event is one committed change to one record. Kind determines which fields are set. The ledger accounts for the
+// outcome of every event (I9).
 type Event struct {
 	Kind        Kind
 	Key         string
 	Member      string     // the tag, or the name of the prefs field
-	Value       string     // the client's JSON, compacted; for a handle, the claimant
+	Value       string     // the client's JSON, compacted; for a handle (unique name), the ID of its holder
 	Null        bool       // true if the field or expiry is removed, or the handle is released
 	Stamp       crdt.Stamp // the timestamp, for last-writer-wins kinds
 	PN          crdt.PN
@@ -74,12 +75,15 @@ type Event struct {
 	RecordClass Class // the record's class, if Kind applies to several classes
 
 	Expired       bool             // true for a deletion that an expiry caused; see crdt.Deletion
-	DeletedShares crdt.Counter     // for the deletion of a counter, the shares that the deleting region had observed
-	ExpiryRank    *crdt.ExpiryRank // the rank of a generational expiry deletion; may be nil
+	DeletedShares crdt.Counter     // for the deletion of a counter, the per-origin totals that the deleting region had observed
+	ExpiryRank    *crdt.ExpiryRank // orders a deletion that a TTL caused among the record's other deletions; may be nil
 
-	// Generational marks a RecordDelete or ExpirySet event of format.Generation. Such a deletion may hide rows instead
-	// of dropping them, and if Expired is set it begins a new generation even of a counter or a set. On an ExpirySet
-	// event the flag only signals to each database that the format is in use.
+	// UsesGenerationFormat marks an event that follows the newer deletion rules of format.Generation:
+	//
+	//   - A deletion may soft-delete the rows of a large record, and leave them to the garbage collector.
+	//   - A deletion that a TTL caused also removes concurrent writes to a counter or a set.
+	//
+	// On an ExpirySet event the flag only signals to each database that the format is in use.
 	Generational bool
 }
 

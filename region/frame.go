@@ -10,7 +10,7 @@ import (
 // A response of GET /log/{origin} is a page of consecutive encoded entries, each prefixed with its length as a varint.
 // The page has no terminator.
 
-// WriteFrame appends one payload to a page.
+// WriteFrame writes one encoded log entry to w, prefixed with its length.
 func WriteFrame(w io.Writer, payload []byte) error {
 	var length [binary.MaxVarintLen64]byte
 	if _, err := w.Write(length[:binary.PutUvarint(length[:], uint64(len(payload)))]); err != nil {

@@ -20,7 +20,7 @@ type LedgerRow struct {
 	Concurrent int64  `json:"concurrent"` // events that lost to a concurrent write
 	ClockSkew  int64  `json:"clock_skew"` // events that lost to a causally earlier write
 	Removed    int64  `json:"removed"`    // events that were deleted on purpose
-	Lost       int64  `json:"lost"`       // events on pinned keys that were lost with the region's database
+	Lost       int64  `json:"lost"`       // events on unreplicated (pinned) keys that were lost with the region's database
 }
 
 // Conflict records a write that lost to a concurrent write, together with the winner.
@@ -30,7 +30,7 @@ type Conflict struct {
 	Class  string       `json:"class"`
 	Key    string       `json:"key"`
 	Field  string       `json:"field,omitempty"` // the prefs field; empty if the write lost to a deletion
-	Reason string       `json:"reason"`          // the name of a crdt.Verdict
+	Reason string       `json:"reason"`          // why the write lost, such as "concurrent"; see crdt.Verdict
 	Lost   ConflictSide `json:"lost"`
 	Won    ConflictSide `json:"won"`
 }

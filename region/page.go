@@ -16,17 +16,18 @@ type Ref struct {
 // Item is a record as clients see it.
 type Item struct {
 	Ref
-	// Exists is true for a profile, counter or prefs record that was written, a non-empty set or text, and a claimed
-	// handle.
+	// Exists is true if the record exists. A profile, counter or prefs record exists once it was written. A set or a
+	// text exists while it is not empty, and a handle (unique name) while it is claimed.
 	Exists bool
-	// Parts holds the fields of a prefs record or the tags of a set, sorted by name. Other classes have a single
-	// unnamed part.
+	// Members holds the fields of a prefs record or the tags of a set, sorted by name. A record of any other class has
+	// one unnamed member, which holds its value.
 	Parts []Field
 	// Expires is the record's expiry. The other fields are filled even if it has passed.
 	Expires Expiry
 }
 
-// Value returns the value of an item with one part, or "" if it has none.
+// Value returns the value of a single-valued record, such as a profile or a counter. It returns "" if there is no
+// value.
 func (i *Item) Value() string {
 	if len(i.Parts) == 0 {
 		return ""
@@ -34,7 +35,7 @@ func (i *Item) Value() string {
 	return i.Parts[0].Value
 }
 
-// Names returns the names of the parts.
+// MemberNames returns the record's field names or tags.
 func (i *Item) Names() []string {
 	names := make([]string, len(i.Parts))
 	for n, part := range i.Parts {
@@ -47,7 +48,7 @@ func (i *Item) Names() []string {
 type Page struct {
 	Items  []Item
 	More   bool        // true if a limit cut the page short
-	Next   string      // if More is set on a listing, the last key scanned; its record may be absent from Items
+	Next   string      // the key after which the next page of a listing starts, if More is set; this key may be absent from Items
 	Vector crdt.Vector // the exact version vector at which the records were read
 }
 
@@ -59,9 +60,9 @@ type Range struct {
 	Descending bool
 	Limit      int
 	Now        time.Time // records that have expired by this time are omitted
-	// MaxSkipped limits how many rows of omitted records one page may scan, such as expired or deleted records that
-	// await garbage collection. The page ends with the record that reaches the limit, even if it has no items.
-	// MaxSkipped must be at least 1.
+	// MaxSkippedRows bounds the work for one page. It limits how many rows the scan may skip, such as those of expired
+	// or deleted records that await garbage collection. At the limit the page ends, even if it is empty. The limit must
+	// be at least 1.
 	MaxSkipped int
 }
 

@@ -35,7 +35,7 @@ func (p Pins) Find(key string) (prefix, home string) {
 	return "", ""
 }
 
-// With returns the union of p and more. For a prefix that is in both, the home in more wins.
+// With returns the union of two sets of pins. If both pin the same prefix, the region in the argument wins.
 func (p Pins) With(more Pins) Pins {
 	all := Pins{}
 	maps.Copy(all, p)
@@ -43,8 +43,8 @@ func (p Pins) With(more Pins) Pins {
 	return all
 }
 
-// Adopt returns the union of p and newer, without those pins of newer that would move a key pinned by p to another
-// home. A shorter prefix never moves a key, because the longest matching prefix wins.
+// MergeKeepingHomes returns the union of two sets of pins, but omits any newer pin that would move an already pinned
+// key to another region. A shorter prefix never moves a key, because the longest matching prefix wins.
 func (p Pins) Adopt(newer Pins) Pins {
 	all := p.With(nil)
 	for prefix, home := range newer {
@@ -104,7 +104,8 @@ func (p Pins) IsPinned(class Class, key string) bool {
 	return home != "" && class.Pinnable()
 }
 
-// ErrPinnedPeerAck rejects a write to a pinned key that asks for a peer's acknowledgement. Nothing was written.
+// ErrPinnedPeerAck rejects a write that asks to wait for replication although its key is pinned to one region, and thus
+// never replicated. Nothing was written.
 var ErrPinnedPeerAck = errors.New("no other region may store this key")
 
 // PinnedError reports that a key is pinned to another region. Nothing was written.

@@ -8,7 +8,7 @@ import (
 // Progress records how much of one log a region has stored and applied.
 type Progress struct {
 	Stored   uint64
-	Checksum Checksum // the log's checksum at the entry Stored
+	Checksum Checksum // the log's running checksum up to the last stored entry
 	Applied  uint64   // the last applied entry; never greater than Stored
 	Ordinal  uint64   // the number of the last applied event
 }
@@ -18,20 +18,20 @@ type Progress struct {
 type SnapshotHeader struct {
 	Donor      string                   `json:"donor"`
 	Logs       map[crdt.Origin]Progress `json:"logs"`
-	StampFloor crdt.Stamp               `json:"clock"`           // an upper bound on the stamps of the tombstones that the donor has collected
+	StampFloor crdt.Stamp               `json:"clock"`           // an upper bound on the timestamps of the tombstones that the sending region has garbage-collected
 	Rows       int64                    `json:"rows"`            // the estimated number of rows in the snapshot
-	Texts      bool                     `json:"texts,omitempty"` // true if Format is format.Text or later
+	Texts      bool                     `json:"texts,omitempty"` // true if the snapshot's format version supports text records
 
-	// Deletions is true if the donor has applied a deletion or an expiry, so that a record missing from the snapshot
-	// may have been deleted.
+	// HasDeletions is true if the sending region has applied a deletion or an expiry, so that a record missing from the
+	// snapshot may have been deleted.
 	Deletions bool `json:"deletions,omitempty"`
 
-	// Format is a version that supports the classes of all rows. If Deletions is set, it also supports every event that
-	// the donor has applied.
+	// Format is the version of the snapshot's encoding, which is new enough for all of its rows. If HasDeletions is
+	// set, the version is also new enough for every event that the sending region has applied.
 	Format format.Version `json:"-"`
 }
 
-// Vector returns the version vector that the donor had applied.
+// Vector returns the version vector of the state in the snapshot.
 func (h SnapshotHeader) Vector() crdt.Vector {
 	v := crdt.Vector{}
 	for log, p := range h.Logs {
@@ -40,8 +40,8 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 	return v
 }
 
-// AppliedFormat returns a format that supports every event that the donor has applied, or 0 if a format before
-// format.Deletion suffices.
+// AppliedFormat returns the format version that a build must support to use the snapshot's state. It returns 0 if that
+// state needs nothing from format.Deletion or later.
 func (h SnapshotHeader) AppliedFormat() format.Version {
 	if !h.Deletions {
 		return 0

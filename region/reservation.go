@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// BatchID identifies an atomic batch that includes handles. It consists of a number that increases with time, "@", and
-// the coordinating region. If two batches wait for each other's handles, the lower ID wins.
+// BatchID identifies an atomic batch that writes handles (unique names). It consists of a number that increases with
+// time, "@", and the coordinating region. If two batches deadlock on each other's handles, the lower ID wins.
 type BatchID string
 
 // Region returns the region that coordinates and writes the batch.
@@ -17,16 +17,17 @@ func (b BatchID) Region() string {
 	return name
 }
 
-// HandleState is the decoded row of a handle. A reservation is the prepared state of a two-phase commit: the owner
-// accepts no claim or release of the handle until the batch's region has committed the batch or aborted the reservation
-// (I15).
+// HandleState is the decoded database row of a handle (unique name): its holder, and any reservation.
+//
+// A reservation is the prepared state of an atomic batch's two-phase commit. The handle cannot be claimed or released
+// until the coordinating region has committed or aborted the batch (I15).
 type HandleState struct {
 	Claimant    string   // the current holder; "" if the handle is free
 	ReservedFor BatchID  // the batch for which the handle is reserved; "" if it is not reserved
 	At          Position // the log entry that wrote the row; zero if there is no row
 }
 
-// ParseHandleState decodes the register of a handle.
+// ParseHandleState decodes the holder and the reservation of a handle (unique name) from its stored register.
 func ParseHandleState(r crdt.Register) HandleState {
 	claimant, batch, _ := strings.Cut(r.Value, "\t") // claimants never contain control characters
 	return HandleState{claimant, BatchID(batch), Position{r.Origin, r.Seq}}
@@ -40,8 +41,8 @@ func (h HandleState) Value() string {
 	return h.Claimant + "\t" + string(h.ReservedFor)
 }
 
-// Reservation describes a handle that is reserved for an atomic batch. As an error it wraps ErrUnavailable, and means
-// that the reservation prevented a claim or release.
+// Reservation describes a handle (unique name) that an atomic batch has locked for its two-phase commit. It is also the
+// error for a claim or release that the lock prevented, and wraps ErrUnavailable.
 type Reservation struct {
 	Name string
 	For  BatchID
@@ -63,6 +64,6 @@ func (h HandleState) Reservation(name string) *Reservation {
 	return &Reservation{name, h.ReservedFor, h.At}
 }
 
-// ErrContended reports that a batch lost one of its reservations, or that a request repeatedly found its handle
-// reserved. It wraps ErrUnavailable.
+// ErrContended reports contention on a handle (unique name). Either an atomic batch lost its reservation before it
+// could commit, or a request repeatedly found the handle reserved. It wraps ErrUnavailable.
 var ErrContended = fmt.Errorf("%w: too many concurrent requests for the handle", ErrUnavailable)

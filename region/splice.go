@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/crdt/wire"
 )
 
-// MaxEditBytes is the maximum size of the request body of a text edit. It leaves enough of an entry for the ranges that
-// the edit removes.
+// MaxEditBytes is the maximum size of the request body of a text edit. It is half of a log entry, because the entry
+// must also list the character ranges that the edit removes.
 const MaxEditBytes = MaxEntryBytes / 2
 
 // A text edit is encoded as

@@ -8,7 +8,7 @@ type Status struct {
 	Epoch    uint32         `json:"epoch"`
 	Ready    bool           `json:"ready"`
 	Reason   string         `json:"reason,omitempty"` // why the region is not ready
-	Isolated bool           `json:"isolated"`         // the region serves although no peer has reported to it (I13)
+	Isolated bool           `json:"isolated"`         // the region serves clients although it has received no status report from any peer (I13)
 	Since    time.Time      `json:"since"`            // when the process started
 	Instance string         `json:"instance"`         // the ID of the process, as in Report.Instance
 	Clock    Clock          `json:"clock"`
@@ -78,24 +78,25 @@ type LagStatus struct {
 	Via               string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
 }
 
-// HandleStatus reports which handles this region owns (I10), and how durable an acknowledged claim is.
+// HandleStatus reports which shards of handles (unique names) this region owns (I10), and how durable an acknowledged
+// claim is.
 type HandleStatus struct {
 	Shards        int    `json:"shards"`           // the total number of shards across all regions
 	Owned         string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
-	Durability    string `json:"durability"`       // "peer", or "local" while no peer is registered
-	AcceptsClaims bool   `json:"decides"`          // if false, claims are rejected with 503
-	Reason        string `json:"reason,omitempty"` // why claims are rejected
+	Durability    string `json:"durability"`       // where a claim is stored before it is acknowledged: "peer", or "local" while the region replicates to no peer
+	AcceptsClaims bool   `json:"decides"`          // if false, requests to claim a handle (unique name) are rejected with 503
+	Reason        string `json:"reason,omitempty"` // why requests to claim a handle (unique name) are rejected
 }
 
-// Space reports the usage of one growing store: its limit, the peer that delays its cleanup, and when it will be full.
-// It is measured every ten seconds.
+// StorageUsage reports the size of one kind of growing data, such as the logs. It includes the size limit, any peer
+// that delays cleanup, and when the limit will be reached. It is measured every ten seconds.
 type Space struct {
 	Name      string `json:"name"`
 	Size      int64  `json:"size"`
 	Unit      string `json:"unit"`       // the unit of Size and Limit: "bytes" or "rows"
 	Limit     int64  `json:"limit"`      // 0 if the store has no size limit
 	BoundedBy string `json:"bounded_by"` // a human-readable description of what limits the store
-	BlockedBy string `json:"blocked_by"` // the peer for which deletable data is kept; empty if none
+	BlockedBy string `json:"blocked_by"` // the lagging peer that prevents old data from being deleted; empty if none
 
 	GrowthPerSecond float64 `json:"growth_per_second"` // the average over the last five minutes; negative if the store shrinks
 	RunsOutSeconds  float64 `json:"runs_out_seconds"`  // the time until Limit is reached at this growth rate; -1 if never

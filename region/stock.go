@@ -17,13 +17,13 @@ const MaxUnits = 1_000_000_000_000
 // EscrowAccount is the account from which a region's database sells stock without coordination (I18).
 type EscrowAccount struct {
 	Name crdt.Origin
-	// Verified is true if the database is known to contain all sales and transfers of the account. Only a verified
-	// account carries over into the next epoch.
+	// BalanceVerified is true if the database is known to contain all sales and transfers of the escrow account.
+	// Otherwise the balance may be too high, so the region opens a new account when it starts a new log.
 	Verified bool
 }
 
-// ForNewLog returns the account to use when the database begins log: t if it is verified, and otherwise a new account
-// named after log.
+// ForNewLog returns the escrow account to sell from when the database starts a new log. It keeps the current account if
+// the balance is verified, and otherwise opens a new account named after the log.
 func (t EscrowAccount) ForNewLog(log crdt.Origin) EscrowAccount {
 	if t.Verified {
 		return t
@@ -34,7 +34,7 @@ func (t EscrowAccount) ForNewLog(log crdt.Origin) EscrowAccount {
 // EscrowAccounts is a region's knowledge of the current escrow account of every region.
 type EscrowAccounts struct {
 	Own         crdt.Origin
-	LogVerified bool // this region's log is verified, so its next write will not open a new account
+	LogVerified bool // this region has ruled out a rollback of its log, so its next write will not open a new escrow account
 	Peers       []PeerAccount
 }
 
@@ -42,12 +42,13 @@ type EscrowAccounts struct {
 type PeerAccount struct {
 	Name        crdt.Origin
 	Epoch       uint32 // the peer's current epoch; 0 if the peer has not reported
-	LogVerified bool   // the peer's log is verified, so its next write will not open a new account
+	LogVerified bool   // the peer has ruled out a rollback of its log, so its next write will not open a new escrow account
 	Available   bool   // the peer is reachable and serves clients
 }
 
-// Frozen reports whether no region sells from account, because its region has opened another account or has left
-// topology.yaml. An account from a later epoch than its region has reported was just opened, and is not frozen.
+// IsFrozen reports whether an escrow account is abandoned, so that no region can sell its units. That happens when its
+// region opens another account or is removed from topology.yaml. An account that is newer than its region's latest
+// status report is not frozen.
 func (t EscrowAccounts) Frozen(account crdt.Origin) bool {
 	return account != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool {
 		return p.Name == account || p.Name.Region == account.Region && p.Epoch < account.Epoch
@@ -72,7 +73,7 @@ func (t EscrowAccounts) Level(units map[crdt.Origin]int64) StockLevel {
 	return l
 }
 
-// Shortage returns the error for a take of more units than this region's account holds.
+// NewShortageError returns the error for a purchase of more units than this region's escrow account holds.
 func (t EscrowAccounts) Shortage(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
 	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(units)}
 	for _, blames := range []func(crdt.Origin) bool{
@@ -92,8 +93,8 @@ func (t EscrowAccounts) Shortage(key string, requested int64, units map[crdt.Ori
 	return s
 }
 
-// StockLevel counts the unsold units of a stock: Left in all regions, Here in this region's escrow account, and Frozen
-// in accounts from which no region can sell.
+// StockLevel counts the unsold units of a stock: UnsoldUnits in all regions, LocalUnits in this region's escrow
+// account, and FrozenUnits in abandoned accounts from which no region can sell.
 type StockLevel struct {
 	Left   int64 `json:"left"`
 	Here   int64 `json:"here"`
@@ -114,25 +115,31 @@ func ParseStockLevel(value string) StockLevel {
 	return StockLevel{n[0], n[1], n[2]}
 }
 
-// ShortageError rejects a take for which the region's escrow account has too few units. Nothing was written.
+// ShortageError rejects a stock purchase for which the region's escrow account has too few units. Nothing was written.
 type ShortageError struct {
 	Key       string
 	Requested int64
 	StockLevel
-	// Region is the region that holds most of the missing units. Frozen accounts take precedence if their units are
-	// needed, and then the accounts of unreachable regions.
+	// Region names the region whose units the purchase could not obtain. It is the region of the largest other escrow
+	// account in the first of these groups that has any units:
+	//
+	//   - abandoned (frozen) accounts, if the purchase needs their units
+	//   - accounts of unavailable regions
+	//   - all accounts in use
 	Region string
 }
 
 // SoldOut reports whether all regions together have fewer units than requested.
 func (s *ShortageError) SoldOut() bool { return s.Left < s.Requested }
 
-// NeedsFrozen reports whether the take exceeds the units that are not frozen.
+// NeedsFrozenUnits reports whether the purchase asks for more units than remain outside abandoned (frozen) escrow
+// accounts.
 func (s *ShortageError) NeedsFrozen() bool { return s.Left-s.Frozen < s.Requested }
 
 func (s *ShortageError) Error() string {
 	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Requested, s.Here, s.Left)
 }
 
-// ErrNotFrozen rejects a release of more units than are frozen.
+// ErrTooFewFrozenUnits rejects a request to put more units back on sale than the abandoned (frozen) escrow accounts
+// hold.
 var ErrNotFrozen = errors.New("fewer units are frozen")

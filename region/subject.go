@@ -9,9 +9,11 @@ import (
 // MaxSubjectPatterns is the maximum number of prefixes and keys in one erasure.
 const MaxSubjectPatterns = 1000
 
-// Subject selects the data that an erasure removes: the records that match Prefixes or Keys, in either Unicode form. It
-// also selects the handles whose name or claimant starts with a prefix, or whose claimant equals a prefix without its
-// final slash.
+// Subject selects the data that an erasure removes, typically that of one person:
+//
+//   - records whose key is in Keys or starts with one of Prefixes, in Unicode form NFC or NFD
+//   - handles (unique names) whose name or holder starts with one of Prefixes
+//   - handles whose holder equals one of Prefixes without the final slash
 type Subject struct {
 	Prefixes []string `json:"prefixes,omitempty"`
 	Keys     []string `json:"keys,omitempty"`
@@ -46,8 +48,8 @@ func (s Subject) withUnicodeForms() Subject {
 // Span is the half-open range of strings [From, Below).
 type Span struct{ From, Below string }
 
-// Spans holds the ranges of record keys, handle names and claimants that match a Subject. Each list is sorted and free
-// of overlaps.
+// ErasureRanges holds the ranges to scan for an erasure: of record keys, of handles (unique names), and of the handles'
+// holders. Each list is sorted and free of overlaps.
 type Spans struct{ Keys, Names, Claimants []Span }
 
 // Spans returns the ranges that a database must scan to find the data of s.
@@ -80,8 +82,8 @@ func disjointSpans(prefixes, keys []string) (apart []Span) {
 // Remnant is a record or handle that matches an erasure and still has rows in the database.
 type Remnant struct {
 	Key      string
-	Claimant string // set only for a handle
-	Live     bool   // true if it must still be deleted or released; false if only a tombstone awaits collection
+	Claimant string // the holder of a matching handle (unique name); "" for other records
+	Live     bool   // true if the record still exists; false if only its tombstone remains, awaiting garbage collection
 }
 
 // ErasureIndex finds the erasures whose Subject matches a key. The zero value is an empty index.
@@ -96,7 +98,7 @@ func (x *ErasureIndex) Len() int { return x.count }
 // PatternCount returns the number of distinct prefixes and keys in the index.
 func (x *ErasureIndex) PatternCount() int { return len(x.prefixes) + len(x.keys) }
 
-// Add indexes the subject s of the erasure id.
+// Add indexes the keys and prefixes that the erasure with the given ID removes.
 func (x *ErasureIndex) Add(id string, s Subject) {
 	x.count++
 	x.updateIDs(s, func(ids []string) []string { return append(ids, id) })

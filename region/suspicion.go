@@ -6,7 +6,7 @@ type Suspicion int16
 
 const (
 	NoSuspicion        Suspicion = iota
-	SuspectUnconfirmed           // no reachable peer could confirm that the database has all of the region's previous logs
-	SuspectEmpty                 // the database was created empty, perhaps to replace a lost one, and not all peers have ruled that out
+	SuspectUnconfirmed           // no reachable peer could confirm that the database has everything that this region wrote earlier
+	SuspectEmpty                 // the database started empty, and not all peers have confirmed that the region is new rather than wiped
 	SuspectRollback              // the database is known to be rolled back or replaced, so the missing entries must be fetched
 )

@@ -2,8 +2,8 @@ package region
 
 import "slices"
 
-// World is the part of topology.yaml on which regions must agree before they accept claims of handles (I10): the set of
-// regions, and the owner of each shard.
+// World is the deployment configuration in topology.yaml: the set of regions, and the owner of each shard of handles
+// (unique names). Regions must agree on it before they accept claims of handles (I10).
 type World struct {
 	Digest  string            // a hash of this configuration; "" if it is unknown
 	Regions []string          // the names of the regions, sorted
@@ -16,8 +16,8 @@ type World struct {
 	Generation uint64
 }
 
-// Witness is the name of the tie-breaking voter in a world of two regions, which lets one region continue without the
-// other. It stores no data.
+// Witness is the name of the tie-breaking voter in a deployment of two regions. Its vote lets one region continue
+// without the other. It stores no data.
 const Witness = "witness"
 
 // Voters returns the sorted names of the voters in leader elections: the regions, plus the witness if there are exactly
@@ -37,21 +37,22 @@ func (w World) RemovedIn(next World) []string {
 // WorldStatus is the response of GET /world: one region's view of which regions own which handles.
 type WorldStatus struct {
 	Region  string   `json:"region"`  // the responding region
-	Agreed  bool     `json:"agreed"`  // true if the owners were elected; false if they come from topology.yaml
-	Version uint64   `json:"version"` // the version of the agreed assignment; 0 if there has never been one
+	Agreed  bool     `json:"agreed"`  // true if the shard owners were elected; false if they come from topology.yaml
+	Version uint64   `json:"version"` // the version of the elected assignment of shards to leaders; 0 if there has never been one
 	Members []string `json:"members"` // the voting members
 	// Topology is a hash of regions, shards and owners in this region's topology.yaml.
 	Topology      string       `json:"topology"`
-	AcceptsClaims bool         `json:"decides"` // if false, this region rejects claims with 503
+	AcceptsClaims bool         `json:"decides"` // if false, this region rejects claims of handles (unique names) with 503
 	Reason        string       `json:"reason,omitempty"`
 	Homes         []HomeStatus `json:"homes"`
 	Problems      []Problem    `json:"problems,omitempty"` // set only by the witness, which has no /status
 }
 
-// HomeStatus names the current owner of the handles of one home region.
+// HomeStatus names the current owner of the shards that topology.yaml assigns to the region Home. After a failover, the
+// owner is another region.
 type HomeStatus struct {
 	Home   string `json:"home"`
-	Shards string `json:"shards"` // the home's shards, as ranges such as "0-21"
+	Shards string `json:"shards"` // the shards that topology.yaml assigns to the region Home, as ranges such as "0-21"
 	Owner  string `json:"owner"`  // the region that currently accepts claims for these shards
 	Term   uint64 `json:"term"`   // the owner's leader term; 0 if the owner comes from topology.yaml
 }

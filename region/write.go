@@ -31,37 +31,44 @@ type Write struct {
 	Handle HandleArgs
 	Stock  StockArgs
 
-	Erasure   *Erasure // the erasure step to record
+	Erasure   *Erasure // the new erasure, or the progress of an erasure, that this write records
 	ErasureID string   // the ID of the erasure that requires this deletion or release; "" for a client's write
 
 	// Expires is the record's new expiry. The empty value leaves the stored expiry unchanged.
 	Expires Expiry
 	// MustExist makes the write fail with ErrNotFound unless the record exists in this region.
 	MustExist bool
-	// Awaited is true if the caller waits until other regions have stored the write. Handle writes are always treated so.
+	// AwaitsReplication is true if the caller waits until other regions have stored the write. For writes to handles
+	// (unique names), that is assumed even if the flag is false.
 	Awaited bool
 
 	// Idempotency makes the write take effect at most once in this region, if its Key is set.
 	Idempotency Idempotency
 }
 
-// TextArgs are the arguments of a text edit. They count characters of the version Write.Seen.
+// TextArgs is the range that a text edit replaces. Its offset and length are in Unicode code points, and refer to the
+// text as the client read it (Write.BaseVersion).
 type TextArgs struct {
 	At     int // the offset at which characters are removed and inserted, or EndOfText
 	Remove int // the number of characters to remove
 }
 
-// HandleArgs are the arguments of a claim, a release or a reservation of a handle.
+// HandleArgs are the arguments of a claim, a release or a reservation of a handle (unique name).
 type HandleArgs struct {
-	// Term is the term in which this region is the handle's Leader. It is 0 if the regions have never held an election.
+	// Term is the election term in which this region leads the handle's shard. It is 0 if the regions have never held
+	// an election.
 	Term uint64
-	// WorldDigest is the digest of the topology.yaml that makes this region the owner. It is "" for an elected leader.
+	// WorldDigest is the hash of the topology.yaml that assigns the handle's shard to this region. It is "" if the
+	// region was elected as the shard's leader instead.
 	WorldDigest string
-	// OnlyIfHeld makes a claim fail if the handle is free, so that the claim can only report the current holder.
+	// OnlyIfHeld turns a claim into a lookup: the claim reports the handle's current holder, and fails instead of
+	// acquiring a free handle.
 	OnlyIfHeld bool
-	// Reconfirm writes the current holder's claim again in Term if that claim dates from an earlier term.
+	// RewriteInCurrentTerm makes the leader write an existing claim from an earlier term again in its own term, so that
+	// a delayed write of a deposed leader cannot override the claim.
 	Reconfirm bool
-	// ReserveFor makes the owner only reserve the handle for this atomic batch. A claim then requires a free handle.
+	// ReserveFor, if set, makes the write the prepare phase of the given atomic batch: the handle is locked for the
+	// batch, but not yet claimed or released. Preparing a claim requires a free handle.
 	ReserveFor BatchID
 	// Reservation is the log position of the reservation that this write commits or aborts.
 	Reservation Position
@@ -114,7 +121,7 @@ func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
 	return terms
 }
 
-// Outcome classifies the result of a write. Only Done and Created can have changed any state.
+// Outcome classifies the result of a write. Only Done and HandleClaimed can have changed any state.
 type Outcome uint8
 
 const (
@@ -128,7 +135,7 @@ const (
 // Result is the result of a write.
 type Result struct {
 	Outcome Outcome
-	Value   string // a counter's new value, a StockLevel, or a handle's holder; for a batch, see Values
+	Value   string // a counter's new value, a StockLevel, or the holder of a handle (unique name); for a batch, see BatchValues
 	Expires Expiry // the record's expiry; "" if it has none
 	// Vector is the region's applied version vector after the commit.
 	Vector crdt.Vector

@@ -7,8 +7,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Apply applies op to d. by identifies the event, and seen is the version vector that the writing region had applied
-// before the event's entry, including its own log. d retains seen, so the caller must not modify it.
+// Apply applies an edit to the document. The dot identifies the edit's log event. seen is the version vector that the
+// writing region had applied before the edit's log entry, including its own log. The document retains that vector, so
+// the caller must not modify it.
 func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 	for _, l := range op.Remove {
 		d.remove(l, by.Origin, by.Seq)
@@ -32,8 +33,8 @@ func (d *Document) remove(l CharRange, o crdt.Origin, seq uint64) {
 	}
 }
 
-// integrate inserts the new run r at its position in the text. If the character r.After was permanently lost together
-// with a region, every region inserts r at the start of the text.
+// insertInMergeOrder inserts a new run of characters at the position on which all regions agree. If its anchor
+// character, r.After, was lost permanently with a region's database, the run goes to the start of the text.
 func (d *Document) integrate(r Run) {
 	if r.After != (ID{}) {
 		d.split(ID{r.After.Origin, r.After.N + 1})
@@ -65,7 +66,7 @@ func (d *Document) findPredecessor(left *node, r *Run) *node {
 	if right != nil && d.descendsFrom(right, left) && !right.prev.authorSaw(&right.Run) {
 		return right.prev // there is no concurrent insertion directly before right
 	}
-	at, behind := left, false // behind is true while n tentatively sorts after r
+	at, behind := left, false // behind is true while the scanned run tentatively sorts after the new run
 	for n := left.next; n != right && d.descendsFrom(n, left); n = n.next {
 		if n.After == left.lastID() {
 			theirs := n.nextSeenBy(&n.Run)
@@ -81,8 +82,8 @@ func (d *Document) findPredecessor(left *node, r *Run) *node {
 	return at
 }
 
-// descendsFrom reports whether n, which follows left in the list, was inserted after the last character of left,
-// directly or transitively.
+// isInsertionDescendant reports whether the run n descends from the run left in the insertion tree: following the After
+// references from n leads to the last character of left. n must come after left in the text.
 func (d *Document) descendsFrom(n, left *node) bool {
 	if n.After == n.prev.lastID() || n.After == left.lastID() {
 		return true
@@ -91,7 +92,7 @@ func (d *Document) descendsFrom(n, left *node) bool {
 	return after != nil && after.Place > left.Place
 }
 
-// nextSeenBy returns the first run after n that the author of r had seen, or nil.
+// nextSeenByAuthorOf returns the first run after n that was already known to the author who inserted the run r, or nil.
 func (n *node) nextSeenBy(r *Run) *node {
 	for n = n.next; n != nil && !r.authorSaw(&n.Run); {
 		switch b := n.block; {
@@ -106,7 +107,8 @@ func (n *node) nextSeenBy(r *Run) *node {
 	return n
 }
 
-// maybeSeenBy reports whether the author of r may have seen any run in b.
+// maybeSeenByAuthorOf reports whether the author who inserted the run r may have known any run in the block. If not, a
+// search can skip the block.
 func (b *block) maybeSeenBy(r *Run) bool {
 	return slices.ContainsFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Collect discards the tombstones and metadata that only versions older than stable need. The author of every op that
-// has yet to be applied to d must have seen stable. Collect changes about limit rows, and reports whether work remains
-// for another call.
+// Collect garbage-collects the document's tombstones and ordering metadata up to the version vector stable. Every edit
+// that is applied later must causally follow that vector. One call changes about limit rows, and reports whether work
+// remains.
 //
 // A removed run is discarded once its removal and the insertions of both neighbours are stable. No future op refers to
 // its characters, because the op's author has seen them removed. No future op needs it for ordering either, because
@@ -40,8 +40,9 @@ func (d *Document) Collect(stable crdt.Vector, limit int) (more bool) {
 	return d.collectPending
 }
 
-// raiseFloor raises d.start.Seen, the oldest version that can still be edited, to the latest changes of this text that
-// stable covers. It reports whether the version rose.
+// raiseOldestEditableVersion advances the oldest version on which an edit may be based, d.startSentinel.Seen. The new
+// version includes all changes of this text that every region has applied, according to the vector stable. It reports
+// whether the version advanced.
 func (d *Document) raiseFloor(stable crdt.Vector) bool {
 	d.lastStable = stable.Clone()
 	floor := d.start.Seen.Clone()
@@ -84,7 +85,7 @@ func (d *Document) collectBlock(b *block) {
 		switch {
 		case d.isGarbage(n) && d.isLastOfLog(n):
 			d.shrinkToPlaceholder(n)
-			b.collected = false // the placeholder can be dropped once its log inserts a later character
+			b.collected = false // revisit the block: the placeholder tombstone can be dropped once its origin inserts another character
 		case d.isGarbage(n) || d.mergeIntoPrev(n):
 			d.dropRun(n)
 		case !d.clearOrderingData(n):
@@ -110,8 +111,8 @@ func (d *Document) dropRun(n *node) {
 	n.unlink()
 }
 
-// unindexDropped removes the dropped runs from d.runs. It finds them by binary search, because d.runs may hold a
-// million runs.
+// removeDroppedFromIndex removes the garbage-collected runs from the index d.runsByOrigin. It finds them by binary
+// search, because the index may hold a million runs.
 func (d *Document) unindexDropped() {
 	gaps := map[crdt.Origin][]int{}
 	for _, n := range d.dropped {
@@ -134,7 +135,8 @@ func (d *Document) unindexDropped() {
 	d.dropped = nil
 }
 
-// shrinkToPlaceholder reduces n to one blank character, which preserves only the number of its last character.
+// shrinkToPlaceholder reduces a deleted run to one blank character that keeps the run's last character ID. The origin
+// needs that ID to number its next character.
 func (d *Document) shrinkToPlaceholder(n *node) {
 	const char = " "
 	if n.Text == char && n.After == (ID{}) && n.Seen == nil {
@@ -157,14 +159,14 @@ func (d *Document) isGarbage(n *node) bool {
 	return n.removedIn(d.start.Seen) && d.isStable(n) && d.isStable(n.prev) && d.isStable(n.next)
 }
 
-// isLastOfLog reports whether n contains the highest-numbered character of its log.
+// isLastRunOfOrigin reports whether the run contains the character that its origin inserted most recently.
 func (d *Document) isLastOfLog(n *node) bool {
 	runs := d.runs[n.Origin]
 	return n == runs[len(runs)-1]
 }
 
-// mergeIntoPrev appends the characters of n to the preceding run if their numbers are consecutive, and reports whether
-// it did.
+// mergeIntoPrev appends the run's characters to the preceding run if their character IDs are consecutive, and reports
+// whether it did.
 func (d *Document) mergeIntoPrev(n *node) bool {
 	p := n.prev
 	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.chars+n.chars > maxRunChars ||
@@ -176,8 +178,8 @@ func (d *Document) mergeIntoPrev(n *node) bool {
 	return true
 }
 
-// clearOrderingData clears n.After and n.Seen if the position of n is final. It reports whether n has nothing left to
-// collect.
+// clearOrderingData discards the metadata that orders a run among concurrent insertions, once every region has applied
+// the run. It reports whether the run needs no further garbage collection.
 func (d *Document) clearOrderingData(n *node) bool {
 	if !d.isStable(n) || n.removed() {
 		return false

@@ -10,20 +10,21 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxRunChars is the maximum number of characters in a run. It keeps the rows small that an edit inside a run rewrites.
+// maxRunChars is the maximum number of characters in a run, which is stored as one database row. An edit inside a run
+// rewrites the whole row, so rows must stay small.
 const maxRunChars = 1000
 
 // Document is a text in memory. It is not safe for concurrent use. It has no rows until the first insertion.
 type Document struct {
 	start          *node
-	runs           map[crdt.Origin][]*node // the runs of each log, sorted by character number
-	lastStable     crdt.Vector             // the stable vector most recently passed to Collect
+	runs           map[crdt.Origin][]*node // the character runs that each origin inserted, sorted by character ID
+	lastStable     crdt.Vector             // the version vector up to which Collect was last asked to discard tombstones
 	collectPending bool                    // true if Collect may have work left; always true for a newly loaded document
 
-	// changed and deletedRows accumulate the results of the next call of Changes.
+	// dirtyRuns and deletedRows are the database rows to write and to delete. Changes returns and resets them.
 	changed     []*node
 	deletedRows []ID
-	dropped     []*node // runs unlinked from the list but not yet removed from the runs index
+	dropped     []*node // garbage-collected runs that have left the linked list but are still in runsByOrigin
 	edits       uint64
 	uncollected uint64 // the number of changes since Collect last finished
 }
@@ -71,7 +72,7 @@ func (d *Document) Len() (chars int) {
 	return chars
 }
 
-// LenAt returns the number of characters that the text had at the version seen.
+// LenAt returns the number of characters that the text had at the given version.
 func (d *Document) LenAt(seen crdt.Vector) (chars int) {
 	for b := d.start.block; b != nil; b = b.next {
 		chars += b.lenAt(seen)
@@ -81,7 +82,7 @@ func (d *Document) LenAt(seen crdt.Vector) (chars int) {
 
 // Size returns the approximate memory use of the document in bytes, including the result of String.
 func (d *Document) Size() (bytes int) {
-	const run, copies = 200, 3 // each character is held by its run, its block and the result of String
+	const run, copies = 200, 3 // bytes of overhead per run; copies of each character (in its run, its block's cache, and the result of String)
 	for b := d.start.block; b != nil; b = b.next {
 		bytes += run*b.runCount + copies*b.bytes
 	}
@@ -114,11 +115,11 @@ func firstRunAbove(runs []*node, n uint64) int {
 	return sort.Search(len(runs), func(i int) bool { return runs[i].N > n })
 }
 
-// insert links r into the list after prev, and assigns its Place.
+// insert links the run r into the list after prev, and assigns its sort key.
 func (d *Document) insert(prev *node, r Run) *node {
 	r.Place = d.allocateSortKey(prev)
 	if len(d.runs) == 0 {
-		d.markChanged(d.start) // the first insertion also stores the start row
+		d.markChanged(d.start) // the first insertion also stores the sentinel row that marks the start of the text
 	}
 	n := newNode(r)
 	n.linkAfter(prev)
@@ -168,5 +169,5 @@ func (d *Document) Changes() (gone []ID, changed []Run) {
 // Edits returns a counter that increases with every change to the document.
 func (d *Document) Edits() uint64 { return d.edits }
 
-// Uncollected returns the approximate number of changes that Collect has not yet processed.
+// Uncollected returns the approximate number of changes to the document since its last complete garbage collection.
 func (d *Document) Uncollected() uint64 { return d.uncollected }

@@ -11,8 +11,9 @@ import (
 // Join merges the documents a and b, whose version vectors are av and bv, without using the logs. The result reuses
 // their memory, so a and b must not be used afterwards.
 //
-// The edits that a lacks are replayed from b, which needs the ordering data that Collect discards. If b has already
-// discarded that data for such an edit, the roles are swapped, and the next call of Changes returns all rows.
+// Join normally replays the missing edits of the second document onto the first. Replaying an edit needs its ordering
+// metadata. If the second document has garbage-collected that metadata, Join replays in the opposite direction, and the
+// next call of Changes returns all rows.
 func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	if !av.Covers(b.start.Seen) {
 		b.markReplacing(a)
@@ -40,7 +41,7 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	return a
 }
 
-// markReplacing makes the next call of d.Changes delete all rows of e and write all rows of d.
+// markAsReplacementOf makes the next call of d.Changes delete all rows of the old document e, and write all rows of d.
 func (d *Document) markReplacing(e *Document) {
 	for n := d.start; n != nil; n = n.next {
 		d.markChanged(n)
@@ -50,9 +51,9 @@ func (d *Document) markReplacing(e *Document) {
 	}
 }
 
-// countSeenEntries returns how many of the entries covered by v the author of r had seen. Entries beyond v are ignored,
-// because they are permanently lost and some rows omit them. The count is higher than that of any run that the author
-// had seen, so sorting by it yields a causal order.
+// countSeenEntries returns the number of log entries that the run's author had applied. Sorting runs by this count
+// yields a causal order. Entries beyond the vector v are not counted, because they are permanently lost and only some
+// runs still mention them.
 func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
 	for o, seq := range r.Seen {
 		n += min(seq, v[o])
@@ -60,8 +61,8 @@ func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
 	return n
 }
 
-// Replace replaces the contents of d with those of e. The two may be different generations of a record, in which equal
-// IDs denote different characters. e must not be used afterwards.
+// Replace overwrites the document with the contents of e, which must not be used afterwards. Nothing is merged, so e
+// may be a text that was recreated after a deletion and reuses character IDs.
 func (d *Document) Replace(e *Document) {
 	gone, edits := d.deletedRows, d.edits+1
 	if len(e.runs) > 0 {

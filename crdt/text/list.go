@@ -13,7 +13,7 @@ import (
 // text.
 const maxBlockRuns = 256
 
-// node is a run in the list of all runs.
+// runNode is an element of the document's doubly linked list. It holds one run of consecutive characters.
 type node struct {
 	Run
 	chars      int // the number of characters in Text
@@ -29,9 +29,9 @@ type block struct {
 	chars      int         // the number of characters that are not removed
 	bytes      int         // the size of all characters, including removed ones
 	newest     crdt.Vector // a vector that covers every insertion and removal in the block
-	oldest     []crdt.Dot  // for each log, a lower bound on the entries that inserted the block's runs
+	oldest     []crdt.Dot  // for each origin, a lower bound on the sequence numbers of its insertions in this block
 	collected  bool        // true if the block contains no garbage; reset by every change
-	text       string      // the cached text of the block's runs; stale if changed is true
+	text       string      // the concatenated visible text of the block's runs, unless cachedTextStale is set
 	changed    bool
 	prev, next *block
 }
@@ -74,7 +74,8 @@ func (n *node) unlink() {
 	}
 }
 
-// remove records that entry seq of log o removed n. Only the first removal from each log is kept.
+// markRemoved marks the run as deleted by the log entry with the given origin and sequence number. Only the first
+// deletion from each origin is kept.
 func (n *node) remove(o crdt.Origin, seq uint64) {
 	if n.Removed[o] > 0 {
 		return
@@ -111,12 +112,12 @@ func (n *node) splitText(k int) (head, tail string) {
 	return strings.Clone(n.Text[:at]), strings.Clone(n.Text[at:])
 }
 
-// recordChange records that entry seq of log o changed a run in b.
+// recordChange notes that the given log entry changed a run in the block, and invalidates the block's cached text.
 func (b *block) recordChange(o crdt.Origin, seq uint64) {
 	b.newest[o], b.collected, b.changed = max(b.newest[o], seq), false, true
 }
 
-// add assigns n to b, and updates the summary of b.
+// add makes the run a member of the block, and updates the block's counts and version bounds.
 func (b *block) add(n *node) {
 	n.block = b
 	b.runCount++
@@ -206,8 +207,8 @@ func (b *block) visibleText() string {
 	return b.text
 }
 
-// lenAt returns the number of characters in b that are visible at the version seen. seen must cover all
-// garbage-collected changes.
+// lenAtVersion returns the number of the block's characters that are visible at the given version. That version must
+// include all changes whose history was garbage-collected.
 func (b *block) lenAt(seen crdt.Vector) int {
 	if b.collected || seen.Covers(b.newest) {
 		return b.chars

@@ -24,9 +24,11 @@ type CharRange struct {
 	Count int
 }
 
-// Run is a sequence of adjacent, consecutively numbered characters, stored as one table row. Its ID is the ID of its
-// first character. The run without characters marks the start of the text; its Seen is the version up to which Collect
-// has discarded history.
+// Run is a sequence of adjacent characters with consecutive IDs, stored as one table row. Its ID is that of its first
+// character.
+//
+// Each text begins with an empty sentinel run. The sentinel's Seen field holds the version up to which history has been
+// garbage-collected.
 type Run struct {
 	ID
 	Place   int64 // the sort key of the run within the text; each region assigns its own
@@ -42,7 +44,7 @@ type Run struct {
 
 func (r *Run) removed() bool { return len(r.Removed) > 0 }
 
-// visible reports whether the run is in the text at the version seen.
+// isVisibleAtVersion reports whether the given version includes the run's insertion but not its removal.
 func (r *Run) visible(seen crdt.Vector) bool {
 	return seen[r.Origin] >= r.Seq && !r.removedIn(seen)
 }
@@ -56,8 +58,8 @@ func (r *Run) removedIn(seen crdt.Vector) bool {
 	return false
 }
 
-// authorSaw reports whether the author of r had seen the insertion of o. An author has seen all earlier characters of
-// the same log, including those of the same entry.
+// authorSaw reports whether the insertion of the run o causally precedes the insertion of the run r. Runs from the same
+// origin are ordered by character number, even within one log entry.
 func (r *Run) authorSaw(o *Run) bool {
 	if o.Origin == r.Origin {
 		return o.N < r.N

@@ -18,12 +18,15 @@ var (
 type Op struct {
 	Remove []CharRange
 	After  ID     // the character after which Insert is placed
-	N      uint64 // the number assigned to the first character of Insert
+	N      uint64 // the ID.N of the first inserted character; the others are numbered consecutively
 	Insert string
 }
 
-// Splice returns the op for an edit in the log origin that deletes remove characters at the offset at, and puts insert
-// there. at and remove count characters at the version seen, which d must have fully applied. Splice does not modify d.
+// Splice converts an offset-based edit into an Op that can be replicated. It does not modify the document.
+//
+// The edit replaces a range of characters (offset at, length remove) with the string insert. The range refers to the
+// text as of the version vector seen, which the document must have fully applied. origin is the log that will record
+// the edit.
 func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origin crdt.Origin) (Op, error) {
 	if !seen.Covers(d.start.Seen) {
 		return Op{}, ErrSeen
@@ -43,8 +46,8 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 	return op, nil
 }
 
-// locate resolves the offset at in the version seen. The position is after the first k characters of the run n. n is
-// nil if the offset is out of range.
+// locateOffset finds a character offset in the text as of the given version. It returns the run n that contains the
+// position, and the offset k within that run. n is nil if the offset is out of range.
 func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	if at < 0 {
 		return nil, 0
@@ -69,9 +72,11 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	return nil, 0
 }
 
-// visibleRanges returns the count characters that follow the first k characters of n at the version seen, and reports
-// whether that many exist. The result includes characters that other authors have removed since, because the client's
-// next version may include this edit but not theirs.
+// visibleRanges returns the IDs of count characters of the text as of the given version, starting at offset k of the
+// run n. ok is false if the text is too short.
+//
+// The result includes characters that other authors have removed since. The edit must remove them too, because the
+// client's next version may include this edit but not those removals.
 func visibleRanges(n *node, k, count int, seen crdt.Vector) (chars []CharRange, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
 		if !n.visible(seen) {
@@ -100,7 +105,8 @@ func appendRange(chars []CharRange, next CharRange) []CharRange {
 // maxRangeChars is the maximum Count of a CharRange. The entry decoder in package region rejects larger counts.
 const maxRangeChars = math.MaxInt32
 
-// coalesceRanges merges ranges from the same log if all characters numbered between them are already removed.
+// coalesceRanges shortens a list of character ID ranges to delete. It merges two ranges from the same origin if all
+// characters with IDs between them are already deleted.
 func (d *Document) coalesceRanges(chars []CharRange) []CharRange {
 	if len(chars) < 2 {
 		return chars
@@ -150,8 +156,9 @@ func (d *Document) Removes(op Op) (chars int) {
 	return chars
 }
 
-// insertionAnchor returns the last currently visible character at or before the k-th character of n. All other regions
-// still store that character, because none is collected before every region has applied its removal.
+// insertionAnchor returns the character after which an insertion at offset k of the run n is placed: the nearest
+// preceding character that is not deleted. A deleted character cannot be the anchor, because another region may
+// garbage-collect it.
 func insertionAnchor(n *node, k int) ID {
 	for n.removed() {
 		n = n.prev

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Valid reports whether untrusted runs can be passed to New: the first must mark the start of a text, and no two may
-// share a Place or a character.
+// Valid reports whether untrusted runs can be passed to New. The first run must be the empty start sentinel, and no two
+// runs may share a sort key or a character ID.
 func Valid(runs []Run) bool {
 	if len(runs) == 0 {
 		return true

@@ -112,7 +112,7 @@ func (r *Reader) Stamp() crdt.Stamp {
 	return crdt.Stamp(s)
 }
 
-// Part reads the P or the N of a crdt.PN.
+// Part reads one total of a PN-Counter: the sum of an origin's increments, or of its decrements.
 func (r *Reader) Part() int64 {
 	n := r.Uint()
 	r.Expect(n <= uint64(crdt.MaxPN))

@@ -12,12 +12,12 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// agingJob finishes the stage region.Aging for each erasure once this region retains no data old enough to contain the
-// erased records.
+// ageOutStageJob runs the second stage of each erasure, after the records are deleted. It marks the stage as finished
+// once this region retains no logs, tombstones or stored responses old enough to contain the erased data.
 type agingJob struct {
 	round
-	retained *retainedData // the oldest retained data, read once per round before the statistics are refreshed
-	analyzed bool          // true if this round has refreshed the planner statistics
+	retained *retainedData // the oldest log entries, tombstones and idempotency keys still stored; read once per round, before ANALYZE runs
+	analyzed bool          // true if this round has run ANALYZE, which removes erased values from the planner statistics of Postgres
 }
 
 // step processes the next page of erasures. The round ends at an erasure whose data is still retained, because all
@@ -87,17 +87,18 @@ func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
 	return k, err
 }
 
-// blockingData describes retained data that may still contain the subject of e. It returns "" if there is none.
+// describeBlockingData names the kind of retained data, such as log entries, that may still contain what the erasure
+// must remove. It returns "" if there is none.
 func (k retainedData) blockingData(view position.View, e store.Erasure) string {
 	if !k.OldestIdempotencyKey.IsZero() && !k.OldestIdempotencyKey.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
 	for log, last := range e.AffectedEntries {
-		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // entries beyond the stored position are permanently lost
+		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // ignore entries that this region does not store: they are permanently lost, and will never be trimmed
 			return "log entries, for up to retention.log_age"
 		}
 	}
-	for log, last := range e.AffectedEntries { // a database that was restored may have tombstones of the subject again
+	for log, last := range e.AffectedEntries { // a restore from a backup may have brought back tombstones of the erased keys
 		if k.collected[log] < min(last, view.Local().Stored[log]) {
 			return "tombstones, until every region has applied the deletion"
 		}

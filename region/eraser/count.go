@@ -8,11 +8,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// countTimeLimit is the time after which Count reads only the first page of each class. Clients fail over to the next
-// region after 2 s.
+// countTimeLimit bounds the time for counting the records that an erasure matches. After it, CountMatches reads only
+// one page of each remaining data class. It must stay below the 2 s after which clients fail over to another region.
 const countTimeLimit = time.Second
 
-// Count counts the records and handles of a subject that this region stores. It changes nothing.
+// CountMatches counts the records and handles (unique names) in this region that an erasure of the subject would
+// remove. It changes nothing.
 func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Matched, err error) {
 	spans, deadline, names := subject.Spans(), time.Now().Add(countTimeLimit), map[string]bool{}
 	terms, found := indexPatterns(subject), map[string]bool{}
@@ -27,7 +28,7 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 					found[term] = true
 				}
 				if class == region.Handle {
-					names[last.Key] = true // a set, because a handle can match by both name and claimant
+					names[last.Key] = true // a set avoids double counting, because a handle can match by both its name and its holder
 				} else {
 					m.Records++
 				}
@@ -58,7 +59,8 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 	return m, err
 }
 
-// indexPatterns indexes each prefix and key of s under its own ID, so that Count can find those that match nothing.
+// indexPatterns indexes each prefix and key of an erasure request under its own ID, so that CountMatches can find those
+// that match nothing.
 func indexPatterns(s region.Subject) *region.ErasureIndex {
 	terms := &region.ErasureIndex{}
 	for i, prefix := range s.Prefixes {

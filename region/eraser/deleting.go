@@ -10,20 +10,22 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// cleanStreak tracks consecutive searches that found no data of an erasure. One empty search is not enough, because
-// writes may still be in flight, so the streak must pass two barriers. When the first vector since becomes stable, all
-// regions know of the erasure, and all their earlier writes have arrived here. When a second one becomes stable, all
-// regions have applied the deletions and will write no more.
+// emptySearchStreak tracks consecutive searches that found nothing left to erase. One empty search is not enough,
+// because writes may still be in flight. The searches must stay empty across two barriers. A barrier is passed when
+// every region has applied barrierVector.
+//
+// After the first barrier, all regions know of the erasure, and their earlier writes have arrived here. After the
+// second, all regions have applied the deletions and will write no more.
 type cleanStreak struct {
 	since    crdt.Vector
-	barriers int // the number of barriers passed so far
+	barriers int // how many times all regions have caught up with barrierVector while the searches stayed empty
 }
 
-// next returns the streak after one more search that found nothing. before and after are the views at the start and end
-// of that search.
+// afterEmptySearch returns the streak extended by one more search that found nothing to erase. The arguments are the
+// replication state at the start and at the end of that search.
 func (c cleanStreak) next(before, after position.View) cleanStreak {
 	switch {
-	case c.since == nil || !before.Local().Applied.Covers(c.since): // the database was replaced
+	case c.since == nil || !before.Local().Applied.Covers(c.since): // start a new streak: this is the first empty search, or the database was rolled back
 		return cleanStreak{since: after.Local().Applied}
 	case before.AllReporting() && before.Stable().Covers(c.since):
 		return cleanStreak{after.Local().Applied, c.barriers + 1}
@@ -33,13 +35,13 @@ func (c cleanStreak) next(before, after position.View) cleanStreak {
 
 func (c cleanStreak) isConclusive() bool { return c.barriers >= 2 }
 
-// deletingJob deletes this region's data of each erasure, and finishes the stage region.Deleting once no more such data
-// can arrive.
+// deletionStageJob runs the first stage of each erasure. It deletes the matching data in this region, and marks the
+// stage as finished once no more such data can arrive from other regions.
 type deletingJob struct {
 	round
 	search    *search         // the search in progress, or nil
 	seen      map[string]bool // the IDs of the erasures that this round has visited
-	startView position.View   // the view at the start of this round
+	startView position.View   // the replication state of all regions when this round began
 	startTime time.Time
 }
 

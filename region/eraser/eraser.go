@@ -34,10 +34,10 @@ type Deps struct {
 	Writer  handles.Writer
 	Handles *handles.Handles
 	Tracker *position.Tracker
-	// Expunge reports whether the entries up to last have been removed from the files of the region's stream. If not,
-	// it requests their removal.
+	// EnsureRemovedFromStream reports whether the log entries up to the given position are gone from the files of the
+	// region's NATS stream. If not, it requests their removal.
 	Expunge func(last region.Position) bool
-	// Collected returns a vector that covers the entries whose tombstones the database has deleted.
+	// TombstonesCollectedUpTo returns the log positions up to which the database has garbage-collected tombstones.
 	Collected func() crdt.Vector
 }
 
@@ -45,7 +45,7 @@ type Deps struct {
 type Eraser struct {
 	Deps
 	// Each of the following fields is used by only one job, and needs no lock.
-	cleanStreaks  map[string]cleanStreak // keyed by erasure ID
+	cleanStreaks  map[string]cleanStreak // for each erasure ID, the consecutive searches that found nothing left to erase
 	nextAnalyzeAt time.Time              // the earliest time for the next refresh of the planner statistics
 }
 
@@ -62,7 +62,8 @@ const (
 	blockedSearchInterval = 10 * time.Second
 )
 
-// Jobs returns a job for each stage, for one call of gc.Collector.Run.
+// Jobs returns the background jobs that carry out erasures, one for each stage. The jobs hold state, so each call of
+// gc.Collector.Run needs new ones.
 func (e *Eraser) Jobs() []gc.Job {
 	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.Deleting}}, &agingJob{round: round{Eraser: e, stage: region.Aging}}
 	return []gc.Job{
@@ -71,9 +72,10 @@ func (e *Eraser) Jobs() []gc.Job {
 	}
 }
 
-// blockedReason returns what the region must wait for before it can work on erasures, or "" if it is not blocked. A
-// region that has not synchronized with a peer since it started may not know that an erasure is over, and would delete
-// data written afterwards. position.View.Synced does not rule that out, because a restore can go undetected.
+// blockedReason returns what the region must wait for before it can work on erasures, or "" if it is not blocked.
+//
+// After every start the region must first catch up with a peer, because its database may have been restored without
+// that being detected. It could otherwise resume an erasure that is long over, and delete data written since.
 func (e *Eraser) blockedReason(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
@@ -91,8 +93,8 @@ type round struct {
 	*Eraser
 	stage   region.Stage
 	after   store.Erasure   // the last erasure that the round has read
-	backlog gc.Progress     // the backlog of erasures that the round has read
-	emptyAt *position.Local // the region's committed state when no erasure was last found in this stage
+	backlog gc.Progress     // the number and age of the unfinished erasures found so far, for status reports
+	emptyAt *position.Local // the region's committed state when a scan last found no erasures; scans are skipped until it changes
 }
 
 // nextPage reads the next page of erasures. An empty page ends the round.
@@ -131,8 +133,11 @@ func (r *round) progress(more bool) gc.Progress {
 	return p
 }
 
-// stageWrites returns the next write for e after this region has completed the current stage at the vector finished.
-// That write records the completion or, once all regions have recorded theirs, begins the next stage.
+// writesToAdvanceStage returns the write that advances an erasure after this region has done its work for the current
+// stage. finished is the region's version vector at that time.
+//
+// The first such write records that this region is done. Once all regions have recorded that, the next write begins the
+// next stage. In between, the result is nil.
 func stageWrites(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
 	own, step := view.Local().Origin, region.Write{Key: e.ID, Seen: finished}
 	switch {

@@ -31,10 +31,10 @@ type search struct {
 	ids       []string
 	subjects  region.ErasureIndex
 	spans     region.Spans
-	startView position.View // the view at the start of the search
+	startView position.View // the replication state of all regions when the search began
 
 	classes       []region.Class  // the classes that remain to be searched by key
-	claimantsDone bool            // true once handles have also been searched by claimant
+	claimantsDone bool            // true once the handles (unique names) have been searched by holder as well as by name
 	after         region.Remnant  // the last record or handle found, from which the next page continues
 	found         map[string]bool // the IDs of the erasures for which data was found
 }
@@ -55,8 +55,8 @@ func erasableClasses() []region.Class {
 	return slices.DeleteFunc(region.Classes(), func(class region.Class) bool { return class == region.Stock })
 }
 
-// step deletes the next page of records, handles or conflicts. After the last page it updates each erasure's
-// cleanStreak, and finishes the stage where possible.
+// step deletes the next page of matching records, handles or conflicts. After the last page, it marks the deletion
+// stage as finished for each erasure whose searches have been empty for long enough; see emptySearchStreak.
 func (s *search) step(ctx context.Context) (done bool, err error) {
 	if len(s.classes) > 0 {
 		return false, s.deleteRecords(ctx, s.classes[0])
@@ -103,7 +103,7 @@ func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
 	return remove(ctx, s.removalWrites(class, page))
 }
 
-// releaseClaimed releases the next page of handles whose claimant matches an erasure.
+// releaseHandlesByClaimant releases the next page of handles (unique names) whose holder is being erased.
 func (s *search) releaseClaimed(ctx context.Context) error {
 	page, err := s.Store.HandlesByClaimant(ctx, s.spans.Claimants, s.after, recordsPerPage)
 	if err != nil {
@@ -115,9 +115,10 @@ func (s *search) releaseClaimed(ctx context.Context) error {
 	return s.releaseHandles(ctx, s.removalWrites(region.Handle, page))
 }
 
-// conflictSpans returns the ranges in which conflicts must be deleted: those of the erasures, plus all handle names and
-// claimants under prefixes pinned to other regions. Only the home region knows which pinned prefixes an erasure
-// includes, so the conflicts of all such handles are deleted.
+// conflictKeyRanges returns the key ranges whose conflict records must be deleted for the erasures.
+//
+// The result also includes every handle (unique name) whose name or holder has a prefix that is pinned to another
+// region. Only that region knows which of its pinned keys are being erased, so this region must assume that all are.
 func (s *search) conflictSpans() region.Spans {
 	var unknown region.Subject
 	for prefix, home := range s.startView.Pins() {
@@ -129,8 +130,8 @@ func (s *search) conflictSpans() region.Spans {
 	return region.Spans{Keys: s.spans.Keys, Names: slices.Concat(s.spans.Names, more.Names), Claimants: slices.Concat(s.spans.Claimants, more.Claimants)}
 }
 
-// removalWrites marks the erasures that match page as unfinished, and returns the writes that delete or release the
-// live items in page.
+// removalWrites returns the writes that delete the records, or release the handles, in a page of search results. It
+// also notes which erasures still had matches, so that they are not marked as finished.
 func (s *search) removalWrites(class region.Class, page []region.Remnant) (writes []region.Write) {
 	for _, left := range page {
 		ids := s.subjects.Matching(class, left.Key, left.Claimant)
@@ -149,9 +150,11 @@ func (s *search) removalWrites(class region.Class, page []region.Remnant) (write
 	return writes
 }
 
-// releaseHandles releases the handles that this region owns. It also releases handles with a pinned name or claimant
-// through their owners, because only this region knows that they are being erased. Rejected releases are retried in the
-// next round.
+// releaseHandles releases the erased handles (unique names) in this region's shards. Other regions normally release
+// those in their own shards.
+//
+// The exception is a handle whose name or holder has a pinned prefix. Only this region knows that it is being erased,
+// so this region releases it through the shard's owner. Rejected releases are retried in the next round.
 func (s *search) releaseHandles(ctx context.Context, writes []region.Write) error {
 	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Wait: releaseTimeout}
 	var all errgroup.Group

@@ -46,8 +46,8 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	return s, true, nil
 }
 
-// blockingRegions returns the regions that delay e. No region can finish the stage Deleting while a region is
-// unreachable, so only the unreachable regions are returned then.
+// blockingRegions returns the regions for which an erasure is waiting. In the deletion stage an unreachable region
+// blocks all others, so only the unreachable regions are returned then.
 func blockingRegions(view position.View, e store.Erasure) []string {
 	names := view.UnavailablePeers()
 	if len(names) == 0 || e.Stage == region.Aging {
@@ -63,8 +63,8 @@ func blockingRegions(view position.View, e store.Erasure) []string {
 // maxListed is the maximum number of erasures that InProgress returns.
 const maxListed = 20
 
-// InProgress lists the unfinished erasures: first those in the stage Deleting, then those in Aging, oldest first within
-// each. more is true if the list was truncated.
+// ListUnfinished lists the unfinished erasures, ordered by stage and then oldest first. more is true if the list was
+// truncated.
 func (e *Eraser) InProgress(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
 	var rows []store.Erasure
 	for _, stage := range []region.Stage{region.Deleting, region.Aging} {

@@ -11,26 +11,29 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// expiryCursor is a job's position in the time-ordered index of expiries. It only moves forward, so a job scans the
-// expiries that belong to other jobs only once. Expiries behind the cursor that still need deleting, such as one that a
-// client set in the past, are rescanned in the next round.
+// expiryCursor is a job's position in the time-ordered index of record expiries. Several jobs share the index. The
+// cursor only moves forward, so that a job does not repeatedly scan the entries of the other jobs.
+//
+// An expiry can appear behind the cursor, as when a client sets one in the past. Its range is then rescanned in the
+// next round.
 type expiryCursor struct {
 	mu             sync.Mutex
-	pinsDigest     string        // the digest of the pins by which expiries were assigned to jobs
-	scannedUpTo    region.Expiry // all expiries up to this time have been scanned or are in spans
+	pinsDigest     string        // a hash of the pinned key prefixes, which determine the job for each record; a change restarts the scan
+	scannedUpTo    region.Expiry // all expiries up to this time have been scanned or are in pendingRanges
 	spans          []span        // the ranges that the current round has yet to scan
 	rescan         span          // a range that covers all expiries to rescan; zero if there are none
-	stableAtRescan crdt.Vector   // the stable vector at the last rescan; nil forces a rescan
+	stableAtRescan crdt.Vector   // what all regions had applied at the last rescan; the next rescan waits until that changes, unless this is nil
 	stale          bool          // true if the next step must restart from the first expiry
 }
 
-// span is a range in the index of expiries, from after (exclusive) to the time until (inclusive).
+// expiryRange is a range in the time-ordered index of record expiries. Its start is exclusive, and its end is
+// inclusive.
 type span struct {
 	after store.LifecyclePart
 	until region.Expiry
 }
 
-// positionBefore returns the index position just before all expiries with the time at.
+// positionBefore returns the position in the expiry index just before all records that expire at the given time.
 func positionBefore(at region.Expiry) store.LifecyclePart {
 	return store.LifecyclePart{Register: crdt.Register{Value: string(at)}}
 }
@@ -42,7 +45,8 @@ func (c *expiryCursor) reset() {
 	c.stale = true
 }
 
-// next returns the next range to scan. If none is pending, it begins a new round that ends at until.
+// nextRange returns the next range of the expiry index to scan. If none is pending, it begins a new round that scans up
+// to the given time.
 func (c *expiryCursor) next(pins string, until time.Time, seen crdt.Vector) span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -65,8 +69,8 @@ func (c *expiryCursor) next(pins string, until time.Time, seen crdt.Vector) span
 	return c.spans[0]
 }
 
-// advance moves past the expiries in read, which came from the range that next returned. It reports whether the round
-// continues.
+// advance moves the cursor past the expiries that the job has just read. finished is true if they end the current
+// range. It reports whether the round has more to scan.
 func (c *expiryCursor) advance(read []store.LifecyclePart, finished bool) (more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -85,7 +89,8 @@ func (c *expiryCursor) hasPassed(expiry store.LifecyclePart) bool {
 	return region.Expiry(expiry.Value) <= c.scannedUpTo
 }
 
-// rescanWhenStable schedules expiry to be scanned again once the stable vector has changed.
+// rescanWhenStable schedules an expiry to be scanned again once the version vector that all regions have applied has
+// changed.
 func (c *expiryCursor) rescanWhenStable(expiry store.LifecyclePart) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,24 +18,26 @@ import (
 const (
 	// clockMargin is the allowance for clock differences between regions in treating a record as expired.
 	clockMargin = time.Second
-	// remoteDelay is how long a region waits for the region that set an expiry to delete the record, before deleting it
-	// itself.
+	// remoteExpiryGracePeriod is how long a region waits before it deletes an expired record whose expiry another
+	// region set. Normally that other region deletes the record first.
 	remoteDelay = 30 * time.Second
 	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so transactionBytes
 	// limits them too.
 	maxRecordsPerStep = 250
 )
 
-// expiryJob deletes one category of expired records through ordinary writes. It waits until all regions have applied
-// the expiry, and until this region has applied everything that they wrote before the expiry time. Otherwise it could
-// delete a record whose extension is still being replicated (expiry property 2). A pinned record needs no such wait,
-// because only its home region writes it.
+// expiryJob deletes expired records through ordinary writes. There are three such jobs: for expiries that this region
+// set, for expiries that other regions set, and for keys pinned to this region.
+//
+// A job must not delete a record whose TTL extension is still being replicated (expiry property 2). It therefore waits
+// until all regions have applied the expiry, and until this region has applied everything that they wrote before the
+// expiry time. Pinned keys need no such wait, because no other region writes them.
 type expiryJob struct {
 	*Collector
 	name     string
 	interval time.Duration
 	pinned   bool          // true for the job that deletes records pinned to this region
-	delay    time.Duration // non-zero for the job that deletes records whose expiry another region set
+	delay    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
 
 	cursor  expiryCursor
 	limit   int   // the size of the next page
@@ -59,7 +61,8 @@ func (c *Collector) noteExpiry(expiry store.LifecyclePart) {
 	}
 }
 
-// isResponsibleFor reports whether expiry belongs to this job's category.
+// isResponsibleFor reports whether this job, rather than another expiry job, deletes the record. That depends on
+// whether the key is pinned, and on which region set the expiry.
 func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecyclePart) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
 		return j.pinned && home == j.Region
@@ -67,8 +70,9 @@ func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecycleP
 	return !j.pinned && (expiry.Origin.Region != j.Region) == (j.delay > 0)
 }
 
-// dueBounds returns the latest expiry time that the job may act on, and the vector that must cover the entry that set
-// an expiry. until is zero if nothing can be due.
+// deletionCutoffs returns the limits within which the job may delete expired records. A record must have expired by the
+// returned time, and the returned vector must include the write that set its expiry. The time is zero if nothing may be
+// deleted.
 func (j *expiryJob) dueBounds(view position.View) (until time.Time, seen crdt.Vector) {
 	if j.pinned {
 		return view.WorldClock(), view.Local().Applied
@@ -126,8 +130,8 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	return j.blockedProgress(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
 }
 
-// selectDue returns the due expiries at the start of page, up to the limits of one step, and the number of items that
-// it consumed.
+// selectDueExpiries picks the expired records that may be deleted now from a page of the expiry index. It stops at the
+// size limits of one step, and also returns how many items of the page it examined.
 func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
 	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < transactionBytes; read++ {
 		switch expiry := page[read]; {
@@ -149,8 +153,8 @@ func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []st
 	return due, read, p
 }
 
-// deleteRecords deletes the records in due, unless their expiry has changed. Failed deletions are retried in the next
-// round.
+// deleteRecords deletes the given expired records, unless their expiry has changed. Failed deletions are retried in the
+// next round.
 func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {

@@ -11,17 +11,19 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// fieldJob deletes the tombstones of prefs fields that every region has applied (I7). It keeps those whose stamp is ahead of any
-// region's clock. Deleting one raises the lower bound of this region's new stamps, which a single wrong clock must not do.
+// fieldTombstoneJob deletes the tombstones of prefs fields once every region has applied them (I7).
+//
+// It keeps a tombstone whose timestamp is ahead of any region's clock. New local writes must be stamped above every
+// deleted tombstone, so one fast clock would otherwise push them into the future.
 type fieldJob struct {
 	worker
 	after   state.Member // the last field that the current round has scanned
-	stable  crdt.Vector  // the stable vector at the start of the round; nil forces a full next round
+	stable  crdt.Vector  // what all regions had applied when the round began; nil forces a full scan in the next round
 	backlog Progress     // the tombstones that the round could not delete
 }
 
-// step processes the next page of tombstones. If the stable vector has not changed since the previous round, the round
-// ends after one page.
+// step processes the next page of field tombstones. If the version vector that all regions have applied is the same as
+// in the previous round, nothing new can be deleted, so the round ends after one page.
 func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil
@@ -57,8 +59,8 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	return j.continueRound(j.backlog, len(due)), err
 }
 
-// drop deletes the tombstones in due, except for fields that were rewritten in the meantime. Peers may keep the
-// tombstones for longer, so it raises the lower bound of this region's new stamps above theirs.
+// dropTombstones deletes the given field tombstones, unless a field was rewritten in the meantime. It also makes later
+// local writes use higher timestamps than these tombstones, which peers may still store.
 func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
 	rows := state.NewRows()
 	for _, t := range due {

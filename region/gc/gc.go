@@ -54,8 +54,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Collector is the garbage collector of one region. The writer must call Committed after each commit, and Run during
-// each database session.
+// Collector is the garbage collector of one region. The region's writer must call NotifyCommit after each commit, and
+// Run during each database session.
 type Collector struct {
 	Config
 	scheduler scheduler
@@ -63,9 +63,9 @@ type Collector struct {
 
 	expiries      []*expiryJob
 	edited        editedTexts
-	hasHiddenRows atomic.Bool // true if a commit has hidden rows since hiddenJob began its last round
+	hasHiddenRows atomic.Bool // true if a commit has soft-deleted rows since the job that purges them began its last round
 
-	tombstoneWatermark, hiddenWatermark atomic.Pointer[watermark] // the watermarks of the two jobs' last complete rounds
+	tombstoneWatermark, hiddenWatermark atomic.Pointer[watermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
 }
 
 // New returns a Collector. No job runs until Run or RunRetention is called.
@@ -77,10 +77,12 @@ func New(cfg Config) *Collector {
 	return c
 }
 
-// slowInterval is the interval between rounds of the jobs whose delay is invisible to clients.
+// lowPriorityJobInterval is the interval of the jobs that purge tombstones. They can run rarely, because clients never
+// see tombstones.
 const slowInterval = 10 * time.Second
 
-// Run runs the jobs that collect records and their tombstones, and the jobs in more, until ctx is cancelled.
+// Run runs the jobs that garbage-collect records and tombstones, and any additional jobs passed in, until ctx is
+// cancelled.
 func (c *Collector) Run(ctx context.Context, more ...Job) {
 	var jobs []Job
 	for _, e := range c.expiries {

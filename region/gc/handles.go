@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// handleJob deletes the rows of handles whose release every region has applied. It is inactive until an event of
-// format.Erasure or later has been applied, because older builds need these rows.
+// releasedHandleJob deletes the tombstones of released handles (unique names) once every region has applied the
+// release. Builds before format.Erasure need these tombstones, so the job is inactive until the database has applied an
+// event of that format or a later one.
 type handleJob struct {
 	worker
 	after   string // the last handle that the current round has scanned

@@ -9,20 +9,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// hiddenJob drops the rows of deleted records that were too large to drop in the deleting transaction, and were only
-// hidden from reads. It does not depend on other regions.
+// softDeletedRowsJob purges the rows of deleted records that were too large to drop in the deleting transaction. Reads
+// already ignore these rows. The job does not depend on other regions.
 type hiddenJob struct {
 	worker
-	watermark *watermark // the watermark to publish when the round completes; nil between rounds
+	watermark *watermark // the log positions to report as purged when the current round completes; nil between rounds
 	after     region.Ref // the last record that the round has found
 
-	records     map[region.Ref]crdt.Vector // the records in progress, all of one class, with the vectors that hide their rows
-	lastDropped state.Member               // the last row of these records that was dropped
+	records     map[region.Ref]crdt.Vector // the records being purged, all of one class, each with the version up to which its rows are soft-deleted
+	lastDropped state.Member               // the last row purged from recordsInProgress, after which the next page starts
 }
 
 func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
-		swept := newWatermark(j.Tracker.View()) // read before hasHiddenRows, which a commit sets before it updates the tracker
+		swept := newWatermark(j.Tracker.View()) // read the position before the flag: a commit sets the flag first, so none of its rows can be missed
 		if !j.hasHiddenRows.Swap(false) {
 			j.hiddenWatermark.Store(swept)
 			return Progress{}, nil
@@ -43,7 +43,7 @@ func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 	return j.continueRound(Progress{}, len(j.records)), err
 }
 
-// findRecords loads the next page of records that have hidden rows, restricted to one class.
+// findRecords loads the next page of records that have soft-deleted rows, restricted to one class.
 func (j *hiddenJob) findRecords(ctx context.Context) error {
 	page, err := j.Store.HidingTombstones(ctx, j.after, pageRows)
 	if err != nil {
@@ -60,8 +60,8 @@ func (j *hiddenJob) findRecords(ctx context.Context) error {
 	return nil
 }
 
-// drop deletes the next page of hidden rows of j.records. With the last page it also deletes the vectors that hid the
-// rows.
+// dropNextPage purges the next page of soft-deleted rows. With the last page it also removes the records' soft-deletion
+// markers.
 func (j *hiddenJob) drop(ctx context.Context) error {
 	var keys []string
 	for ref := range j.records {

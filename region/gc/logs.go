@@ -10,21 +10,22 @@ import (
 )
 
 const (
-	// shortLogAge is the value of retention.log_age below which logs are trimmed in every round instead of every tenth.
+	// frequentTrimBelowAge is a threshold for the setting retention.log_age. With a shorter retention, the job trims
+	// the logs each time it runs; otherwise only every tenth time.
 	shortLogAge = 100 * time.Second
 	// maxEntriesPerTrim bounds the entries that one statement deletes.
 	maxEntriesPerTrim = 1000
 )
 
-// logJob deletes the log entries that every registered peer has applied (I4), and reports the first retained entry of
-// each log to the tracker.
+// logTrimJob deletes log entries once all peers for which they are retained have applied them (I4). It reports the
+// first remaining entry of each log to the position tracker.
 type logJob struct {
 	*Collector
 	retention Retention
 	history   appliedHistory
 	rounds    int             // the number of completed rounds
 	floors    crdt.Vector     // the first retained entry of each log
-	local     *position.Local // the region's committed state when floors was read
+	local     *position.Local // the region's committed state when firstRetained was read; used to skip the query while nothing changes
 }
 
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
@@ -52,8 +53,11 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 	return p, errors.Join(err, failure)
 }
 
-// trim deletes the next entries that all registered peers have applied. It drops whole partitions a tenth of log_age later, or at once
-// if disk space is short. Entries in a partition that is not full are deleted as rows, when they are half as old as log_age.
+// trim deletes log entries that no peer needs any more, and reports whether more remain.
+//
+// A whole table partition is dropped a tenth of retention.log_age after the peers have applied it, or at once if disk
+// space is short. Entries in a partly filled partition are deleted row by row, once their age is half of
+// retention.log_age.
 func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.Deletable()
 	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), position.VectorMin(view.AppliedByAll(), deletable)
@@ -74,7 +78,8 @@ func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err e
 	return more, err
 }
 
-// retainedForUnreachable reports the entries that are kept for registered peers which are unreachable.
+// unreachablePeerBacklog returns the number of log entries that cannot be trimmed because unreachable peers still need
+// them, and names these peers.
 func retainedForUnreachable(view position.View) (p Progress) {
 	var names []string
 	for _, peer := range view.Peers() {
@@ -98,7 +103,8 @@ type appliedSample struct {
 	applied crdt.Vector
 }
 
-// add records a vector, and returns the latest one that is at least as old as age; nil if there is none.
+// addAndLookBack records the current version vector, and returns the newest recorded vector that has at least the given
+// age. It returns nil if none is that old.
 func (m *appliedHistory) add(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
 	if last := len(*m) - 1; last < 0 || now.Sub((*m)[last].at) >= age/20 {
 		*m = append(*m, appliedSample{now, applied})

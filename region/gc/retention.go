@@ -16,7 +16,8 @@ type Retention struct {
 	topology.Retention
 	// Every is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
 	Every time.Duration
-	// Deletable returns the entries that no peer needs according to the table peer, and whether the logs exceed their size limit.
+	// DeletableEntries returns the log positions up to which no peer needs entries, according to the peers' progress
+	// stored in the database. full is true if the logs exceed their size limit.
 	Deletable func() (entries crdt.Vector, full bool)
 }
 

@@ -26,12 +26,13 @@ const (
 	stalledAfter = 30 * time.Second
 )
 
-// Job is one kind of background deletion. A round is a series of steps, of which all but the last report More.
+// Job is one kind of background deletion. It runs periodically. Each run, called a round, calls Step until the result
+// no longer has HasMoreSteps set.
 type Job struct {
 	Name string
-	// Step does a bounded amount of work. After an error it is called again within Every.
+	// Step does a bounded amount of work. After an error it is called again within Interval.
 	Step func(ctx context.Context) (Progress, error)
-	// Every is the longest pause between two rounds.
+	// Interval is the longest pause between two runs (rounds) of the job.
 	Every time.Duration
 	// Timeout bounds a step. Defaults to 30s.
 	Timeout time.Duration
@@ -39,12 +40,12 @@ type Job struct {
 
 // Progress is the result of a step.
 type Progress struct {
-	More     bool      // the round is not finished
+	More     bool      // true if the job's current pass over its data needs another step
 	Backlog  int       // items that are known to be left; there may be more
 	Oldest   time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	throttledTime time.Duration // the part of the step's duration that writerBudget has already throttled
+	throttledTime time.Duration // the step's time in transactions, which are throttled separately; the scheduler deducts it from its pause
 	failingSince  time.Time     // the start of the current series of failures; zero if this step succeeded
 }
 
@@ -59,7 +60,7 @@ func (p *Progress) Add(since time.Time) {
 // scheduler runs each job in a goroutine of its own, and keeps its last Progress.
 type scheduler struct {
 	logger *slog.Logger
-	slot   chan struct{} // a semaphore, held for at most exclusiveTime at the start of each step
+	slot   chan struct{} // a semaphore that lets one job step run at a time; a slow step releases it after maxStepLockHold
 
 	mu   sync.Mutex
 	last map[string]Progress // the latest result of each job, by name
@@ -84,8 +85,9 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	all.Wait()
 }
 
-// runJob runs the steps of job until ctx is cancelled. Within a round it pauses for as long as the last step took.
-// Rounds begin at multiples of job.Every after start, so that an idle region wakes up once for all jobs.
+// runJob runs a job until ctx is cancelled. Between the steps of one round it pauses for as long as the last step took,
+// to limit the load. Rounds begin at multiples of job.Interval after start, so that an idle region wakes up once for
+// all jobs.
 func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 	for failed := false; ctx.Err() == nil; {
 		p, took, err := s.step(ctx, job)
@@ -126,8 +128,8 @@ func (s *scheduler) step(ctx context.Context, job Job) (p Progress, took time.Du
 	return p, time.Since(begun), err
 }
 
-// record stores the result of a step. A failed step keeps the previous backlog. If the age of the backlog is unknown,
-// it is measured from when the job last stopped being idle.
+// recordProgress stores the result of a job's step for status reports. A failed step keeps the previous backlog. If the
+// job does not report the age of its backlog, the age counts from when the backlog or the failure first appeared.
 func (s *scheduler) record(name string, p Progress, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

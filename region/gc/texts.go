@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// editThreshold is the number of edits after which a text is collected regardless of Config.EditWindow, because
-	// edits would become slow.
+	// maxEditsBeforeGC is the number of edits after which a text's tombstones are collected without waiting for
+	// Config.TextHistoryRetention. More tombstones would make edits slow.
 	editThreshold = 20_000
 	// transactionBytes limits the in-memory size of the texts in one transaction. The last text may exceed the limit.
 	transactionBytes = 4 << 20
@@ -23,12 +23,12 @@ const (
 type textJob struct {
 	worker
 	roundStart time.Time   // when this round began
-	nextStable crdt.Vector // the stable vector at the start of this round, to be used by the next round
-	stable     crdt.Vector // the stable vector at the start of the previous round; nil in the first round
+	nextStable crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
+	stable     crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
 	after      string      // the key of the last text that the round has listed
 	keys       []string    // the listed texts that are not yet fully collected
 	done       bool
-	backlog    Progress // the backlog that waits for an unreachable region, if the round was skipped
+	backlog    Progress // the texts that cannot be collected because a region is unreachable; set only if the round was skipped
 }
 
 func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
@@ -52,8 +52,9 @@ func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
 	return j.continueRound(Progress{}, len(j.keys)), err
 }
 
-// beginRound starts a round that collects up to the vector that was stable when the previous round began. The round is
-// skipped if that vector has not changed.
+// beginRound starts a pass over all texts. The pass collects only the tombstones that all regions had applied when the
+// previous pass began, so that recently read versions remain editable. The pass is skipped if that limit has not
+// advanced.
 func (j *textJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.View()
 	next := view.Stable()

@@ -18,7 +18,7 @@ import (
 type tombstoneJob struct {
 	worker
 	after     region.Ref // the last record that the current round has scanned
-	watermark *watermark // the watermark of the current round so far; nil before the first page
+	watermark *watermark // the log positions to report as free of tombstones when the round completes; nil between rounds
 	backlog   Progress   // the tombstones that the round could not delete
 }
 
@@ -54,15 +54,15 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	return j.continueRound(j.backlog, len(due)), err
 }
 
-// selectDue returns the records in page that have a tombstone covered by horizon, and counts the other tombstones as
-// backlog.
+// selectCollectable returns the records in the page whose tombstones may be garbage-collected now. It counts the other
+// tombstones as backlog.
 func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
-		case strings.HasPrefix(part.Name, state.HiddenPart): // hiddenJob deletes these rows
+		case strings.HasPrefix(part.Name, state.HiddenPart): // skip soft-deletion markers, which softDeletedRowsJob removes
 		case horizon.Covers(tombstone):
 			due = append(due, part.Ref)
-		case part.Name != state.ExpiresPart: // the stamp of a removed expiry does not say when it was removed
+		case part.Name != state.ExpiresPart: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
 			j.backlog.addBlocked(view, tombstone)
 		default:
 			j.backlog.Backlog++
@@ -71,7 +71,8 @@ func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View,
 	return slices.Compact(due)
 }
 
-// reclaimExpiries removes the expiry of each record that a write of this region has emptied, once that write is stable.
+// removeOrphanedExpiries removes the expiries left behind by records that a local write deleted or emptied, once every
+// region has applied that write.
 func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.Horizon) error {
 	var writes []region.Write
 	for _, part := range page {
@@ -88,8 +89,8 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Lifecyc
 	return nil
 }
 
-// drop deletes the tombstones of the records in refs. Some tombstones must be kept for hidden rows or delayed writes,
-// so j.watermark is lowered to exclude them.
+// dropTombstones deletes the tombstones of the given records. Some tombstones are still needed, for soft-deleted rows
+// or to recognize delayed writes. The job's watermark is kept below those, so that they are not reported as collected.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	rows := state.NewRows()
 	for _, ref := range refs {
@@ -138,18 +139,20 @@ func DescribeRegions(names []string) string {
 	return "region " + strings.Join(names, " and region ")
 }
 
-// watermark is the result of a round: all garbage of the entries that upTo covers has been deleted.
+// collectionWatermark records how far a garbage collection job has got. The job has purged the tombstones or
+// soft-deleted rows of all deletions up to the log positions in collectedUpTo.
 type watermark struct {
 	upTo         crdt.Vector
-	replacements uint64 // the value of position.View.Replacements when the round began
+	replacements uint64 // how often the database had been replaced when the round began; a further replacement invalidates the watermark
 }
 
 func newWatermark(view position.View) *watermark {
 	return &watermark{view.Local().Applied, view.Replacements()}
 }
 
-// Collected returns a vector that covers the entries whose tombstones and hidden rows this database has deleted. An erasure waits for
-// it (I17). Tombstones that are stamped ahead of a region's clock may remain.
+// CollectedUpTo returns the log positions up to which this database has purged tombstones and soft-deleted rows. An
+// erasure of personal data is not complete until these positions include its deletions (I17). Tombstones with a
+// timestamp in the future may remain.
 func (c *Collector) Collected() crdt.Vector {
 	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.hiddenWatermark.Load(), c.Tracker.Replacements()
 	if tombstones == nil || hidden == nil || tombstones.replacements != replaced || hidden.replacements != replaced {

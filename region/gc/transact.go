@@ -20,7 +20,7 @@ const (
 
 // writerBudget limits the transactions of all jobs together to a quarter of the writer's time.
 type writerBudget struct {
-	lock   chan struct{} // a semaphore held during a transaction; waiting on a Mutex would stop the simulation's clock
+	lock   chan struct{} // a semaphore held during a transaction; not a Mutex, because waiting on one would stall the fake clock in simulation tests
 	freeAt time.Time     // the earliest time at which the next transaction may start
 }
 
@@ -28,14 +28,14 @@ type writerBudget struct {
 type worker struct {
 	*Collector
 	rowLimit      int           // how many rows the next transaction may change
-	throttledTime time.Duration // how long the transactions of this step took, including the waits for the budget
+	throttledTime time.Duration // the time that the current step has spent in transactions, including the waits that throttle them
 }
 
 func (c *Collector) newWorker() worker { return worker{Collector: c, rowLimit: minRows} }
 
-// transact makes the writer load rows, call change, and commit. change returns the highest stamp among the tombstones
-// that it dropped, and the approximate number of rows that it changed.
-// If rows is empty, transact does nothing.
+// transact runs one throttled transaction on the region's writer: it loads the rows, calls the callback, and commits.
+// The callback returns the highest timestamp among the tombstones that it dropped, and the approximate number of rows
+// that it changed. If the read set is empty, transact does nothing.
 func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
 	if rows.Len() == 0 {
 		return nil
@@ -64,8 +64,8 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 	return err
 }
 
-// continueRound returns the Progress of a step that does not end its round. found is the number of items that the step
-// processed.
+// unfinishedProgress returns a Progress that asks the scheduler for another step. found is the number of items that
+// this step processed, which is added to the reported backlog.
 func (w *worker) continueRound(left Progress, found int) Progress {
 	left.More, left.Backlog = true, left.Backlog+found
 	left.throttledTime, w.throttledTime = w.throttledTime, 0

@@ -21,7 +21,7 @@ type Cache struct {
 	readersEnabled bool
 }
 
-// table is the interface that Table and Texts have in common.
+// table is the cache of one data class. Table and TextCache implement it.
 type table interface {
 	clear()
 	update(rows *state.Rows, at crdt.Vector)
@@ -50,8 +50,8 @@ func (c *Cache) Clear() {
 	}
 }
 
-// Update stores the rows of a successful commit. If rows contains texts, at must be the region's applied vector after
-// the commit.
+// Update caches the rows of a successful commit. If the rows include texts, the vector must be the region's applied
+// version vector after the commit.
 func (c *Cache) Update(rows *state.Rows, at crdt.Vector) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

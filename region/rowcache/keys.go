@@ -50,7 +50,7 @@ func (s *keyFilter) mayContain(key string) bool {
 	return false
 }
 
-// knownEmpty reports whether the table is known to be empty, as the table of lifecycles usually is.
+// knownEmpty reports whether the database table is known to have no rows, so that lookups need no query.
 func (s *keyFilter) knownEmpty() bool { return s.complete && s.added == 0 }
 
 func (s *keyFilter) knownAbsent(key string) bool { return s.complete && !s.mayContain(key) }

@@ -77,7 +77,8 @@ func (o cachedRecord[R]) enforceLimits(rows int) cachedRecord[R] {
 	return o
 }
 
-// withRow returns o with the row name set to next, or removed if next is absent. It modifies the rows of o in place.
+// withRow returns the cached record with the named row set to a new value. An empty value removes the row. The record's
+// rows are modified in place.
 func (t *Table[K, R]) withRow(o cachedRecord[R], name string, next R) cachedRecord[R] {
 	if o.tooLarge {
 		return o

@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// generationBytes is the maximum size of each of a table's two generations.
+	// maxCacheGenerationBytes is the maximum size of each of the two maps, young and old, with which a Table
+	// approximates LRU eviction.
 	generationBytes = 3 << 20
 	// maxRecordBytes is the maximum size of the cached rows of one key. A larger record would evict many others.
 	maxRecordBytes = generationBytes / 16
@@ -25,7 +26,7 @@ const (
 // Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
 	cache        *Cache
-	cells        func(*state.Rows) map[K]*state.Cell[R] // selects this class's cells from a transaction's rows
+	cells        func(*state.Rows) map[K]*state.Cell[R] // selects the rows of this table's data class from a transaction
 	member       func(K) state.Member
 	values       ValueOps[R]
 	oneRowPerKey bool // true if each key has only one row
@@ -58,16 +59,16 @@ func (t *Table[K, R]) clear() {
 	t.leases.clear()
 }
 
-// Missing lists the cache misses of a call of Fill.
+// CacheMisses lists the rows that FillFromCache did not find, which the caller must read from the database.
 type Missing[R any] struct {
-	Keys, Names []string // the key and the member name of each missing row
+	Keys, Names []string // the record key, and the tag or field name, of each missing row
 	FullLoads   []string // the subset of Keys whose rows should all be loaded and cached
 
 	cells []*state.Cell[R]
 }
 
-// Fill sets the cells whose rows are cached, and returns the cache misses. Only the writer may call it, between
-// commits.
+// FillFromCache fills a transaction's read set with the cached rows, and returns the cache misses. Only the region's
+// writer goroutine may call it, between commits.
 func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -107,7 +108,8 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 	return names, known && !o.tooLarge
 }
 
-// FillMissing sets the missing cells from the database rows in found, and caches the keys in missing.FullLoads.
+// FillMissing completes a transaction's read set with the rows that were read from the database after cache misses. It
+// also caches the records that were loaded completely.
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {
 		row := cachedRecord[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])

@@ -25,7 +25,7 @@ type cachedText struct {
 	edits   uint64
 	size    int
 	value   string
-	version crdt.Vector // the region's applied vector at that commit
+	version crdt.Vector // the region's applied version vector when the text was last committed or loaded
 }
 
 // NewTexts adds the table for texts to c.

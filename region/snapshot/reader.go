@@ -101,8 +101,8 @@ func (s *Reader) yieldFrameRows(last *state.Row, yield func(state.Row, error) bo
 	return true
 }
 
-// UnappliedEntries yields the entries that the donor had stored but not applied, in order within each log. It stops at
-// the first error. If it yields no error, the snapshot was complete.
+// UnappliedEntries yields the log entries that the sending region had stored but not applied, in order within each log.
+// It stops at the first error. If it yields no error, the snapshot was complete.
 func (s *Reader) UnappliedEntries() iter.Seq2[*region.Entry, error] {
 	return func(yield func(*region.Entry, error) bool) {
 		stored := s.Header.Vector()
@@ -122,8 +122,8 @@ func (s *Reader) UnappliedEntries() iter.Seq2[*region.Entry, error] {
 	}
 }
 
-// decodeEntry decodes the current frame as an entry, which must directly follow its log's position in stored, and
-// advances stored.
+// decodeEntry decodes the current frame as a log entry. The vector stored holds the last entry read from each log;
+// decodeEntry checks that the new entry follows without a gap, and advances the vector.
 func (s *Reader) decodeEntry(stored crdt.Vector) (*region.Entry, error) {
 	e, err := region.Decode(bytes.Clone(s.frames.body))
 	if err != nil {

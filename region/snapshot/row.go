@@ -31,14 +31,15 @@ import (
 // requires version 2. A character ID is a number followed by an origin, which is omitted if the number is 0. A vector
 // is 0 if nil, or 1 · number of logs · origin and seq of each.
 type encoder struct {
-	index   map[crdt.Origin]uint64 // each origin's index among the header's logs
+	index   map[crdt.Origin]uint64 // each origin's index in the sorted list of logs in the snapshot header
 	body    []byte
 	lastKey string // the key of the previous row in body
 	err     error
 	format  format.Version
 }
 
-// lifecycleFlag is added to the class byte of a row that holds a part of a state.Lifecycle.
+// lifecycleRowFlag is added to the class byte of a row that holds a record's deletion or expiry metadata rather than
+// its data.
 const lifecycleFlag = 128
 
 func newEncoder(table []crdt.Origin, version format.Version) *encoder {
@@ -49,7 +50,8 @@ func newEncoder(table []crdt.Origin, version format.Version) *encoder {
 	return e
 }
 
-// add appends row to the body. An error means that the row is invalid, so that no region should have stored it (I7).
+// appendRow encodes a row into the current frame. It fails only for an invalid row, which no region should have stored
+// (I7).
 func (e *encoder) add(row *state.Row) error {
 	if e.body = append(e.body, byte(row.Class)); row.Part != "" {
 		e.body[len(e.body)-1] += lifecycleFlag

@@ -89,7 +89,8 @@ func (e *encoder) runs(runs []text.Run) {
 	}
 }
 
-// charID appends a character's number and log. The start of a text has the number 0 and no log.
+// appendCharID encodes a character ID as its number and its origin. The ID for the start of a text has the number 0 and
+// no origin.
 func (e *encoder) charID(id text.ID) {
 	e.uint(id.N)
 	if id.N > 0 {
@@ -104,7 +105,7 @@ func (e *encoder) vector(v crdt.Vector) {
 		return
 	}
 	v = maps.Clone(v)
-	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.index[o]; return seq == 0 || !known }) // a log that the header lacks is permanently lost
+	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.index[o]; return seq == 0 || !known }) // omit logs that the snapshot header does not list: they are permanently lost, and have no index to encode
 	e.body = append(e.body, 1)
 	e.uint(uint64(len(v)))
 	for o, seq := range v {

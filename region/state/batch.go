@@ -57,7 +57,8 @@ func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 	return all, nil
 }
 
-// newDryRun returns a plan that continues from the current state of p, on copies of the rows that the batch w needs.
+// newDryRun returns a throwaway copy of the plan, on which the atomic batch w can be tried. Only the rows that the
+// batch needs are copied.
 func (p *Plan) newDryRun(w *region.Write) *Plan {
 	rows := NewRows()
 	rows.Context, rows.scanLimit = p.Rows.Context, p.Rows.scanLimit
@@ -75,8 +76,8 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	return &trial
 }
 
-// borrowTexts gives a dry run access to the texts in from. Copying a long text is slow, so only the texts in changed
-// are copied. The others are shared, and must not be modified.
+// shareOrCopyTexts gives a dry run access to the text documents of the real transaction. Copying a long text is slow,
+// so only the texts whose keys are in the set changed are copied. The other texts are shared, and must not be modified.
 func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
 	c.borrowedTexts = map[string]bool{}
 	for key := range c.Rows.Text {
@@ -86,8 +87,8 @@ func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
 	}
 }
 
-// addLoadedMembers adds to rows the tags and fields that this transaction has loaded for the records whose members rows
-// needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
+// addLoadedMembers completes the read set of a dry run, which cannot query the database. Wherever the dry run needs to
+// list a record's tags or fields, it gets those that the real transaction has already loaded.
 func (c *Tx) addLoadedMembers(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.membersToList)), maps.Keys(rows.pendingDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
@@ -101,8 +102,8 @@ func (c *Tx) addLoadedMembers(rows *Rows) {
 	}
 }
 
-// copyFrom fills the read set of r with copies of the rows in from, so that changes to r do not affect from. Texts are
-// not copied.
+// copyFrom fills the read set with deep copies of another transaction's rows, so that changes do not affect that
+// transaction. Texts are not copied.
 func (r *Rows) copyFrom(from *Rows) {
 	same := func(r crdt.Register) crdt.Register { return r }
 	copyCells(r.Profile, from.Profile, same)

@@ -11,11 +11,12 @@ import (
 
 // Horizon determines which tombstones may be garbage-collected.
 type Horizon struct {
-	// Stable covers the entries that every region has applied. No write concurrent with them can still arrive, so their
-	// tombstones have nothing left to suppress.
+	// Stable covers the log entries that every region has applied. Their tombstones are no longer needed, because no
+	// concurrent write can still arrive.
 	Stable crdt.Vector
-	// MinClock is a stamp that every region's clock has passed. Collecting a tombstone raises the lower bound of this
-	// region's new stamps, and a single clock that runs ahead must not move that bound into the future.
+	// MinClock is a timestamp that every region's clock has passed. Later tombstones are kept. After a tombstone is
+	// collected, new local writes must be stamped above it, so collecting one from a fast clock would push them into
+	// the future.
 	MinClock crdt.Stamp
 }
 
@@ -24,14 +25,14 @@ func (h Horizon) Covers(m crdt.Meta) bool {
 	return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.MinClock
 }
 
-// AwaitsLateWrites reports whether the tombstone d must be kept because a delayed write may still arrive with the
-// expiry that d records.
+// AwaitsLateWrites reports whether the tombstone of a record that has just expired must be kept a little longer. The
+// tombstone is needed to recognize delayed client writes that were meant for the expired record.
 func (h Horizon) AwaitsLateWrites(d crdt.Deletion) bool {
 	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.MinClock.Time().Add(-delayedWriteWindow))
 }
 
-// TombstoneOf converts the stored Lifecycle row named part into the argument for Horizon.Covers. For a deletion, the
-// stamp is the start of the generation that follows it.
+// TombstoneOf returns the log position and timestamp that determine when a stored row of a Lifecycle may be
+// garbage-collected. part is the row's name. For a deletion, the timestamp is crdt.Deletion.Start.
 func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 	if strings.HasPrefix(part, deletedPart) || strings.HasPrefix(part, expiredPart) {
 		r.Stamp = parseDeletion(r).Start()
@@ -47,9 +48,11 @@ func (r *Rows) AddCollectionReads(ref region.Ref) {
 	}
 }
 
-// CollectTombstones drops the tombstones of a record that h covers: its deletion, fully deleted counter shares,
-// shadows, and a removed expiry. It returns their highest stamp. Peers may keep these tombstones for longer, so the
-// caller must raise the region's stamp floor to that value, or a new local write could lose to a tombstone at a peer.
+// CollectTombstones garbage-collects a record's deletion metadata as far as the horizon allows: the tombstones of the
+// record and of its expiry, deleted counter totals, and Lifecycle.RevivableWrites.
+//
+// It returns the highest timestamp that it dropped. The caller must stamp all later local writes above that value, or
+// they could lose to a tombstone that a peer still stores.
 func (c *Tx) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	lifecycle := c.Rows.lifecycle(ref)
 	gone := func(m crdt.Meta) bool {
@@ -75,9 +78,13 @@ func (c *Tx) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	return floor
 }
 
-// needsTombstone reports whether deletions must be kept although they are stable. There are two reasons. Hidden prefs
-// fields need the deletion to determine their ledger verdicts. And the next generation must start after the current
-// one, which the expiry alone does not ensure if it was set without knowledge of all the deletions.
+// needsTombstone reports whether a record's tombstone must be kept although every region has applied it. There are two
+// reasons:
+//
+//   - Soft-deleted prefs fields remain. When they are purged, the tombstone determines which of them count as
+//     conflicts.
+//   - The record has an expiry that is not later than the tombstone. The deletion for that expiry must be ordered after
+//     the tombstone, and needs its timestamp for that.
 func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle) bool {
 	if deletions != l.generation(class) {
 		return false
@@ -86,7 +93,7 @@ func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle
 }
 
 // CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field
-// has been rewritten or has a shadow.
+// has been rewritten, or if Lifecycle.RevivableWrites still holds a write to the field.
 func (c *Tx) CollectFieldTombstone(field Member, tombstone crdt.Meta) bool {
 	c.purgeHidden(region.Prefs, field)
 	cell := c.Rows.Prefs[field]

@@ -12,14 +12,15 @@ import (
 // them into 65,536 shared vectors. A collision can reject an edit of an empty text that was never deleted; the client
 // then reads the text again.
 type CollectedTexts struct {
-	// Baseline covers all deletions whose tombstones may have been collected before this CollectedTexts was created.
+	// EarlierDeletions is an upper bound on the log positions of the deletions whose tombstones were purged before
+	// tracking began.
 	Baseline crdt.Vector
 	buckets  map[uint16]crdt.Vector
 }
 
 func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))) }
 
-// Add records the text tombstones that a transaction has removed from rows.
+// Add remembers the deleted texts whose tombstones the given transaction has garbage-collected.
 func (c *CollectedTexts) Add(rows *Rows) {
 	for key, cell := range rows.Lifecycles[region.Text] {
 		if len(cell.Old.LastDeletion) == 0 || len(cell.New.LastDeletion) > 0 {
@@ -34,8 +35,8 @@ func (c *CollectedTexts) Add(rows *Rows) {
 	}
 }
 
-// MayLack reports whether the version seen of the text key may predate a deletion whose tombstone was collected. c may
-// be nil.
+// MayPredateDeletion reports whether the given version of a text may be older than a deletion whose tombstone was
+// garbage-collected. The receiver may be nil.
 func (c *CollectedTexts) MayLack(seen crdt.Vector, key string) bool {
 	return c != nil && !(seen.Covers(c.Baseline) && seen.Covers(c.buckets[bucketOf(key)]))
 }

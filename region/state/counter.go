@@ -39,7 +39,7 @@ func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vecto
 func (counterRules) join(j *joiner, ours, theirs *Row) {
 	we, they := j.staleSides()
 	now := crdt.JoinShares(survivingShares(ours.Counter, we), survivingShares(theirs.Counter, they), j.ours, j.theirs)
-	if !j.hasDeletions { // without deletions, shares only grow
+	if !j.hasDeletions { // without deletions the per-origin totals only grow, so their maximum is the merge
 		now = ours.Counter.Union(theirs.Counter)
 	}
 	if !maps.EqualFunc(now, ours.Counter, crdt.Share.Equal) {
@@ -47,8 +47,9 @@ func (counterRules) join(j *joiner, ours, theirs *Row) {
 	}
 }
 
-// survivingShares returns shares unchanged unless expired is true. An expiry drops all shares except those of unsynced
-// epochs, which a deletion removes only as far as it has observed them.
+// survivingShares returns the per-origin totals of a counter that survive its expiry, or all totals if expired is
+// false. Only totals written by a possibly restored region (crdt.Origin.Unsynced) survive. The caller removes those
+// only as far as the deletion had observed them.
 func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
 	if expired {
 		shares = maps.Clone(shares)

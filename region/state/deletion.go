@@ -11,18 +11,19 @@ import (
 
 // deletionRules is implemented by the classes whose records can be deleted.
 type deletionRules interface {
-	// addDeletionReads adds the rows that a deletion of key needs to the read set. Unless mayHide is set, the deletion
-	// must drop all rows of the record in one transaction.
+	// addDeletionReads extends the read set by the rows needed to delete the record. If mayHide is true, the deletion
+	// may soft-delete rows and leave them to the garbage collector. Otherwise it must drop all rows in one transaction.
 	addDeletionReads(r *Rows, key string, mayHide bool)
-	// addExistenceReads adds the rows that checkMustExist needs to the read set.
+	// addExistenceReads extends the read set by the rows needed to check whether the record exists.
 	addExistenceReads(r *Rows, key string)
-	// checkMustExist returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
-	// returns a region.RetryLaterError if the loaded rows are inconclusive.
+	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not.
+	// It returns a region.RetryLaterError if the loaded rows are inconclusive.
 	checkExists(c *Tx, key string) error
-	// prepareDeletion completes the deletion event ev with the counter shares that it removes, and calls spare for each
-	// stored write that might survive the deletion.
+	// prepareDeletion fills in the class-specific fields of a deletion event, such as the counter totals that it
+	// removes. It passes each stored write that might survive the deletion to the callback, so that the caller can
+	// choose a higher timestamp.
 	prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register))
-	// applyDeletion applies d to the record's rows and lifecycle.
+	// applyDeletion applies the deletion to the record's rows and to its tombstone metadata.
 	applyDeletion(c *Tx, d *deletion)
 }
 
@@ -37,10 +38,10 @@ func notFoundUnless(exists bool) error {
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	generational  bool // see region.Event.Generational
+	generational  bool // true if the deletion follows the newer rules of format.Generation
 	deletedShares crdt.Counter
-	lifecycle     *Lifecycle // the record's lifecycle, modified in place
-	previous      Lifecycle  // the lifecycle before the deletion; set by beginGeneration
+	lifecycle     *Lifecycle // the record's deletion and expiry metadata, modified in place
+	previous      Lifecycle  // the record's deletion and expiry metadata before this deletion; set by beginGeneration
 }
 
 func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
@@ -57,9 +58,9 @@ func (d *deletion) endsGeneration() bool {
 	return deletionWins(d.Class) || d.Expired && d.generational
 }
 
-// beginGeneration starts a new generation of the record if d outranks the stored deletion, and reports whether it did.
-// An equivalent deletion is merged into the stored one, and a lower-ranked one is ignored, so all regions reach the
-// same generation in any delivery order (I7).
+// beginGeneration makes d the record's latest deletion if d wins against the stored deletion, and reports whether it
+// did. The record then starts afresh, as a new generation. An equivalent deletion is merged into the stored one, and a
+// losing deletion is ignored, so regions converge in any delivery order (I7).
 func (d *deletion) beginGeneration() bool {
 	present, next := d.lifecycle.generation(d.Class), crdt.Lifecycle{d.Deletion}
 	if next.Compare(*present) <= 0 {
@@ -71,8 +72,8 @@ func (d *deletion) beginGeneration() bool {
 	return true
 }
 
-// survivor returns the write that field has in the new generation, given that it held r before. A write survives only
-// if the deletion spares it and had not observed it. Otherwise the result is empty.
+// survivingWrite returns the content of a field after the deletion, given its previous register r. The result is
+// normally empty. A write survives only if the deletion had not observed it and crdt.Lifecycle.Spares exempts it.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 	if kept := d.previous.survivor(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
@@ -80,9 +81,10 @@ func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 	return crdt.Register{}
 }
 
-// lateWriteThreshold returns the stamp above which writes of the named region were made without knowing that the record
-// had expired. Such writes are reported as conflicts. It returns 0 if d is not an expiry deletion, or if that region
-// set the expiry itself.
+// lateWriteThreshold returns the timestamp at which the record expired. If the named region wrote to the record after
+// that time, it did not know of the expiry, and its lost writes are reported as conflicts.
+//
+// The result is 0 if no TTL caused the deletion, or if the named region set the expiry itself.
 func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
 	if !d.Expired || d.previous.Expiry.Origin.Region == name {
 		return 0
@@ -90,7 +92,7 @@ func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
 }
 
-// clearRegister applies the deletion d, which has begun a new generation, to the register of one field, and updates the
+// clearRegister applies the winning deletion of a record to one of its fields, and counts the removed write in the
 // ledger.
 func (c *Tx) clearRegister(d *deletion, field string, cell *Cell[crdt.Register]) {
 	was := cell.New
@@ -100,13 +102,13 @@ func (c *Tx) clearRegister(d *deletion, field string, cell *Cell[crdt.Register])
 	if !was.Empty() {
 		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
 	}
-	if back := cell.New.Origin; back.Region == c.localRegion { // a revived shadow was already counted as lost, so it counts as a new event
+	if back := cell.New.Origin; back.Region == c.localRegion { // the deletion revived a write that the ledger had counted as lost, so count it as a new event
 		c.Ledger.tally(back, d.Class).Committed++
 	}
 }
 
-// recordDeleted adds a write that the deletion by has removed to the ledger. The write is a conflict if the deletion
-// had not observed it, or if late is set and the write's stamp is above it.
+// recordDeletedWrite counts a write that a deletion has removed in the ledger. The write counts as a conflict if the
+// deletion had not observed it, or if it was made after the record had expired. late is the time of that expiry, or 0.
 func (c *Tx) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.RecordRemoval(class, write)
@@ -115,7 +117,8 @@ func (c *Tx) recordDeleted(class region.Class, m Member, write crdt.Register, by
 	}
 }
 
-// loseToDeletion counts and lists a write of this region that lost to the concurrent deletion by.
+// recordLossToDeletion records a conflict for a write that lost to a concurrent deletion, and counts it in the ledger.
+// It ignores writes of other regions.
 func (c *Tx) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if write.Origin.Region == c.localRegion {
 		c.Ledger.tally(write.Origin, class).Add(crdt.Concurrent, 1)
@@ -129,12 +132,12 @@ type entryAndKey struct {
 	region.Position
 }
 
-// maxConflictBytes is the size at which a conflict stops collecting lost prefs fields. Further fields start a new
-// conflict.
+// maxConflictBytes limits the size of a conflict record that combines several lost fields of a prefs object. Further
+// fields go into a new conflict record.
 const maxConflictBytes = 64 << 10
 
-// addDeletionConflict lists a write of this region that lost to the deletion by. All fields that one entry wrote to a
-// prefs record are combined into one conflict.
+// addDeletionConflict adds a conflict record for a local write that lost to a deletion. All fields that one log entry
+// wrote to a prefs object are combined into one conflict record.
 func (c *Tx) addDeletionConflict(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if c.Pins.IsPinned(class, m.Key) {
 		return

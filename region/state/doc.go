@@ -17,14 +17,15 @@
 // # Deletion
 //
 // The deletable classes share the Lifecycle of a record. deletion.go and expiry.go apply its events, join_lifecycle.go merges
-// it with a snapshot, collect.go garbage-collects its tombstones, and sweep.go drops hidden rows. They use these terms:
+// it with a snapshot, collect.go garbage-collects its tombstones, and sweep.go drops soft-deleted rows. They use these terms:
 //
 //   - A generation consists of the writes to a record between two deletions.
 //   - An entry is stable once every region has applied it and no concurrent write can still arrive.
 //   - The stamp floor is an upper bound on the stamps of all tombstones that the region has collected.
-//   - A row is hidden if it is logically deleted but not yet dropped from the database.
-//   - An unsynced epoch is written by a region that may have been restored from a backup, and may have missed deletions. A
-//     deletion spares its later writes. If such a write loses a merge, it is kept as a shadow; see Lifecycle.Shadows.
+//   - A row is soft-deleted, or hidden, if reads ignore it but it is not yet dropped from the database.
+//   - An unsynced epoch is written by a region that may have been restored from a backup, and may have missed
+//     deletions. Its writes survive a deletion with an earlier stamp. If such a write loses a merge, it is kept in
+//     Lifecycle.RevivableWrites (stored as a "shadow" row).
 //
 // # Guarantees
 //

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A region rejects new erasures while MaxActiveErasures erasures, or MaxActivePatterns prefixes and keys, are in the
-// stage region.Deleting.
+// These limits bound the erasures that are still deleting records: their number, and their total number of prefixes and
+// keys. A region rejects new erasures while either limit is reached.
 const MaxActiveErasures, MaxActivePatterns = 10_000, 200_000
 
 // erasureRules implements classRules for region.Erasures (I17).
@@ -25,8 +25,8 @@ func (r *Rows) addErasureRead(id string) {
 	addToReadSet(r.Erasures, id)
 }
 
-// plan starts an erasure or records its progress. Progress is rejected if the erasure has already advanced, or if the
-// database no longer covers the version w.Seen at which the caller checked it.
+// plan starts an erasure or records its progress. It rejects stale progress: the erasure may have advanced to a later
+// stage, or the database may have been rolled back since the caller checked it.
 func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	step, now := *w.Erasure, p.Rows.Erasures[w.Key].New
 	switch {
@@ -58,12 +58,13 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 	j.Rows.Erasures[ours.Key] = cell
 }
 
-// joinErasureStep merges step into the erasure in cell. A mark that this region has finished the stage counts only if
-// this database is writing it now. If the mark comes back from a peer, the database was restored, and must do the work
-// again.
+// joinErasureStep merges a progress update into the stored state of an erasure.
 //
-// The subject is discarded when the stage Deleting ends. If this database has not finished that stage by then, it
-// cannot determine which conflicts contain erased data, so it drops all of them (I17).
+// It ignores this region's own "stage finished" mark if the mark arrives from a peer. The local database was then
+// restored from a backup, and must do the work again.
+//
+// An erasure discards its list of keys after the deletion stage. A database that missed that stage cannot determine
+// which conflict records contain erased data, so it drops all of them (I17).
 func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
 	received, was := *step, cell.New
 	received.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
@@ -73,8 +74,8 @@ func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) 
 	}
 }
 
-// checkErasures rejects a write to a key that is being erased. It also rejects a deletion on behalf of an erasure that
-// has left the stage Deleting, because clients may have written new data under the key since then.
+// checkErasures rejects a write to a key that is being erased. It also rejects a late deletion on behalf of an erasure
+// whose deletion stage is over, because clients may have written new data under the key since then.
 func (p *Plan) checkErasures(w *region.Write) error {
 	if w.ErasureID != "" {
 		if !p.Rows.Erasures[w.ErasureID].New.InStage(region.Deleting) {
@@ -89,8 +90,8 @@ func (p *Plan) checkErasures(w *region.Write) error {
 	return nil
 }
 
-// DropErasedConflicts removes the conflicts on keys that are being erased, because conflicts contain values. The ledger
-// still counts them.
+// DropErasedConflicts removes the conflict records of keys that are being erased, because these records contain the
+// written values. The conflict counts are unchanged.
 func (a *LedgerDelta) DropErasedConflicts(erasing *region.ErasureIndex) {
 	if erasing.Len() == 0 {
 		return
@@ -101,9 +102,10 @@ func (a *LedgerDelta) DropErasedConflicts(erasing *region.ErasureIndex) {
 	})
 }
 
-// Claimants returns the losing and the winning claimant of a conflict on a handle. Both can be empty in a conflict
-// between releases or reservations. The handle's name could then belong to any person, so every erasure removes such a
-// conflict.
+// Claimants returns the losing and the winning holder in a conflict on a handle (unique name).
+//
+// Both can be empty if the writes were releases or reservations. Such a conflict cannot be attributed to a person, so
+// every erasure removes it.
 func (c Conflict) Claimants() (lost, won string) {
 	return region.ParseHandleState(c.Loser).Claimant, region.ParseHandleState(c.Winner).Claimant
 }

@@ -11,20 +11,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// This file enforces the four properties of expiry. They are cited by their numbers in docs/guarantees.md, and model_test.go checks them.
+// This file implements the expiry (TTL) of records. Comments cite "expiry property" 1 to 4, which docs/guarantees.md
+// defines and model_test.go checks.
 
-// nearExpiryWindow is slightly longer than a write takes to reach all regions. It guards against the following race. An
-// absent record's expiry is replaced or removed just before it passes. A region that has not yet received that change
-// writes an expiry deletion, which would delete a record created in the meantime. An expiry within this window is
-// therefore never removed, and a write that creates the record first writes the equivalent expiry deletion itself.
+// nearExpiryWindow is the period before an expiry in which a change to that expiry may not reach all regions in time.
+//
+// It matters for a deleted record that has left its expiry behind. Another region may still act on that expiry, and
+// would delete a record recreated in the meantime. Within the window the leftover expiry is therefore never removed.
+// Instead, a write that recreates the record first expires the old record itself, which makes the other region's
+// deletion a harmless duplicate.
 const nearExpiryWindow = 500 * time.Millisecond
 
-// delayedWriteWindow is how long after an expiry a write that carries the same expiry is treated as a delayed write to
-// the expired record.
+// delayedWriteWindow is how long after a record has expired a delayed client write to it is still recognized. Such a
+// write is recognized by carrying the same expiry time as the expired record.
 const delayedWriteWindow = 2 * time.Second
 
-// applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
-// record, so that the expiry cannot delete the current generation (expiry property 1).
+// applyExpiry applies an event that sets or removes a record's expiry. It ignores an expiry that was set without
+// knowledge of the record's latest deletion, so that an old TTL cannot delete a recreated record (expiry property 1).
 func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
 	if !lifecycle.generation(ev.RecordClass).Admits(at, deps) {
@@ -37,9 +40,11 @@ func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// admitsAdd reports whether a write to a counter or a set belongs to the record's current generation (expiry property
-// 2). A write from an unsynced epoch always does, because regions that have collected the tombstone could not reject
-// it, and all regions must agree.
+// isInCurrentGeneration reports whether a write to a counter or a set survives the record's latest expiry, normally
+// because the writer had seen the resulting deletion (expiry property 2).
+//
+// A write from a possibly restored region (crdt.Origin.Unsynced) always survives. Regions that have garbage-collected
+// the tombstone could not reject it, and all regions must agree.
 func (c *Tx) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
@@ -66,23 +71,23 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 			lifecycle.Emptied = crdt.Meta{}
 		}
 		return result, nil
-	case region.DeleteRecord: // The expiry is kept for concurrent writes that survive the deletion (expiry property 3).
+	case region.DeleteRecord: // The expiry is kept, so that concurrent writes that survive the deletion still expire (expiry property 3).
 		result = p.deleteRecord(ref, false)
-		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // an older build would let the next record inherit the expiry
+		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // an erasure must leave nothing behind, and an older build would apply the leftover expiry to a recreated record
 			p.removeExpiry(ref)
 		}
 	default:
 		result, err = p.planUpdate(w, ref, expired)
 	}
-	marks := max(p.Rows.Context.Format, p.Rows.Format) >= format.Generation // an older build would never remove Lifecycle.Emptied
+	marks := max(p.Rows.Context.Format, p.Rows.Format) >= format.Generation // set the EmptiedBy marker only in the newer format, because an older build would never clean it up
 	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.exists(ref, w) {
 		lifecycle.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
 }
 
-// planUpdate plans a write other than a deletion, followed by the change to its expiry. An absent record gets no
-// expiry, and a new record does not inherit the expiry of its predecessor (expiry property 4).
+// planUpdate plans a write other than a deletion, and then any change to the record's expiry. It sets no expiry on a
+// record that does not exist. A recreated record does not inherit the expiry of the deleted one (expiry property 4).
 func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
 	if p.targetsExpiredGeneration(w, ref) {
 		return p.tryOnEmpty(w)
@@ -107,9 +112,10 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	return result, err
 }
 
-// expiresBy reports whether w carries a future expiry that is not later than stored. Such a write must not begin a new
-// generation when stored is about to pass. Otherwise it would remain visible in the generation that another region
-// begins after the expiry (expiry property 2).
+// expiresNoLaterThan reports whether the write sets a future expiry that is not later than the stored expiry.
+//
+// Such a write must expire together with the old record, and must not recreate it. Otherwise its data would remain
+// visible in a record that another region recreates after the expiry (expiry property 2).
 func (p *Plan) expiresBy(w *region.Write, stored region.Expiry) bool {
 	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
@@ -121,9 +127,9 @@ func (p *Plan) expiresAtOnce(w *region.Write) bool {
 	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
 }
 
-// targetsExpiredGeneration reports whether w carries exactly the expiry that ended the record's previous generation, as
-// happens when a later request overtakes w. The write then counts as part of that generation and changes nothing,
-// because its expiry would otherwise delete the new generation (expiry property 1).
+// targetsExpiredGeneration reports whether w is a delayed write to a record that has just expired, which shows in w
+// carrying exactly that record's expiry time. The caller discards such a write, because its past expiry would delete a
+// record that has been recreated since (expiry property 1).
 func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
 	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
@@ -143,9 +149,11 @@ func ensuresExistence(w *region.Write) bool {
 	return w.Op == region.SpliceText && w.Value != ""
 }
 
-// exists reports whether a record exists. It is valid only for a record that has or receives an expiry, because the
-// necessary rows are loaded only then. last is the write that was just planned, or nil. If too many hidden rows make
-// the check inconclusive, the record counts as existing unless its expiry predates the deletion that hid the rows.
+// recordExists reports whether a record exists. last is the write that was just planned, or nil. The record must have
+// or receive an expiry, because the necessary rows are loaded only then.
+//
+// The search for a live row gives up after too many soft-deleted rows. The record is then assumed to exist, unless its
+// expiry was set before the deletion.
 func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
 		return ensuresExistence(last)
@@ -164,9 +172,12 @@ func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 	return deletionRulesOf(w.Class()).checkExists(p.Tx, w.Key)
 }
 
-// recreateExpired deletes an expired record, and then plans w unless w expires at once. A rejected write must not
-// delete the record, because an extension of the expiry may still arrive, so w is first tried on an empty record. A
-// no-op write does delete the record, because an extension would otherwise restore the data that w was meant to remove.
+// recreateExpired deletes an expired record, and then applies the write to the empty record. It skips the write if the
+// write's own expiry has already passed.
+//
+// Another region's extension of the TTL may still arrive. An invalid write must therefore not delete the record, so the
+// write is first validated in a dry run. A valid write deletes the record even if it changes nothing, or the extension
+// would bring back data that the write was meant to remove.
 func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 	result, err := p.tryOnEmpty(w)
 	if err != nil {
@@ -198,9 +209,11 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// deleteRecord emits a deletion whose rank is above the record's current generation. In an unsynced epoch it emits an
-// explicit deletion even for an expired record. The region may then lack deletions whose tombstones the other regions
-// have collected, so it cannot know which generation the expiry ends.
+// deleteRecord emits a deletion event that wins against the record's previous deletions. expired is true if a TTL is
+// the cause.
+//
+// A possibly restored region (crdt.Origin.Unsynced) emits an ordinary deletion even then. A TTL deletion is ordered
+// directly after the record's previous deletion, which such a region may have missed.
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unsynced()}
@@ -213,7 +226,7 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
 	case !ev.Generational:
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart())
-	case spared > 0: // the deletion must be ranked by a stamp, above the stamp of any collected deletion
+	case spared > 0: // some writes would survive a lower timestamp, so exceed theirs, and those of all purged tombstones
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart(), p.stampFloor+1)
 	default:
 		start := min(lifecycle.nextGenerationStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
@@ -223,15 +236,18 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		}
 	}
 	result := p.emit(ev)
-	if expired { // a deletion that begins no new generation leaves the expiry in place
+	if expired { // the deletion does not always clear the expiry, so remove it explicitly
 		p.removeExpiry(ref)
 	}
 	return result
 }
 
-// prepareDeletion completes the deletion event ev. It returns the highest stamp among the record's writes from unsynced
-// epochs, or 0. The deletion needs a higher stamp, or these writes would survive it. A generational expiry deletion
-// ignores stable writes, because every concurrent deletion has observed them too.
+// prepareDeletion fills in the class-specific fields of a deletion event, and returns a timestamp that the deletion
+// must exceed, or 0.
+//
+// That is the highest timestamp among the record's writes from possibly restored regions, which survive any deletion
+// with a lower timestamp (crdt.Lifecycle.Spares). A TTL deletion in format.Generation can ignore writes that every
+// region has applied, because all concurrent deletions have observed them too.
 func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
 		stable := ev.Expired && ev.Generational && p.Rows.Context.Stable[write.Origin] >= write.Seq
@@ -247,8 +263,8 @@ func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared c
 	return spared
 }
 
-// nextGenerationStart returns the stamp at which the next generation starts if the record expires. That is the expiry
-// time, or the time when the expiry was set if that is later.
+// nextGenerationStart returns the timestamp at which the record's expiry takes effect. That is the expiry time or, for
+// an expiry in the past, the time when it was set.
 func (l *Lifecycle) nextGenerationStart() crdt.Stamp {
 	expiry, _ := l.Expires().Time()
 	return max(crdt.StampAt(expiry), l.Expiry.Stamp+1)
@@ -262,8 +278,8 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 	}
 }
 
-// emitExpiry sets the expiry of a record. It writes region.Never even if no expiry is stored, because a concurrent
-// expiry may be in flight.
+// emitExpiry emits an event that sets or removes a record's expiry. It emits a removal even if no expiry is stored,
+// because another region may have set one concurrently.
 func (p *Plan) emitExpiry(ref region.Ref, expiry region.Expiry) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.Never, Generational: p.Rows.Context.GenerationsEnabled}

@@ -30,8 +30,8 @@ func (handleRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (handleRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Handle[ev.Key]
-	// An event that causally follows a release but has a lower stamp shows that the owner has collected the release's
-	// tombstone. Collect it here too, or it would win against the newer event.
+	// If the event causally follows the stored tombstone but has a lower timestamp, its writer had already
+	// garbage-collected that tombstone. Drop the tombstone here too, or it would win against the newer event.
 	if was := cell.New; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
 		c.CollectReleasedHandle(ev.Key, was.Meta)
 	}
@@ -39,7 +39,8 @@ func (handleRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector
 	return true
 }
 
-// CollectReleasedHandle drops the tombstone of a released handle, unless the handle was written after release.
+// CollectReleasedHandle garbage-collects the tombstone of a released handle (unique name), unless the handle has been
+// written again since.
 func (c *Tx) CollectReleasedHandle(name string, release crdt.Meta) {
 	if cell := c.Rows.Handle[name]; cell.New.Meta == release {
 		c.RecordRemoval(region.Handle, cell.New)
@@ -49,7 +50,7 @@ func (c *Tx) CollectReleasedHandle(name string, release crdt.Meta) {
 
 func (handleRules) join(j *joiner, ours, theirs *Row) {
 	merge := crdt.JoinRegister
-	if j.hasErasures { // either side may have collected the tombstone of a release
+	if j.hasErasures { // either replica may have garbage-collected the tombstone of a released handle
 		merge = crdt.JoinField
 	}
 	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
@@ -75,9 +76,10 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 	}
 }
 
-// reconfirm writes the claim held again in the current term, if w requests that and the claim dates from an earlier
-// term. It returns the resulting register. Without this, a write from an intermediate term that this region has not yet
-// received would override the claim after a client had been shown it (I10).
+// rewriteClaimInTerm writes an existing claim of a handle (unique name) again in the current leader term, and returns
+// the resulting register. It does so only if the write asks for it and the claim is from an earlier term.
+//
+// Otherwise a delayed write of a deposed leader could override the claim after a client has been shown it (I10).
 func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
 	stamp := held.Stamp.NextInTerm(w.Handle.Term)
 	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
@@ -101,8 +103,9 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	}
 }
 
-// emitHandleChange emits the claim or release ev, or a reservation instead if w reserves the handle for a batch. Terms
-// act as fencing tokens: the write fails if the handle was already written in a later term (I10).
+// emitHandleChange emits the event that claims or releases a handle (unique name). If the write only prepares an atomic
+// batch, it emits a reservation instead. Leader terms act as fencing tokens: the write fails if the handle was already
+// written in a later term (I10).
 func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
 		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Value()}
@@ -117,8 +120,9 @@ func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.E
 	return p.emit(ev), nil
 }
 
-// resultFromRow returns a result that the existing register r determines. The result carries the log position of r, so
-// that the caller can wait until r is durable before it responds (I10).
+// resultFromRow returns the result of a request whose outcome follows from an existing row, such as a claim of a name
+// that is taken. The result carries the row's log position, so that the caller can wait until the row is durable before
+// it responds (I10).
 func resultFromRow(o region.Outcome, r crdt.Register) region.Result {
 	return region.Result{Outcome: o, Value: r.Value, Position: region.Position{Origin: r.Origin, Seq: r.Seq}}
 }

@@ -13,24 +13,26 @@ import (
 type JoinInput struct {
 	Vector crdt.Vector
 	Rows   iter.Seq2[Row, error]
-	Format format.Version // see Rows.Format
+	Format format.Version // the newest format version that this state has applied; 0 if older than format.Deletion
 }
 
-// Join merges the state theirs into the local state ours, row by row. It calls write with the changed local rows, in
-// batches of about size, and with the ledger changes for the region self. write may retain both arguments. If only one
-// side has a row, the other side's vector shows whether that side has removed the row or never received it.
+// Join merges a peer's snapshot (theirs) into the local state (ours), row by row. self is the name of the local region.
+// If only one side has a row, the other side's version vector shows whether that side has removed the row or never
+// received it.
+//
+// Join passes the changed rows and ledger counts to the callback write, in batches of about size rows. The callback may
+// retain its arguments.
 //
 // After an error the rows written so far are incomplete, and the caller must roll them back.
 //
-// A prefs record that exists on either side exists afterwards, in both directions of the join, unless one side has
-// deleted it.
+// A prefs record that exists on either side exists afterwards, unless one side has deleted it.
 //
-// The caller must adopt the other side's stamp floor if it is higher, because the next write to a field must have a
-// higher stamp than any collected tombstone of that field.
+// The caller must stamp later writes above the snapshot's StampFloor, so that they win against the tombstones that the
+// peer has garbage-collected.
 //
-// The ledger changes are incomplete (I9). They count each write that certainly lost to a concurrent write once. They
-// omit this region's events that one side had applied and the join drops, and events of its previous logs that only
-// the other side has. The caller must reconcile the ledger with the rows afterwards.
+// The caller must also reconcile the ledger's event counts with the rows afterwards (I9). Join counts only the writes
+// that certainly lost to a concurrent write. It counts neither the other local events that it drops, nor local events
+// that it recovers from the snapshot.
 func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
 	j := &joiner{Tx: NewTx(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.Format, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
@@ -55,7 +57,7 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 	return write(j.Rows, &j.Ledger)
 }
 
-// joiner is a transaction that merges two states instead of applying events.
+// stateJoiner is a transaction that merges a peer's snapshot into the local state, instead of applying events.
 type joiner struct {
 	*Tx
 	ours, theirs crdt.Vector
@@ -93,7 +95,7 @@ func (j *joiner) join(p *rowPair) error {
 	return nil
 }
 
-// setIfChanged adds a cell for key to cells if now differs from was.
+// setIfChanged records a change of the row with the given key, if its new value differs from its old value.
 func setIfChanged[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
 	if now != was {
 		cells[key] = &Cell[crdt.Register]{Old: was, New: now}

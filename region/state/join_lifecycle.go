@@ -7,23 +7,26 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// joinedRecord is the state of the record that is currently being joined. Lifecycle rows sort before a record's data
-// rows, so both lifecycles are complete when the first data row is merged.
+// joinedRecord is the working state for the record that is currently being merged with a snapshot. A record's deletion
+// and expiry metadata sorts before its data rows, so the metadata of both replicas is complete when the first data row
+// is merged.
 type joinedRecord struct {
 	region.Ref
 	ours, theirs  Lifecycle
 	joined        Lifecycle
-	merged        bool // true once joined has been computed
-	theirsHasData bool // true if the other side has a data row of this record
+	merged        bool // true once joinedLifecycle has been computed from the two replicas
+	theirsHasData bool // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
 }
 
-// generation returns the deletions that begin the record's generation after the join.
+// generationTombstones returns the record's latest deletion after the two replicas have been merged.
 func (r *joinedRecord) generation() crdt.Lifecycle { return *r.joined.generation(r.Class) }
 
-// mergeLifecycles computes the record's joined lifecycle, once, after the lifecycle rows of both sides have been read.
-// A tombstone that only one side has collected is kept and collected again later, except for the deletion that begins
-// the generation; see tombstoneCollected. Lifecycle.Emptied is dropped, because the other side may have added data to
-// the record.
+// mergeLifecycles merges the current record's deletion and expiry metadata from both replicas. Repeated calls do
+// nothing.
+//
+// The tombstone of the latest deletion is dropped if either replica has garbage-collected it; see tombstoneCollected.
+// Other tombstones are kept, and collected again later. The EmptiedBy marker is dropped, because the peer may have
+// added data to the record.
 func (j *joiner) mergeLifecycles() {
 	r := &j.record
 	if r.merged {
@@ -51,21 +54,23 @@ func (j *joiner) mergeLifecycles() {
 	}
 }
 
-// tombstoneCollected reports whether one side has collected the tombstone of generation: its vector applied covers the
-// deletion, but stored is empty. The join must then drop the tombstone. That side may have collected a later deletion
-// too, and a new deletion ranked on the basis of the old tombstone would rank below that later deletion.
+// tombstoneCollected reports whether a replica has garbage-collected the tombstone of a deletion: the replica has
+// applied the deletion, but stores no tombstone for the record.
+//
+// A merge must not bring that tombstone back. The replica may have collected a later deletion too, and a new deletion
+// that is ordered directly after the old tombstone would lose to that later one.
 func tombstoneCollected(generation, stored crdt.Lifecycle, applied crdt.Vector) bool {
 	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
-// staleSides reports, for each side, whether it lacks the deletion that begins the record's current generation. The
-// rows of such a side belong to an earlier generation.
+// sidesMissingDeletion reports, for the local state and for the peer's snapshot, whether it has not yet applied the
+// current record's latest deletion. The rows of such a side predate the deletion.
 func (j *joiner) staleSides() (ours, theirs bool) {
 	return !j.record.generation().CoveredBy(j.ours), !j.record.generation().CoveredBy(j.theirs)
 }
 
-// survivors returns both sides' registers for field, after applying the record's latest deletion to any side that lacks
-// it.
+// survivingWrites returns the local and the peer's register for a field, after applying the record's latest deletion to
+// whichever replica had missed it.
 func (j *joiner) survivors(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
 	r := &j.record
 	we, they := j.staleSides()
@@ -104,7 +109,7 @@ func (j *joiner) joinRegister(ours, theirs *Row) crdt.Register {
 	now, loss, lost := merge(a, b, j.ours, j.theirs)
 	if lost {
 		j.record.joined.shadowLoser(ours.Name, loss)
-		if loss.Loser != a || a == ours.Register { // a revived shadow was already counted as lost
+		if loss.Loser != a || a == ours.Register { // skip a write that a deletion has just revived, because the ledger has already counted it as lost
 			j.recordLoss(ours.Class, ours.member(), loss)
 		}
 	}

@@ -9,18 +9,18 @@ import (
 // live, that is, still stored in a row.
 type Tally struct {
 	Committed  int64 // all events, whatever their outcome
-	Merged     int64 // events that no row refers to individually: counter updates, tag removals, text edits
+	Merged     int64 // events that were folded into an aggregate value: counter updates, tag removals, text edits
 	Superseded int64
 	Concurrent int64
 	ClockSkew  int64
 	Removed    int64
-	Lost       int64 // events on pinned keys that were lost with the region's database
+	Lost       int64 // events on unreplicated (pinned) keys that were lost with the region's database
 }
 
-// Add counts n more events that were dropped with verdict v.
+// Add counts n more events that were dropped for the reason v.
 func (t *Tally) Add(v crdt.Verdict, n int64) { *t.counterFor(v) += n }
 
-// Count returns the number of events that were dropped with verdict v.
+// Count returns the number of events that were dropped for the reason v.
 func (t *Tally) Count(v crdt.Verdict) int64 { return *t.counterFor(v) }
 
 func (t *Tally) counterFor(v crdt.Verdict) *int64 {
@@ -36,8 +36,8 @@ func (t *Tally) counterFor(v crdt.Verdict) *int64 {
 	}
 }
 
-// LedgerDelta holds the counts and conflicts that one transaction adds to the ledger. Each region counts only the
-// events of its own logs, so every event is counted exactly once (I9).
+// LedgerDelta holds the counts and conflicts that one transaction adds to the ledger, the table that accounts for the
+// outcome of every event. Each region counts only its own events, so every event is counted exactly once (I9).
 type LedgerDelta struct {
 	Tallies   map[LedgerKey]*Tally
 	Conflicts []Conflict

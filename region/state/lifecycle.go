@@ -14,46 +14,54 @@ import (
 // Lifecycle is the deletion and expiry metadata of a record. It is zero for most records. Everything in it except a
 // pending expiry is eventually garbage-collected; see Tx.CollectTombstones.
 type Lifecycle struct {
-	// LastDeletion is the latest deletion of a profile, prefs record or text, and begins its current generation. For a
-	// counter it only marks that deleted shares await garbage collection.
+	// LastDeletion is the tombstone of the record's latest deletion. For a profile, prefs record or text, it suppresses
+	// the writes that had not seen the deletion. For a counter it only marks that deleted totals await garbage
+	// collection.
 	LastDeletion crdt.Lifecycle
-	// LastExpiryDeletion is the latest expiry deletion of a counter or a set, and begins its current generation.
-	// Explicit deletions of these classes begin no generation, because concurrent writes survive them.
+	// LastExpiryDeletion is the tombstone from the latest expiry of a counter or a set. It suppresses the writes that
+	// had not seen it. A client's deletion of a counter or a set is not stored here, because concurrent writes survive
+	// such a deletion.
 	LastExpiryDeletion crdt.Lifecycle
-	// Expiry is a last-writer-wins register that holds a region.Expiry. Like a field of the record, it belongs to one
-	// generation.
+	// Expiry is a last-writer-wins register that holds the record's expiry time. A deletion that wins against
+	// concurrent writes clears it like any other field.
 	Expiry crdt.Register
-	// Emptied identifies the local write that left the record absent but with an expiry. Any later addition to the
-	// record resets it. Concurrent writes that survive must keep the expiry, so region.ReclaimExpiry removes the expiry
-	// only once this write is stable.
+	// EmptiedBy identifies the local write that deleted or emptied the record and left its expiry behind. The expiry
+	// must still apply to concurrent writes, so the garbage collector removes it only after every region has applied
+	// this write. Adding data to the record resets EmptiedBy.
 	Emptied crdt.Meta
-	// Shadows holds, for each field, the latest write from an unsynced epoch that lost to another write. A deletion
-	// that arrives later may remove the winner and spare this loser. Regions that applied the deletion first then show
-	// the loser, so this region must keep it in order to converge (I7).
+	// RevivableWrites holds, for each field, the latest overwritten write from a possibly restored region
+	// (crdt.Origin.Unsynced).
+	//
+	// Such a write can survive a deletion that removes the write that overwrote it. Regions that receive the deletion
+	// first then show the overwritten value, so this region must be able to bring it back in order to converge (I7).
 	Shadows map[string]crdt.Register
-	// HiddenUpTo covers the deleted tag adds, fields or characters whose rows may still exist. A record can be too
-	// large to drop in one transaction, so reads ignore these rows until the garbage collector has dropped them.
+	// SoftDeletedUpTo marks the record's rows as deleted if they were written at or before this version vector. A
+	// record can be too large to drop in one transaction, so reads ignore these rows until the garbage collector has
+	// dropped them.
 	HiddenUpTo crdt.Vector
-	// LateWriteThreshold is the stamp above which this region wrote hidden fields without knowing that the record had
-	// expired. Such fields are reported as conflicts when they are dropped. It is 0 if there can be none.
+	// LateWriteThreshold is the timestamp at which the record expired, if another region set the expiry and
+	// soft-deleted fields remain. Otherwise it is 0. Fields that this region wrote after that time are reported as
+	// conflicts when they are purged.
 	LateWriteThreshold crdt.Stamp
 }
 
-// A Lifecycle is stored as named registers, called parts. These constants are their names or name prefixes.
+// A record's Lifecycle is stored as several named rows, called parts. These constants are the names of the rows, or
+// their prefixes.
 const (
 	ExpiresPart = "expires"
 	EmptiedPart = "emptied"
-	HiddenPart  = "cleared:" // followed by the name of a log
-	expiredPart = "expired:" // followed by the name of a log
-	deletedPart = "deleted:" // followed by the name of a log
-	ShadowPart  = "shadow:"  // followed by the name of a field
+	HiddenPart  = "cleared:" // the row name continues with the log whose writes are soft-deleted
+	expiredPart = "expired:" // the row name continues with the log that deleted the expired record
+	deletedPart = "deleted:" // the row name continues with the log that deleted the record
+	ShadowPart  = "shadow:"  // the row name continues with the name of the written field
 )
 
-// expiryField is the key of the expiry in Lifecycle.Shadows. It is not a valid field name, so it cannot collide with
-// one.
+// expiryPseudoField stands for a record's expiry in maps that are keyed by field name. Clients cannot use it as a field
+// name, so it cannot collide with a real field.
 const expiryField = "\t"
 
-// generation returns a pointer to the deletions that begin the current generation of a record of the given class.
+// generationTombstones returns a pointer to the tombstone that suppresses concurrent writes to the record: LastDeletion
+// or LastExpiryDeletion, depending on the data class.
 func (l *Lifecycle) generation(class region.Class) *crdt.Lifecycle {
 	if deletionWins(class) {
 		return &l.LastDeletion
@@ -102,7 +110,7 @@ func (l *Lifecycle) Parts() map[string]crdt.Register {
 	return parts
 }
 
-// AddPart decodes one of the registers that Parts returns, and merges it into l.
+// MergeEncodedRegister decodes one of the registers that EncodeAsRegisters returns, and merges it into the lifecycle.
 func (l *Lifecycle) AddPart(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
@@ -151,8 +159,8 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 	return d
 }
 
-// ChangedParts yields the name and new value of each register that differs between was and now. A removed register is
-// yielded as empty.
+// ChangedLifecycleRows compares two versions of a record's Lifecycle, and yields the name and new value of each stored
+// row that differs. A removed row is yielded as an empty register.
 func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
 		before, after := was.Parts(), now.Parts()
@@ -169,7 +177,8 @@ func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 	}
 }
 
-// addShadow stores r as the shadow of field, unless the existing shadow is later.
+// addRevivableWrite keeps an overwritten write to a field in RevivableWrites, unless a later write is already kept
+// there.
 func (l *Lifecycle) addShadow(field string, r crdt.Register) {
 	if l.Shadows == nil {
 		l.Shadows = map[string]crdt.Register{}
@@ -177,15 +186,16 @@ func (l *Lifecycle) addShadow(field string, r crdt.Register) {
 	l.Shadows[field] = crdt.Merge(l.Shadows[field], r)
 }
 
-// shadowLoser keeps the loser of a merge in Shadows if a future deletion could spare the loser but not the winner.
+// keepLoserIfRevivable keeps the losing write of a merge if a future deletion could remove the winner but not the
+// loser. The loser would then become the field's value again.
 func (l *Lifecycle) shadowLoser(field string, loss crdt.Loss) {
 	if loss.Loser.Origin.Unsynced() && !loss.Winner.Origin.Unsynced() {
 		l.addShadow(field, loss.Loser)
 	}
 }
 
-// survivor returns the write of field that the deletion later spares: the field's current register r, or else its
-// shadow. It returns an empty register if neither survives.
+// survivingWrite returns the write to a field that survives the given deletion. It tries the field's current register
+// r, and then the overwritten write in RevivableWrites. It returns an empty register if neither survives.
 func (l *Lifecycle) survivor(field string, r crdt.Register, later crdt.Lifecycle) crdt.Register {
 	for _, write := range []crdt.Register{r, l.Shadows[field]} {
 		if later.Spares(write.Meta) {
@@ -195,7 +205,7 @@ func (l *Lifecycle) survivor(field string, r crdt.Register, later crdt.Lifecycle
 	return crdt.Register{}
 }
 
-// hideUpTo raises HiddenUpTo to cover v.
+// softDeleteUpTo marks the record's rows as deleted if they were written at or before the version vector v.
 func (l *Lifecycle) hideUpTo(v crdt.Vector) {
 	for log, seq := range v {
 		if seq > l.HiddenUpTo[log] {
@@ -207,10 +217,12 @@ func (l *Lifecycle) hideUpTo(v crdt.Vector) {
 	}
 }
 
-// Hides reports whether the row written by add is logically deleted and only awaits garbage collection.
+// IsSoftDeleted reports whether the row that the given event wrote is logically deleted, and only awaits garbage
+// collection.
 func (l *Lifecycle) Hides(add crdt.Dot) bool { return l.HiddenUpTo[add.Origin] >= add.Seq }
 
-// HidesField is like Hides for the register of a field. It returns false for an empty register.
+// IsFieldSoftDeleted reports whether a field's stored value is logically deleted, and only awaits garbage collection.
+// It returns false for an empty register.
 func (l *Lifecycle) HidesField(r crdt.Register) bool {
 	return !r.Empty() && l.HiddenUpTo[r.Origin] >= r.Seq
 }

@@ -15,16 +15,16 @@ import (
 // limits of one transaction.
 
 const (
-	// minDroppedPerRecord is the number of rows that a transaction may drop for each deleted record, however many
-	// records it deletes.
+	// minPurgedRowsPerRecord is the number of rows of each deleted record that a transaction may drop even if its
+	// overall row budget is used up. Small records thus never wait for the garbage collector.
 	minDroppedPerRecord = 8
-	// To find a visible member, the writer scans at most maxScanPerRecord hidden members of one record, and
-	// maxScanPerTx in one transaction.
+	// These limits bound the soft-deleted rows that the writer scans when it checks whether a set or prefs record still
+	// has a live tag or field.
 	maxScanPerRecord, maxScanPerTx = 1000, 10_000
 )
 
-// requestMembers asks ResolveMembers to add up to n members of the record to the read set, in addition to the members
-// that the transaction changes.
+// requestMembers requests that up to n of the record's tags or fields be loaded, in addition to those that the
+// transaction changes. ResolveMembers later looks up their names.
 func (r *Rows) requestMembers(ref region.Ref, n int) {
 	if r.fullyLoaded[ref] {
 		return
@@ -46,17 +46,19 @@ func addToSet(set *map[region.Ref]bool, ref region.Ref) {
 // maxDropped returns the approximate number of rows of deleted records that this transaction may drop.
 func (r *Rows) maxDropped() int { return cmp.Or(r.Context.MaxDropped, MaxDropped) }
 
-// MemberLister lists the names of the stored tags or fields of records, including hidden ones.
+// MemberLister lists the names of the stored tags or fields of records, including soft-deleted ones.
 type MemberLister interface {
-	// FirstMembers returns the first members of each record in sorted order, up to the record's limit.
+	// FirstMembers returns the first tags or field names of each record in sorted order, up to the limit given for that
+	// record.
 	FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error)
-	// FieldsAfter returns the fields of the given prefs records that a log in after wrote later than its position
-	// there, and the fields that have a shadow.
+	// FieldsAfter returns the fields of the given prefs records that were written after the given log positions. Writes
+	// from logs that the vector omits are ignored. It also returns the fields that have an entry in
+	// Lifecycle.RevivableWrites.
 	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
 }
 
-// ResolveMembers looks up the names of the members that were requested by record rather than by name, and adds them to
-// the read set. The store calls it before it loads the rows.
+// ResolveMembers lists the tags or fields of the records that the transaction may delete or check for existence, and
+// adds them to the read set. The store calls it before it loads the rows.
 func (r *Rows) ResolveMembers(from MemberLister) error {
 	if len(r.membersToList)+len(r.pendingDeletions) == 0 {
 		return nil
@@ -92,8 +94,9 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 	return err
 }
 
-// resolveUnsyncedFields adds to the read set the prefs fields that may survive a deletion or be replaced by their
-// shadows. The deletion must examine these fields individually, and cannot just hide them.
+// addSurvivingFieldReads extends the read set by the prefs fields that may still have a value after their record is
+// deleted; see crdt.Lifecycle.Spares. The deletion must examine these fields individually, and cannot soft-delete them
+// in bulk.
 func (r *Rows) resolveUnsyncedFields(from MemberLister) error {
 	if len(r.unsyncedAfter) == 0 || len(r.pendingDeletions) == 0 {
 		return nil
@@ -134,8 +137,9 @@ func (c *Tx) membersOf(class region.Class, key string) []string {
 	return c.members[region.Ref{Class: class, Key: key}]
 }
 
-// checkAnyMember implements deletionRules.checkMustExist for sets and prefs. The callback row reports whether a member was
-// stored when the transaction began, and whether it is still live.
+// checkHasLiveMember returns nil if a set or prefs record has a live tag or field, and otherwise an error as
+// deletionRules.checkExists does. The callback reports whether a tag or field was stored when the transaction began,
+// and whether it is still live.
 func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.membersOf(ref.Class, ref.Key) {
@@ -154,8 +158,8 @@ func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)
 	return region.ErrNotFound
 }
 
-// purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the
-// ledger. It must run before m is used, so that a deleted write never takes part in a merge.
+// purgeSoftDeleted drops the soft-deleted writes to one tag or field, and counts them in the ledger. It must run before
+// the tag or field is used, so that a deleted write never takes part in a merge.
 func (c *Tx) purgeHidden(class region.Class, m Member) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: class, Key: m.Key})
 	switch {

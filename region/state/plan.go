@@ -51,8 +51,11 @@ func (p *Plan) Vector() crdt.Vector {
 	return v
 }
 
-// Do plans one write. After any error other than ErrPartialBatch the plan is unchanged. Once the group is complete, the
-// caller must set the Vector of each result that is not Replayed to p.Vector().
+// PlanWrite turns one write into events, and applies them to the in-memory rows. After any error other than
+// ErrPartialBatch the plan is unchanged.
+//
+// After the last write of the group commit, the caller must set each Result.Vector to p.VectorAfterCommit(), except in
+// replayed results of idempotent retries.
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	if w.Op == region.Atomic {
 		return p.planIdempotent(w, (*Plan).planAtomic)
@@ -92,9 +95,10 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 	return result, err
 }
 
-// replayResult returns the result for a retried request, which normally is the original result first. The exception is
-// a claim that never reached a quorum and then lost to another claimant. That claimant has been acknowledged, so the
-// retry must report the handle as taken (I10).
+// replayResult returns the result for an idempotent retry, which normally is the result of the first attempt.
+//
+// The exception is a claim of a handle (unique name) that never reached a quorum and then lost to another client's
+// claim. The other claim has been acknowledged, so the retry must report the handle as taken (I10).
 func (p *Plan) replayResult(w *region.Write, first region.Result) region.Result {
 	if w.Handle.Term > 0 && first.Outcome == region.Created {
 		if held := region.ParseHandleState(p.Rows.Handle[w.Key].New); held.Claimant != "" && held.Claimant != w.Value {

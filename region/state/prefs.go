@@ -19,9 +19,9 @@ func (prefsRules) addEventReads(r *Rows, ev *region.Event) {
 	addToReadSet(r.Prefs, Member{ev.Key, ev.Member})
 }
 
-// plan emits one event for each field that changes. Removing a missing field is a no-op. A write to a missing field
-// gets a stamp above the stamp floor, because it must win against any tombstone that this region has collected and a
-// peer still stores.
+// plan emits one event for each field that changes. Removing a missing field is a no-op. A write to a missing field is
+// stamped above all tombstones that this region has garbage-collected, because a peer may still store such a tombstone
+// for the field.
 func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
@@ -47,9 +47,11 @@ func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 	return true
 }
 
-// join merges one field. If the other side has collected the field's tombstone, a replacement tombstone is kept, unless
-// that side has deleted the whole record. A record without fields exists only through its last tombstone, and the two
-// sides may have kept different ones, so dropping both would delete the record.
+// join merges one prefs field with a peer's snapshot. If the peer has removed the field and garbage-collected its
+// tombstone, join stores a substitute tombstone, unless the peer has deleted the whole record.
+//
+// The substitute keeps an empty prefs object in existence. Such an object is stored only as one field tombstone, and
+// the two replicas may have kept different ones, so dropping both would delete the object.
 func (prefsRules) join(j *joiner, ours, theirs *Row) {
 	now := j.joinRegister(ours, theirs)
 	behind, _ := j.staleSides()
@@ -59,9 +61,9 @@ func (prefsRules) join(j *joiner, ours, theirs *Row) {
 	setIfChanged(j.Rows.Prefs, ours.member(), ours.Register, now)
 }
 
-// replacementTombstone returns a tombstone that removes r, with a stamp no higher than that of the tombstone that the
-// other side collected. If r may belong to an earlier generation, the stamp floor does not bound its stamp, so the
-// tombstone gets stamp 0.
+// replacementTombstone returns a tombstone for the field value r, in place of the tombstone that the peer has
+// garbage-collected. The substitute must not be stamped later than the original, or it could win against newer writes.
+// If the whole record may have been deleted, the only safe timestamp is 0.
 func (j *joiner) replacementTombstone(r crdt.Register) crdt.Register {
 	switch {
 	case j.hasDeletions:
@@ -100,7 +102,7 @@ func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Reg
 
 func (prefsRules) applyDeletion(c *Tx, d *deletion) {
 	fields := c.membersOf(region.Prefs, d.Key)
-	for _, field := range fields { // fields that are already hidden are attributed to the earlier deletion
+	for _, field := range fields { // first purge the fields that an earlier deletion soft-deleted, so that the ledger attributes them to that deletion
 		c.purgeHidden(region.Prefs, Member{d.Key, field})
 	}
 	if !d.beginGeneration() {

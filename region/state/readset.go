@@ -57,8 +57,9 @@ func (r *Rows) addLocalDeletionReads(ref region.Ref) {
 	r.addDeletionReads(ref, r.Context.GenerationsEnabled, r.Context.Stable)
 }
 
-// addDeletionReads adds the rows that a deletion needs to the read set. Writes from unsynced logs that seen does not
-// cover may survive the deletion, so their rows must be loaded rather than hidden.
+// addDeletionReads extends the read set by the rows needed to delete a record. seen is the version vector that the
+// deletion has observed. Later writes from a possibly restored region (crdt.Origin.Unsynced) may survive the deletion,
+// so their rows are loaded to be examined individually.
 func (r *Rows) addDeletionReads(ref region.Ref, generational bool, seen crdt.Vector) {
 	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, generational)
 	for log, applied := range r.Context.Applied {
@@ -90,8 +91,9 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 	}
 }
 
-// AddExpiryReads adds the further rows that w needs if its record has an expiry or hidden rows. That depends on the
-// record's Lifecycle, so call it after the rows have been loaded. It reports whether the store must load rows again.
+// AddExpiryReads extends the read set by the extra rows that a write needs if its record has an expiry or soft-deleted
+// rows. Call it after the first load, which reveals whether that is the case. It reports whether the store must load
+// rows again.
 func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 	for line := range w.Each() {
 		if line.Class().Deletable() {

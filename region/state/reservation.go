@@ -5,13 +5,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A reservation is the prepare phase of a two-phase commit (I15). With it, the handle's owner delegates exactly one
-// write to the batch's region, which either commits or aborts. Both require that the row still holds that reservation,
-// so only one of them can happen. The write uses the reservation's stamp plus one. No owner can use that stamp, because
-// owners never write a reserved handle, and the leader of every later term starts from the reservation.
+// A reservation of a handle (unique name) is the prepare phase of an atomic batch's two-phase commit (I15). The region
+// that owns the handle thereby allows the batch's coordinator exactly one write: a commit or an abort. Both require
+// that the row still holds the reservation, so only one of them can happen.
+//
+// That write uses the reservation's timestamp plus one. No other write can have this timestamp, because an owner never
+// writes a reserved handle, and every later leader knows the reservation.
 
-// checkReserved returns region.ErrContended unless every handle in batch still holds the reservation that its write
-// names.
+// checkReserved verifies that every handle (unique name) in an atomic batch is still reserved for that batch. Otherwise
+// it returns region.ErrContended.
 func (p *Plan) checkReserved(batch *region.Write) error {
 	for line := range batch.Each() {
 		if line.Class() == region.Handle && !p.isReserved(line) {
@@ -26,8 +28,8 @@ func (p *Plan) isReserved(w *region.Write) bool {
 	return held.ReservedFor != "" && held.At == w.Handle.Reservation
 }
 
-// commitReservation claims or releases a reserved handle for a write in a batch. The owner validated the write when it
-// made the reservation.
+// commitReservation claims or releases a handle (unique name) that an atomic batch has reserved. It checks nothing,
+// because the region that owns the handle validated the write when it granted the reservation.
 func (p *Plan) commitReservation(w *region.Write) region.Result {
 	if w.Op == region.ReleaseHandle {
 		return p.resolveReservation(w.Key, "")
@@ -49,8 +51,9 @@ func (p *Plan) resolveReservation(name, claimant string) region.Result {
 	return p.emit(region.Event{Kind: region.HandleSet, Key: name, Value: claimant, Null: claimant == "", Stamp: p.Rows.Handle[name].New.Stamp + 1})
 }
 
-// stripReservations removes reservation data from a loss on a handle. A reservation that loses is not a conflict,
-// because it was never acknowledged to a client.
+// stripReservations prepares a lost write to a handle (unique name) for the conflict list, by removing the internal
+// two-phase commit state. A reservation that loses does not count as a conflict, because it was never acknowledged to a
+// client.
 func stripReservations(loss crdt.Loss) crdt.Loss {
 	if region.ParseHandleState(loss.Loser).ReservedFor != "" {
 		loss.Verdict = crdt.Superseded

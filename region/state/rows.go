@@ -19,8 +19,9 @@ type classRules interface {
 	addEventReads(r *Rows, ev *region.Event)
 	// plan turns the local write w into events.
 	plan(p *Plan, w *region.Write) (region.Result, error)
-	// apply merges an event into its row. It reports whether the ledger tracks the event individually, as live or with
-	// a verdict. Otherwise the event counts as merged.
+	// apply merges an event into its row. It returns true if the event remains identifiable, like a register write, so
+	// that the ledger can count its later outcome. It returns false if the event is folded into an aggregate, like a
+	// counter increment.
 	apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
 	// join merges two rows of one key, either of which may be empty.
 	join(j *joiner, ours, theirs *Row)
@@ -53,25 +54,28 @@ func rulesOf(c region.Class) classRules {
 func deletionRulesOf(c region.Class) deletionRules { return rulesOf(c).(deletionRules) }
 
 // MaxDropped is the approximate number of rows of deleted prefs and texts that one transaction drops. The rows of
-// larger records are only hidden, and the garbage collector drops them in steps, so that a deletion does not stall the
+// larger records are only soft-deleted, and the garbage collector drops them in steps, so that a deletion does not stall the
 // writer.
 const MaxDropped = 500
 
 // TxContext is the replication state of the region at the start of a transaction.
 type TxContext struct {
-	// Applied is the region's applied version vector, and Stable is the part of it that every region has applied. Only
-	// the unsynced logs in Stable are used.
+	// Applied is the region's applied version vector, and Stable is the part of it that every region has applied.
+	// Stable is consulted only for logs of possibly restored regions (crdt.Origin.Unsynced).
 	Applied, Stable crdt.Vector
-	// Format is the newest format that the database has applied; see Rows.Format.
+	// Format is the newest log format version among the events that the database has applied.
 	Format format.Version
-	// GenerationsEnabled is true if every region reads format.Generation.
+	// GenerationsEnabled is true if every region's build supports format.Generation, so that this region may use that
+	// format's rules for deletion and expiry.
 	GenerationsEnabled bool
-	// MaxDropped overrides the constant MaxDropped, unless it is 0.
+	// MaxPurgedRowsPerTx limits the rows of deleted records that the transaction drops. Zero selects the package
+	// constant of the same name.
 	MaxDropped int
 }
 
-// hideable returns a vector that covers the applied writes whose rows d may hide. It excludes writes from unsynced
-// epochs that d had not observed, because they may survive d.
+// softDeletableUpTo returns the version vector up to which a deletion may soft-delete rows without examining them. It
+// excludes unobserved writes from possibly restored regions (crdt.Origin.Unsynced), because those may survive the
+// deletion.
 func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
@@ -83,21 +87,21 @@ func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
 }
 
 // Rows is the read set of a transaction, together with the transaction's changes. The caller adds the keys, the store
-// loads the values, and a Tx modifies them. A zero Cell stands for a row that does not exist.
+// loads the values, and a Tx modifies them. A zero RowChange stands for a row that does not exist.
 type Rows struct {
 	Profile     map[string]*Cell[crdt.Register]
 	Counter     map[string]*Cell[crdt.Shares]
 	Tags        map[Member]*Cell[crdt.Dots]
 	Prefs       map[Member]*Cell[crdt.Register]
 	Handle      map[string]*Cell[crdt.Register]
-	Text        map[string]*text.Document    // documents track their own changes, so they need no Cell
+	Text        map[string]*text.Document    // documents track their own changes, so no old value is kept
 	Stock       map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
 	Idempotency map[string]*Cell[StoredResult]
 	Lifecycles  map[region.Class]map[string]*Cell[Lifecycle]
 	Erasures    map[string]*Cell[*region.Erasure]
 
-	// Sweep lists the ranges whose hidden rows the transaction drops. The transaction must not change any other rows of
-	// that class.
+	// Sweep lists the key ranges from which the transaction purges soft-deleted rows. The transaction must not change
+	// any other rows of the same data class.
 	Sweep Sweep
 
 	// Format is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
@@ -107,11 +111,11 @@ type Rows struct {
 	// Context must be set before any row is added to the read set.
 	Context TxContext
 
-	membersToList       map[region.Ref]int           // the number of members that ResolveMembers must list for each record
-	pendingDeletions    map[region.Ref]bool          // records that may be deleted, whose members are listed up to MaxDropped
-	existenceScans      map[region.Ref]bool          // records whose hidden members are scanned to find a visible member
-	scanLimit           int                          // the number of members scanned for each record in existenceScans
-	unsyncedAfter       crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
+	membersToList       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
+	pendingDeletions    map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
+	existenceScans      map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
+	scanLimit           int                          // the maximum number of tags or fields that an existence check scans in one record
+	unsyncedAfter       crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
 	fullyLoaded         map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
 	pendingSetDeletions map[region.Ref]bool          // the sets that the transaction may delete
 	pendingExpiries     map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
@@ -138,14 +142,14 @@ func (r *Rows) Len() (n int) {
 	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Idempotency) + len(r.Erasures)
 }
 
-// Row is one row of a snapshot, such as a counter with all shares, a tag with all dots, a whole text, or one part of a
-// Lifecycle.
+// Row is one row of a snapshot, such as a whole counter, one tag of a set, a whole text, or one item of a record's
+// deletion and expiry metadata.
 type Row struct {
 	Class    region.Class
 	Key      string
 	Name     string        // the tag, or the name of the prefs field
-	Part     string        // the name of the Lifecycle part; "" for a data row
-	Register crdt.Register // the value of a profile, prefs field, handle or Lifecycle part
+	Part     string        // which item of the record's deletion and expiry metadata this row holds; "" for a data row
+	Register crdt.Register // the value of a last-writer-wins row: a profile, a prefs field, a handle, or Lifecycle metadata
 	Counter  crdt.Shares
 	Dots     crdt.Dots
 	Runs     []text.Run // all runs of a text

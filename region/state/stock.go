@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// stockRules implements classRules for region.Stock (I18). Each write emits one event, which carries the totals that it
-// raised.
+// stockRules implements classRules for stock, the counter that never falls below 0 (I18). Each write emits one event
+// with the new running totals of units added, sold or transferred.
 type stockRules struct{}
 
 func (stockRules) addWriteReads(r *Rows, w *region.Write)  { r.addStockRead(w.Key) }
@@ -74,8 +74,9 @@ func transferAmount(w *region.Write, balance int64) int64 {
 	return min(balance, max(n, w.By))
 }
 
-// distributeUnits adds w.By units, and transfers an equal part to each available peer. In an atomic batch all units
-// remain in the local account, because a later write of the batch may take them.
+// distributeUnits returns the changes that add w.Amount units of stock and transfer an equal part to each available
+// peer. In an atomic batch all units remain in the local escrow account, because a later write of the batch may sell
+// them.
 func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.By}
 	for _, peer := range p.EscrowAccounts.Peers {
@@ -86,7 +87,8 @@ func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 	return moves
 }
 
-// releaseFrozen writes off all frozen units, and adds the w.By units that an operator has confirmed to be unsold.
+// releaseFrozenUnits writes off all stock in abandoned (frozen) escrow accounts, and puts the w.Amount units that an
+// operator has confirmed to be unsold back on sale.
 func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
 	if frozen := p.EscrowAccounts.Level(units).Frozen; frozen < w.By {
 		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)

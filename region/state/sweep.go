@@ -7,19 +7,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sweep describes one garbage collection step over the hidden rows of deleted records of one class: tags, fields, or
+// Sweep describes one garbage collection step over the soft-deleted rows of deleted records of one class: tags, fields, or
 // text runs. The store reads and deletes them by range, which is much faster than row by row.
 type Sweep struct {
 	Class  region.Class
 	Ranges []MemberRange
 }
 
-// MemberRange selects the rows of the record Key with names from First to Last, inclusive. The name of a text run is
-// its log, a space, and its first character number in 19 digits.
+// MemberRange selects the rows of the record Key whose names lie between First and Last, inclusive. A row's name is its
+// tag or field name. For a row of a text, it is the ID of the first character: the origin, a space, and a 19-digit
+// number.
 type MemberRange struct{ Key, First, Last string }
 
-// AddSweepReads adds one range per record, covering the given members, to the read set. members must be sorted. The
-// store adds the tags or fields in these ranges when it loads the rows.
+// AddSweepReads selects the rows that a garbage collection step examines: for each record, the range from its first to
+// its last row in members, which must be sorted. The store then loads all tags or fields in these ranges.
 func (r *Rows) AddSweepReads(class region.Class, members []Member) {
 	r.Sweep.Class = class
 	for i, m := range members {
@@ -31,13 +32,14 @@ func (r *Rows) AddSweepReads(class region.Class, members []Member) {
 	}
 }
 
-// HiddenUpTo returns the vector that covered the hidden rows of the range's record at the start of the transaction.
+// SoftDeletedUpTo returns the version vector up to which the rows in the given range were soft-deleted when the
+// transaction began.
 func (r *Rows) HiddenUpTo(of MemberRange) crdt.Vector {
 	return r.Lifecycles[r.Sweep.Class][of.Key].Old.HiddenUpTo
 }
 
-// Sweep records in the ledger the hidden tags and fields that the store is about to drop. The ledger does not track
-// text runs.
+// SweepSoftDeleted updates the ledger's event counts for the soft-deleted tags and fields that the store is about to
+// drop. Rows of texts need no such update.
 func (c *Tx) Sweep() {
 	for _, r := range c.Rows.Sweep.Ranges {
 		for _, name := range c.membersOf(c.Rows.Sweep.Class, r.Key) {
@@ -46,8 +48,8 @@ func (c *Tx) Sweep() {
 	}
 }
 
-// FinishSweep records that all hidden rows of the record that cleared covers have been dropped. Rows that a later
-// deletion hid remain hidden.
+// FinishSweep removes a record's soft-deletion marker after its rows up to the given version vector have been purged.
+// The marker of any later deletion remains.
 func (c *Tx) FinishSweep(ref region.Ref, cleared crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(ref)
 	maps.DeleteFunc(lifecycle.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })

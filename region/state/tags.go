@@ -45,7 +45,8 @@ func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (
 	return tracked
 }
 
-// recordDroppedAdds counts this region's adds among gone in the ledger, with the given verdict.
+// recordDroppedTagAdds counts dropped additions of a tag in the ledger, under the given reason. It ignores additions
+// that other regions made.
 func (c *Tx) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.localRegion {
@@ -54,7 +55,7 @@ func (c *Tx) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	}
 }
 
-// dropAdds removes the adds from cell for which deleted returns true, and records them in the ledger.
+// dropTagAdds removes those additions of a tag that match the predicate, and counts them as removed in the ledger.
 func (c *Tx) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
 	gone := slices.DeleteFunc(slices.Clone(cell.New), func(d crdt.Dot) bool { return !deleted(d) })
 	cell.New, gone = cell.New.Remove(gone)
@@ -69,7 +70,8 @@ func (tagRules) join(j *joiner, ours, theirs *Row) {
 	}
 }
 
-// survivingAdds returns adds unchanged unless expired is true. Only adds from unsynced epochs can survive an expiry.
+// survivingAdds returns the additions of a tag that survive the set's expiry, or all additions if expired is false.
+// Only additions from a possibly restored region (crdt.Origin.Unsynced) can survive.
 func survivingAdds(adds crdt.Dots, expired bool) crdt.Dots {
 	if expired {
 		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unsynced() })
@@ -93,7 +95,8 @@ func (tagRules) checkExists(c *Tx, key string) error {
 
 func (tagRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
-// applyDeletion drops the deleted adds that the transaction has loaded, and hides the rest for the garbage collector.
+// applyDeletion deletes a set. It drops the affected tags that the transaction has loaded, and soft-deletes the rest
+// for the garbage collector to drop later.
 func (tagRules) applyDeletion(c *Tx, d *deletion) {
 	begins, taken := d.endsGeneration() && d.beginGeneration(), d.Deps.Clone()
 	for log, seq := range c.Rows.Context.Applied {

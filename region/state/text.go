@@ -22,7 +22,7 @@ type textRules struct{}
 func (textRules) addWriteReads(r *Rows, w *region.Write)  { r.AddTextRead(w.Key) }
 func (textRules) addEventReads(r *Rows, ev *region.Event) { r.AddTextRead(ev.Key) }
 
-// AddTextRead adds the text key to the read set.
+// AddTextRead adds the text with the given key to the read set.
 func (r *Rows) AddTextRead(key string) {
 	if _, there := r.Text[key]; !there {
 		r.Text[key] = nil
@@ -65,7 +65,7 @@ func (textRules) applyDeletion(c *Tx, d *deletion) {
 	doc := c.Rows.Text[d.Key]
 	c.addTextConflict(d.Key, doc, d.Saw, d.Meta)
 	if !c.Rows.fullyLoaded[d.Ref] && c.exceedsDropBudget(doc) {
-		doc = text.New(nil) // only the text's start row is dropped now; the other rows are hidden
+		doc = text.New(nil) // the text is too large to drop now: drop only its sentinel row, and soft-delete the other rows
 		c.Rows.Text[d.Key] = doc
 		d.lifecycle.hideUpTo(c.Rows.Context.Applied)
 	}
@@ -85,8 +85,8 @@ func (c *Tx) exceedsDropBudget(doc *text.Document) bool {
 	return false
 }
 
-// addTextConflict lists the whole text as a conflict if it contains characters from this region that the deletion by
-// had not observed.
+// addTextConflict records the whole text as a conflict if its deletion discards characters that this region inserted
+// concurrently.
 func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
 		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !saw(at) {
@@ -96,9 +96,11 @@ func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta)
 	}
 }
 
-// join merges two texts of the same generation. Otherwise it keeps the text of the later generation, because character
-// IDs are reused across generations. A side that has collected the deletion's tombstone is recognized by having applied
-// all edits of the other side's text, while it stores no text or a newer one.
+// join merges a text with its copy in a peer's snapshot. If only one replica has applied the text's latest deletion,
+// that replica's text wins outright, because a recreated text reuses character IDs.
+//
+// The deletion's tombstone may already be garbage-collected. The deletion is then inferred: one replica has applied all
+// edits of the other's text, yet stores no text or a newer one.
 func (textRules) join(j *joiner, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
 	switch we, they := j.staleSides(); {
@@ -146,9 +148,11 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(region.Event{Kind: region.TextSplice, Key: w.Key, Splice: &op}), nil
 }
 
-// mayPredateDeletion reports whether the version seen may be older than the latest deletion of the text key. Once the
-// tombstone is collected this is known only approximately, but a version at which the current text has characters is
-// certainly newer.
+// mayPredateDeletion reports whether the version on which an edit is based may be older than the text's latest
+// deletion.
+//
+// After the tombstone is garbage-collected, false positives are possible. They occur only if the current text is empty
+// at that version, because any visible character proves that the version is newer than the deletion.
 func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(seen) {
 		return true
@@ -156,10 +160,12 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	return p.Rows.Text[key].LenAt(seen) == 0 && p.Collected.MayLack(seen, key)
 }
 
-// isExactVersion reports whether seen, which this region has applied, identifies exactly the text that the client read.
-// Offsets are meaningless otherwise. A vector from a response header is not exact if it omits previous logs that its
-// other elements imply (position.View.Shorten). For a pinned text, seen must mention the current log, even if at 0: a
-// version from an earlier epoch may include edits that were lost with the database, since no other region stores them.
+// isExactVersion reports whether a client's version vector identifies exactly the text that the client read. The
+// offsets of an edit are meaningless otherwise. This region must have applied the vector. It is inexact in two cases:
+//
+//   - It omits a region's earlier logs, as the shortened vectors in response headers do (position.View.Shorten).
+//   - The text is pinned to this region, and the vector does not mention the current log. Pinned texts are not
+//     replicated, so the client may have read edits that were lost with the previous database.
 func (p *Plan) isExactVersion(seen crdt.Vector, key string) bool {
 	if _, present := seen[p.Entry.Origin]; !present && p.Pins.IsPinned(region.Text, key) {
 		return false

@@ -17,12 +17,12 @@ type Tx struct {
 	Pins region.Pins
 
 	localRegion string      // the name of this region; Ledger counts only its events
-	log         crdt.Origin // the log to which a Plan appends; zero if the transaction has no Plan
+	log         crdt.Origin // the log to which local writes are appended; zero if the transaction makes no local writes
 
-	members         map[region.Ref][]string // each record's sorted member names in Rows.Tags and Rows.Prefs; built lazily
+	members         map[region.Ref][]string // the sorted names of each record's loaded tags or fields; built lazily
 	borrowedTexts   map[string]bool         // texts shared with another transaction, which must not be modified
 	droppedTextRows int                     // the number of rows of deleted texts dropped so far
-	conflictIndex   map[entryAndKey]int     // the index in Ledger.Conflicts that collects an entry's lost prefs fields
+	conflictIndex   map[entryAndKey]int     // the index in Ledger.Conflicts of the conflict that combines the lost fields of one log entry and prefs record
 }
 
 // NewTx returns a transaction on rows for the region named self.
@@ -37,9 +37,11 @@ func (c *Tx) ApplyEntry(e *region.Entry) {
 	}
 }
 
-// apply merges one event into its row, and counts it in the ledger. at identifies the event, except for the stamp,
-// which is taken from ev. An event of this region counts as committed even if it belongs to a previous log and is
-// received from a peer, because a database that was restored from before the event lacks its ledger counts too (I9).
+// apply merges one event into its row, and counts the event in the ledger if this region wrote it. The parameter at
+// gives the event's log position.
+//
+// That includes this region's own old events that a peer sends back after a restore, because the restored database
+// lacks their counts too (I9).
 func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	class, own := ev.Class(), at.Origin.Region == c.localRegion
 	if !own && c.Pins.IsPinned(class, ev.Key) {
@@ -53,15 +55,15 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	tally := c.Ledger.tally(at.Origin, class)
 	tally.Committed++
 	switch {
-	case ev.Kind == region.Withheld: // a restored database receives only the placeholder; no other region has the data
+	case ev.Kind == region.Withheld: // the key was never replicated, so a restored database gets back only a placeholder, and the data is lost
 		tally.Lost++
 	case !tracked:
 		tally.Merged++
 	}
 }
 
-// applyToRows dispatches ev by its kind. Like classRules.apply, it reports whether the ledger tracks the event
-// individually.
+// applyToRows applies an event according to its kind. It reports whether the event remains identifiable in a row,
+// rather than being folded into an aggregate; see classRules.apply.
 func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
 	if version := ev.Format(); version >= format.Deletion {
 		c.Rows.Format = max(c.Rows.Format, version)
@@ -82,8 +84,8 @@ func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (trac
 	return false
 }
 
-// putRegister merges a last-writer-wins event into cell, and records the losing write. An event that does not belong to
-// the record's current generation loses to the deletion that began that generation, whatever its stamp.
+// putRegister merges a last-writer-wins event into a row, and records the losing write. An event that the record's
+// latest deletion suppresses (see crdt.Lifecycle.Admits) loses to that deletion instead.
 func (c *Tx) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
 	if !lifecycle.LastDeletion.Admits(at, deps) {
@@ -98,8 +100,9 @@ func (c *Tx) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *re
 	}
 }
 
-// recordLoss adds a lost write to the ledger if this region wrote it. A loss on a pinned key is counted but not listed
-// as a conflict, because consoles in other regions display conflicts with their values (I11).
+// recordLostWrite counts a write that lost a merge in the ledger, if this region wrote it. For a key that is pinned to
+// this region it stores no conflict record, because dashboards in other regions display conflicts with their values
+// (I11).
 func (c *Tx) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.localRegion {
 		return

@@ -55,8 +55,8 @@ func (t *Topology) validateAddresses() error {
 	return nil
 }
 
-// applyPortOffset adds t.Ports to the port of every loopback address, and resets t.Ports to 0. After an error, the
-// caller must discard t.
+// applyPortOffset adds t.PortOffset to the port of every loopback address, and resets the offset to 0. After an error,
+// the caller must discard the topology.
 func (t *Topology) applyPortOffset() error {
 	if t.Ports == 0 {
 		return nil

@@ -12,23 +12,23 @@ import (
 // Clusters configures the external NATS clusters that store regions' logs. A region without a cluster embeds a NATS
 // server.
 type Clusters struct {
-	URL         map[string]string `yaml:"url,omitempty"`         // by region: nats://a:4222,b:4222,c:4222, or tls://…
+	URL         map[string]string `yaml:"url,omitempty"`         // each region's cluster URL, such as nats://a:4222,b:4222,c:4222 or tls://…
 	Credentials map[string]string `yaml:"credentials,omitempty"` // credentials file by region; the path must be the same on every machine
 	// World is a prefix for stream and subject names, so that several deployments can share a NATS cluster.
 	World    string `yaml:"world,omitempty"`
-	Replicas int    `yaml:"replicas,omitempty"` // servers that store a log: 1, 3 or 5. Defaults to 3
+	Replicas int    `yaml:"replicas,omitempty"` // the number of NATS servers that store each log: 1, 3 (the default) or 5
 }
 
 // Cluster is the external NATS cluster of one region.
 type Cluster struct {
-	Scheme      string   // nats or tls
-	Servers     []string // host:port
+	Scheme      string   // the URL scheme: "nats" or "tls"
+	Servers     []string // the host:port of each NATS server
 	Credentials string   // path of the credentials file, or ""
 	World       string   // prefix for stream and subject names
 	Replicas    int
 }
 
-// URL returns the URL by which the cluster's own region connects to it.
+// URL returns the direct URL of the NATS cluster, which bypasses the proxies between regions.
 func (c Cluster) URL() string { return c.urlFor(c.Servers) }
 
 // urlFor returns the cluster's URL with the given server addresses.
@@ -40,7 +40,8 @@ func (c Cluster) urlFor(addresses []string) string {
 	return strings.Join(urls, ",")
 }
 
-// Cluster returns the cluster that keeps a region's log, false if the region embeds a server.
+// Cluster returns the external NATS cluster that stores a region's log. It returns false if the region runs an embedded
+// NATS server instead.
 func (t *Topology) Cluster(region string) (Cluster, bool) {
 	url, ok := t.NATS.URL[region]
 	if !ok {

@@ -54,7 +54,8 @@ func defaultRTT(a, b string) time.Duration {
 	}
 }
 
-// fillOwners distributes the shards evenly, in the file's order, unless the file names an owner.
+// fillDefaultShardOwners distributes the shards of handles (unique names) evenly over the regions, in the order of
+// topology.yaml. It does nothing if the file assigns any shards itself.
 func (t *Topology) fillOwners() {
 	if len(t.Handles.Owners) > 0 {
 		return

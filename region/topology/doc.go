@@ -2,6 +2,6 @@
 // the home of each handle shard, and log retention. Topology.StartupSettings returns the part that needs a restart to
 // change.
 //
-// Everything but the region names has a default. A file that is valid without defaults gets none: if it omits jitter,
-// links or relay, they are off. A Topology is immutable once loaded.
+// Everything but the region names has a default. Defaults are applied only to a file that is incomplete without them.
+// In a complete file, omitting jitter, links or relay turns that feature off. A Topology is immutable once loaded.
 package topology

@@ -16,7 +16,7 @@ func (g Guards) CausalWaitOff() bool { return g.CausalWait != nil && !*g.CausalW
 // ReadinessOff reports whether a region may serve before it has caught up, in violation of I13.
 func (g Guards) ReadinessOff() bool { return g.Readiness != nil && !*g.Readiness }
 
-// Disabled returns the topology.yaml names of the guards that are off.
+// Disabled returns the topology.yaml keys of the consistency mechanisms that are switched off.
 func (g Guards) Disabled() []string {
 	var names []string
 	if g.CausalWaitOff() {

@@ -10,10 +10,11 @@ import (
 
 const maxShards = 1 << 16
 
-// Handles assigns each shard of the handle namespace to its home region (I10).
+// HandleSharding divides the handles (globally unique names) into shards, and assigns each shard to the region that
+// normally owns it (I10).
 type Handles struct {
 	Shards int               `yaml:"shards"`
-	Owners map[string]string `yaml:"owners"` // region -> "0-21" or "3" or "0-4,9"
+	Owners map[string]string `yaml:"owners"` // each region's shard numbers, such as "0-21", "3" or "0-4,9"
 }
 
 // Shard returns the shard of a handle: the CRC-32 (IEEE) of its name, modulo the number of shards.

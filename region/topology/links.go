@@ -14,8 +14,8 @@ import (
 type Protocol string
 
 const (
-	NATS Protocol = "nats" // log and reports, from target to dialer
-	HTTP Protocol = "http" // requests, from dialer to target
+	NATS Protocol = "nats" // the dialing region reads the target region's log entries and status reports
+	HTTP Protocol = "http" // the dialing region sends HTTP requests to the target region
 )
 
 // Links holds the address of toxiproxy's API, and its proxy addresses by link name. Without proxies, regions connect
@@ -25,7 +25,8 @@ type Links struct {
 	Listeners map[string]string `yaml:"listeners"`
 }
 
-// Link is a directed link: Dialer connects to Listen to reach Target.
+// Link is a proxied network path from one region to another. The region Dialer connects to the proxy address Listen in
+// order to reach the region Target.
 type Link struct {
 	Dialer, Target string
 	Protocol       Protocol
@@ -44,8 +45,8 @@ func (l Link) Name() string {
 	return name
 }
 
-// AllLinks returns all links, sorted by name. It omits the witness's links that have no proxy address, which are dialed
-// directly.
+// AllLinks returns all directed network links between regions, sorted by name. Links to and from the witness (the
+// tie-breaking voter) are included only if they have a proxy address.
 func (t *Topology) AllLinks() []Link {
 	return slices.DeleteFunc(t.possibleLinks(), func(l Link) bool { return l.Listen == "" && l.involvesWitness() })
 }
@@ -63,7 +64,7 @@ func (t *Topology) possibleLinks() []Link {
 			}
 		}
 	}
-	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.involvesWitness() }) // The witness only exchanges reports, over NATS.
+	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.involvesWitness() }) // The witness needs no HTTP links: it only exchanges status reports, over NATS.
 	slices.SortFunc(links, func(a, b Link) int { return cmp.Compare(a.Name(), b.Name()) })
 	return links
 }

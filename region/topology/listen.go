@@ -23,8 +23,8 @@ func (w *Witness) WithListenAddresses() Witness {
 	return Witness{HTTP: bindAddress(w.Listen, w.HTTP), NATS: bindAddress(w.Listen, w.NATS)}
 }
 
-// bindAddress replaces the host of address by host. It leaves address unchanged if it is loopback or either argument is
-// empty.
+// bindAddress returns the address with its host part replaced by the given host. It returns the address unchanged if it
+// is a loopback address, or if either argument is empty.
 func bindAddress(host, address string) string {
 	if host == "" || address == "" || isLoopback(address) {
 		return address

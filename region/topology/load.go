@@ -30,7 +30,7 @@ func Parse(path string, content []byte) (*Topology, error) {
 		// Omit the source excerpt, which may contain a password.
 		return nil, fmt.Errorf("parse %s: %s", path, yaml.FormatError(err, false, false))
 	}
-	if t.Validate() != nil { // A file that is already valid gets no defaults.
+	if t.Validate() != nil { // Apply defaults only if the file is incomplete without them.
 		t, err = decodeWithDefaults(text)
 	}
 	if err == nil {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// maxLocalRegions is the number of regions that get default ports. A link's port has one digit for each of its two
-// regions.
+// maxLocalRegions is the maximum number of regions that get default ports. The default port of a proxy between two
+// regions encodes each region's position as one decimal digit.
 const maxLocalRegions = 9
 
 // service is one of a region's listening services, such as its router or database.
@@ -55,8 +55,9 @@ func (t *Topology) fillAddresses() error {
 // IsMultiHost reports whether regions dial each other at addresses that are not loopback.
 func (t *Topology) IsMultiHost() bool { return t.firstRemoteSetting() != "" }
 
-// firstRemoteSetting returns the name, such as us.http, of the first peer-facing address that is not loopback, or "" if
-// there is none. A region at such an address could not reach the loopback defaults of the others.
+// firstNonLoopbackSetting returns the name, such as us.http, of the first HTTP or NATS address of a region that is not
+// loopback, or "" if there is none. Such an address indicates several machines, between which loopback defaults would
+// not work.
 func (t *Topology) firstRemoteSetting() string {
 	for _, r := range t.Regions {
 		if r.HTTP != "" && !isLoopback(r.HTTP) {
@@ -69,8 +70,11 @@ func (t *Topology) firstRemoteSetting() string {
 	return ""
 }
 
-// needsDefaultLinks reports whether missing links get default proxies. That requires all regions to be on this machine,
-// and the file to have either some links or no peer-facing address. "listeners: {}" disables links.
+// needsDefaultLinks reports whether connections between regions get default toxiproxy addresses. That requires several
+// regions, all on this machine.
+//
+// If topology.yaml lists some proxies, the rest get defaults; "listeners: {}" disables all proxies. If the file does
+// not mention proxies, they are added unless a region has an explicit HTTP or NATS address.
 func (t *Topology) needsDefaultLinks() bool {
 	if len(t.Regions) < 2 || t.firstRemoteSetting() != "" {
 		return false

@@ -31,7 +31,8 @@ func validatePins(pins, unpin region.Pins, known map[string]bool) error {
 	return nil
 }
 
-// pinLines returns pins as sorted lines, the canonical form that Topology.World hashes.
+// formatPinsForDigest returns one line of text for each pinned key prefix, sorted, so that equal configurations have
+// equal hashes.
 func pinLines(pins region.Pins) (lines []string) {
 	for prefix, home := range pins {
 		lines = append(lines, fmt.Sprintf("pin %q %s", prefix, home))

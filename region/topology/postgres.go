@@ -17,7 +17,7 @@ func (r Region) DSN() string {
 // isDSN reports whether s is a connection string, not host:port.
 func isDSN(s string) bool { return strings.Contains(s, "://") || strings.Contains(s, "=") }
 
-// withoutUser removes a user and password from an invalid address.
+// stripCredentials removes any user and password from an address, so that an error message can quote it.
 func withoutUser(address string) string {
 	return address[strings.LastIndexByte(address, '@')+1:]
 }

@@ -22,7 +22,8 @@ func (r *Reloads) Refuse(log *slog.Logger, err error) {
 	log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
 }
 
-// Problems reports a refused file. It omits the error, which may quote a line with a password.
+// Problems returns a problem for operators if the last reload of topology.yaml was rejected. It omits the error, which
+// may quote a line with a password.
 func (r *Reloads) Problems() []region.Problem {
 	if r == nil || !r.Refused.Load() {
 		return nil

@@ -23,28 +23,30 @@ type Topology struct {
 	Router    Router                   `yaml:"router,omitempty"`
 	Guards    Guards                   `yaml:"guards,omitempty"`
 	Witness   *Witness                 `yaml:"witness,omitempty"` // nil if there is no witness
-	// Generation is raised by an operator when regions are permanently lost. The remaining regions then elect handle
-	// owners without them.
+	// Generation is a number that an operator raises when regions are permanently lost. The remaining regions then form
+	// a quorum and elect leaders without the lost ones.
 	Generation uint64 `yaml:"generation,omitempty"`
-	// Ports is an offset for every loopback port, so that two worlds can run on one machine. Load applies it and resets
-	// it to 0.
+	// PortOffset is added to every loopback port, so that two deployments can run on one machine. Load applies it and
+	// resets it to 0.
 	Ports int `yaml:"ports,omitempty"`
-	// Trust is the directory of certificates and tokens (package trust); "" if the world has no TLS. See TrustDir.
+	// TrustPath is the directory of certificates and tokens as written in the file, or "" if the deployment has no TLS.
+	// TrustDir resolves a relative path.
 	Trust string `yaml:"trust,omitempty"`
 	// Insecure allows plaintext connections without credentials, even if TLS is configured.
 	Insecure bool `yaml:"insecure,omitempty"`
-	// Dir is the directory of topology.yaml. It is set only if Trust is a relative path.
+	// ConfigDir is the directory of topology.yaml. It is set only if TrustPath is relative.
 	Dir string `yaml:"-"`
 	// Pins maps key prefixes to the only region that may store such keys.
 	Pins region.Pins `yaml:"pins,omitempty"`
-	// Unpin lists the pins to remove. Deleting a pin from Pins is not enough, because regions remember it.
+	// PinsToRemove lists the key prefixes that are no longer restricted to one region. Deleting a prefix from Pins is
+	// not enough, because regions remember their pins.
 	Unpin region.Pins `yaml:"unpin,omitempty"`
 	// Origins lists the web origins that may send cross-origin requests (CORS).
 	Origins []string `yaml:"origins,omitempty"`
 }
 
-// Region is a region's name and the addresses (host:port) at which others reach it. NATS and Monitor are
-// empty if a cluster keeps its log.
+// Region is a region's name and the addresses (host:port) at which others reach it. NATS and NATSMonitor are empty if
+// the region uses an external NATS cluster.
 type Region struct {
 	Name     string `yaml:"name"`
 	Router   string `yaml:"router"`
@@ -56,23 +58,24 @@ type Region struct {
 	Removed  bool   `yaml:"removed,omitempty"` // marks a decommissioned region; Load drops such regions
 }
 
-// Retention limits what a region keeps for its peers (I4) and its clients.
+// Retention limits how much history a region keeps: log entries for lagging peers (I4), conflict records, and
+// idempotency keys.
 type Retention struct {
-	PeerAge     time.Duration `yaml:"peer_age"`     // time without a report after which a peer is de-registered
-	PeerBytes   int64         `yaml:"peer_bytes"`   // size of the logs retained for a peer above which the peer is de-registered
+	PeerAge     time.Duration `yaml:"peer_age"`     // how long log entries are retained for a peer that sends no status reports
+	PeerBytes   int64         `yaml:"peer_bytes"`   // the maximum size of the log entries retained for a lagging peer; beyond it, retention for that peer ends
 	StreamBytes int64         `yaml:"stream_bytes"` // size limit of the region's NATS stream
 	Conflicts   int64         `yaml:"conflicts"`    // number of conflict records to retain
 	Idempotency time.Duration `yaml:"idempotency"`  // how long an Idempotency-Key is retained
 
-	// LogAge is the age at which an entry is deleted, once all registered peers have applied it. See LogAgeOrDefault.
+	// LogAge is the age at which a log entry is deleted, provided that no peer still needs it. See LogAgeOrDefault.
 	LogAge time.Duration `yaml:"log_age,omitempty"`
 }
 
-// LogAgeOrDefault returns LogAge, or one hour if it is unset. Load does not fill in this default, because builds up to
-// 210faf3 reject a file that has the key.
+// LogAgeOrDefault returns LogAge, or one hour if it is unset. Load leaves the field unset, so that a topology written
+// back to a file has no log_age key, which older builds (up to 210faf3) reject.
 func (r Retention) LogAgeOrDefault() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
 
-// Relay configures reading a log from a third region once its origin has been unreachable for the duration After.
+// Relay configures fetching an unreachable region's log through a third region.
 type Relay struct {
 	Enabled bool          `yaml:"enabled"`
 	After   time.Duration `yaml:"after"`

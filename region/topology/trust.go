@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// TrustDir is the directory of certificates and tokens; "" if the world has no TLS.
+// TrustDir returns the directory of certificates and tokens, or "" if the deployment has no TLS.
 func (t *Topology) TrustDir() string {
 	if t.Trust == "" || filepath.IsAbs(t.Trust) {
 		return t.Trust
@@ -37,7 +37,7 @@ func (t *Topology) ExposedAddress() string {
 	return ""
 }
 
-// validateTrust checks that a world that requires TLS also uses TLS and credentials for remote NATS clusters.
+// validateTrust checks that a deployment that requires TLS also uses TLS and credentials for remote NATS clusters.
 func (t *Topology) validateTrust() error {
 	for _, r := range t.Regions {
 		c, clustered := t.Cluster(r.Name)

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Validate reports the errors of all sections.
+// Validate checks every section of the topology, and returns the errors joined into one.
 func (t *Topology) Validate() error {
 	known := map[string]bool{}
 	for _, r := range t.Regions {
@@ -84,8 +84,8 @@ func (t *Topology) validateRTT(known map[string]bool) error {
 	return nil
 }
 
-// minPeerAge is the lower limit of Retention.PeerAge. It exceeds the timeout after which a peer counts as unreachable;
-// otherwise a peer would flap between registered and de-registered.
+// minPeerAbsenceLimit is the lowest allowed value of retention.peer_age. It exceeds the timeout after which a peer
+// counts as unreachable. Otherwise log retention for a merely slow peer would flap on and off.
 const minPeerAge = 6 * time.Second
 
 // minLogAge is the lower limit of Retention.LogAge. It leaves time for a few rounds of reports and garbage collection.

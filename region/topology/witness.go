@@ -2,7 +2,7 @@ package topology
 
 import "cmp"
 
-// Witness holds the addresses of the witness, the tie-breaking voter in a world of two regions.
+// Witness holds the addresses of the witness, the tie-breaking voter in a deployment of two regions.
 type Witness struct {
 	HTTP   string `yaml:"http"`
 	NATS   string `yaml:"nats"`

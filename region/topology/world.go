@@ -9,7 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// World returns the membership and shard configuration on which regions must agree before they lead handle shards.
+// World returns the membership and shard configuration. Regions must agree on it before they accept claims of handles
+// (unique names).
 func (t *Topology) World() region.World {
 	names := slices.Sorted(slices.Values(t.Names()))
 	digest := sha256.New()
