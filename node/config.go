@@ -22,17 +22,17 @@ type Config struct {
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
 	StoreDir     string // directory for the region's stream; unused with an external NATS cluster
 
-	Clock     state.ClockMode // kind of timestamps for last-writer-wins classes. Defaults to state.HLC
+	Clock     state.ClockMode // kind of timestamps for last-writer-wins data types. Defaults to state.HLC
 	ClockSkew time.Duration   // offset that is added to the physical clock
 	// ClockSkewFile, if it exists, holds a duration such as -200ms that replaces ClockSkew. It is
 	// read five times a second.
 	ClockSkewFile string
 
 	Writer           writer.Config // the writer's intervals and limits; New sets its other fields
-	MonitorInterval  time.Duration // time between two rounds of the monitor. Defaults to 1 s
+	MonitorInterval  time.Duration // time between two runs of the periodic maintenance loop. Defaults to 1 s
 	Heartbeat        time.Duration // heartbeat interval of the change feed. Defaults to 5 s
 	PartitionEntries uint64        // log entries per table partition; 0 selects the default of package store
-	Machine          Machine       // defaults to Postgres, JetStream, and the network and clock of the system
+	Machine          Machine       // provides the database, streams, network and clock. Defaults to Postgres, JetStream and the system's own
 	Dial             applier.Dial  // connects to other regions. Defaults to a TCP dialer
 	Logger           *slog.Logger  // defaults to discarding the log
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// instanceConfirmer returns a function that checks, by the peer's /status, that instance is the peer's process id.
-// Older builds report no id, and are trusted.
+// instanceConfirmer returns a function that checks a process ID against the ID that the peer returns from GET /status.
+// Older builds return no ID, and pass the check.
 func (n *Node) instanceConfirmer(peer string) func(ctx context.Context, instance string) error {
 	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // no timeout, because ctx has a deadline
 	return func(ctx context.Context, instance string) error {

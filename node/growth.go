@@ -32,15 +32,15 @@ func secondsUntilFull(free int64, rate float64) float64 {
 	return float64(max(0, free)) / rate
 }
 
-// backlogGrowth estimates how fast the log bytes retained for a peer grow. It counts only increases, because a decrease
-// need not mean that the peer has applied anything.
+// backlogGrowth estimates how fast the log bytes retained for a lagging peer grow. It ignores decreases, because the
+// size can also fall without the peer catching up, for example when old entries are deleted.
 type backlogGrowth struct {
 	window        growthWindow
 	totalIncrease int64
 	lastSize      int64
 }
 
-// add adds a measurement and returns the increase per second.
+// add records the current size of the backlog, and returns its growth in bytes per second.
 func (b *backlogGrowth) add(at time.Time, held int64) float64 {
 	b.totalIncrease += max(0, held-b.lastSize)
 	b.lastSize = held

@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// replicationProblems returns stalled merges, stopped logs, and signs of a stale topology.yaml.
+// replicationProblems returns the replication problems that need an operator: merges that keep failing, peers' logs
+// that cannot be read further, and signs of an outdated topology.yaml.
 func (n *Node) replicationProblems() (problems []region.Problem) {
 	add := func(kind, detail, remedy string) {
 		if detail != "" {
@@ -30,7 +31,8 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	return problems
 }
 
-// pinProblem describes the first pin that the region honours although its topology.yaml lacks it.
+// pinProblem describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
+// list it. It returns empty strings if there is none.
 func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	unlisted := view.UnlistedPins()
 	if len(unlisted) == 0 {
@@ -45,7 +47,8 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	return detail, fmt.Sprintf("If the pin is intended, add %q: %s to pins in topology.yaml. If it was a mistake or is to end, add it to unpin in all regions. Then reload.", prefix, home)
 }
 
-// pinnedTopology returns topology.yaml with all pins that the region honours.
+// pinnedTopology returns the current topology with all pins (key prefixes confined to one region) that this region
+// enforces, including those that topology.yaml does not list.
 func (n *Node) pinnedTopology() *topology.Topology {
 	view := n.tracker.View()
 	if len(view.Pins()) == 0 {

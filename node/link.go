@@ -50,7 +50,7 @@ func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoin
 	return r
 }
 
-// connect creates a link to the peer at r. The connection is established in the background.
+// connect creates a link to the peer at the endpoint r. The connection is established in the background.
 func (n *Node) connect(r streamEndpoint) (*link, error) {
 	c := stream.PeerConfig{
 		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,

@@ -67,11 +67,11 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 	}
 	n.links.Store(&links)
 	n.tracker.SetUnpin(next.Unpin)
-	n.tracker.SetMembership(next.World()) // update the tracker before any request can look up a handle's owner in next
+	n.tracker.SetMembership(next.World()) // must come first, so that the tracker knows of the change before any request uses the new topology
 	n.topology.Store(next)
 	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {
-		n.registry.MustRegister(l.metrics) // only now are the metrics of the replaced link unregistered
+		n.registry.MustRegister(l.metrics) // must follow retireLinks, which unregisters the identically named metrics of a replaced link
 	}
 	if !reflect.DeepEqual(next.StartupSettings(n.cfg.Region), n.cfg.Topology.StartupSettings(n.cfg.Region)) {
 		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")
@@ -82,8 +82,8 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 // decommissionTimeout bounds how long this region keeps reading the log of a removed region.
 const decommissionTimeout = 10 * time.Minute
 
-// retireLinks closes the links that next replaces. A link to a removed region remains open until it goes down, because
-// that region exits only after its peers have read its whole log.
+// retireLinks closes the links that the new topology no longer uses. A link to a removed region stays open until that
+// region disconnects, because the region exits only after its peers have read its whole log.
 func (n *Node) retireLinks(links []*link, next *topology.Topology) {
 	n.closeDecommissioned(func(l *link) bool { return slices.Contains(next.Names(), l.endpoint.name) })
 	for _, l := range links {
@@ -115,8 +115,9 @@ func (n *Node) closeLinks(links []*link) {
 	}
 }
 
-// decommission removes this region from the world. It hands over the handles, stops accepting writes, and returns once
-// the remaining regions store every entry that this region stores. A further reload may change which regions remain.
+// decommission takes this region out of the deployment. It hands over its leadership for handles, stops accepting
+// writes, and returns once the remaining regions store every entry that this region stores. Another reload of
+// topology.yaml meanwhile may change which regions remain.
 func (n *Node) decommission(ctx context.Context, next *topology.Topology) error {
 	n.cfg.Logger.Info("the region is not in topology.yaml: it hands its handles over, and leaves")
 	for ctx.Err() == nil {
@@ -159,8 +160,8 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	return true
 }
 
-// connectToRemaining connects to the regions in next if the current topology lists none of them, so that this region
-// can hand over its log.
+// connectToRemaining handles a new topology that shares no region with the current one. It connects to the new regions,
+// so that this region can hand its log over to them.
 func (n *Node) connectToRemaining(next *topology.Topology) {
 	known := *n.topology.Load()
 	if slices.ContainsFunc(next.Names(), func(name string) bool { return slices.Contains(known.Names(), name) }) {

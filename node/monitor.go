@@ -23,16 +23,18 @@ type monitor struct {
 	peerBacklogs        map[string]backlogGrowth // growth of the retained log bytes, by peer name
 	lastMeasuredApplied crdt.Vector              // this region's applied vector at the last measurement
 	space               atomic.Pointer[spaceUsage]
-	appliedByAll        atomic.Pointer[crdt.Vector] // entries that all registered peers had applied when the peers were last saved
+	appliedByAll        atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
 
 	savedPeers []store.Peer    // the peers' state at the last save
-	savedLocal *position.Local // this region's committed state at the last save
+	savedLocal *position.Local // this region's committed state when the peers' progress was last saved
 	savedAt    time.Time
 
 	clockWarned     bool   // a warning about the clock was logged, and still applies
-	lastRoundFailed bool   // the last round has failed
+	lastRoundFailed bool   // whether the last iteration of the maintenance loop failed
 	loggedMismatch  string // the last logged difference between this region's topology.yaml and its peers'
-	lastMismatch    string // the difference seen in the last round; it is logged only if it persists, because regions reload at different times
+	// lastMismatch is the difference from the peers' topology.yaml that the last check found. A difference is logged
+	// only if two checks in a row find it, because regions reload the file at different times.
+	lastMismatch string
 }
 
 // spaceUsage is the result of a storage measurement, as shown in /status and the metrics.
@@ -70,7 +72,7 @@ func (k *monitor) run(ctx context.Context) error {
 	}
 }
 
-// logFailure logs the first of consecutive failed rounds, and the first successful round after them.
+// logFailure logs when the maintenance loop starts to fail, and when it succeeds again.
 func (k *monitor) logFailure(ctx context.Context, err error) {
 	if err != nil && !k.lastRoundFailed && ctx.Err() == nil {
 		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
@@ -97,8 +99,9 @@ func (k *monitor) logTopologyMismatch() {
 	k.loggedMismatch = now
 }
 
-// runRound saves the completeness times and, if it has changed, the peers' progress. If full is true, it also measures
-// storage and aborts abandoned reservations. It continues after an error, and returns all errors.
+// runRound runs one iteration of the maintenance loop. It saves the time up to which each region's writes are applied,
+// and the peers' progress if that has changed. If full is true, it also measures storage and aborts abandoned handle
+// reservations. It continues after an error, and returns all errors.
 func (k *monitor) runRound(ctx context.Context, full bool) error {
 	errs := []error{k.saveCompleteness(ctx)}
 	if full {
@@ -108,14 +111,16 @@ func (k *monitor) runRound(ctx context.Context, full bool) error {
 	if k.preparePeerSave() {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.savedPeers))
 	}
-	k.appliedByAll.Store(&applied) // even if saving failed, because on a full disk only deleting logs frees space
+	k.appliedByAll.Store(&applied) // allow deleting these entries even if the save failed, because nothing else frees a full disk
 	if full {
 		errs = append(errs, k.abortAbandonedReservations(ctx))
 	}
 	return errors.Join(errs...)
 }
 
-// deletable implements gc.Retention.Deletable. A peer is saved as de-registered before the logs that it needs are deleted.
+// deletable returns the log entries that all registered peers have applied, and whether the logs exceed their size
+// limit. It implements gc.Retention.Deletable. The entries advance only after the peers' state is saved, so that a
+// peer's de-registration is recorded before entries that it needs are deleted.
 func (k *monitor) deletable() (entries crdt.Vector, full bool) {
 	var size, limit int64
 	for _, store := range k.space.Load().stores {

@@ -37,8 +37,8 @@ func (n *Node) openTrust() (err error) {
 	return err
 }
 
-// peerDialer returns the dial function for other regions' HTTP interfaces. If it is nil, each component uses its own
-// default.
+// peerDialer returns the dial function for other regions' HTTP interfaces. The result may be nil, in which case each
+// component uses its default dialer.
 func (n *Node) peerDialer() trust.Dial {
 	base := n.cfg.Dial
 	if base == nil && n.trust.TLSEnabled() {
@@ -82,8 +82,8 @@ func (n *Node) openWriter() {
 	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
 }
 
-// runRetention deletes old log entries and rows. It runs even while the writer has no database session, because a full
-// disk may be the cause.
+// runRetention deletes old log entries and rows. It runs even while the writer cannot open a database session, because
+// the cause may be a full disk that only these deletions can free.
 func (n *Node) runRetention(ctx context.Context) error {
 	if n.waitOpen(ctx) {
 		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.MonitorInterval, Deletable: n.monitor.deletable})
@@ -158,16 +158,19 @@ func (n *Node) openAPI() (err error) {
 	return nil
 }
 
-// sendSnapshot writes the region's state to w for peer. It registers the peer first, so that the log entries after the
-// snapshot are retained (I4). Once leaders are elected it refuses a peer whose build does not vote, because that peer
-// would act as an owner of handles by its topology.yaml (I10).
+// sendSnapshot writes a snapshot of the region's state to w for the named peer. It registers the peer first, so that
+// the log entries after the snapshot are retained (I4).
+//
+// Once leaders for handles are elected, it refuses a peer whose build predates elections. That peer would ignore the
+// leaders, and grant handles as their fixed owner (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
 	if n.election.UsesLeaders() && slices.Contains(n.tracker.View().PeersWithout(region.SupportsElections), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
-		if n.tracker.View().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Lifecycle
+		// If the peer can read it, use at least the format that carries all deletion metadata (state.Lifecycle).
+		if n.tracker.View().Voters()[peer].Format >= format.Deletion {
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)

@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-// readLog reads entries of log from the database. For the region's current log it returns only entries that the writer
-// knows to be durable. The database can show an entry earlier, while its write may still be reported to the client as
-// failed (I1).
+// readLog reads entries of the given log from the database. For the region's current log it returns only entries that
+// the writer knows to be durable. A newer entry may already be visible in the database, but must not reach peers while
+// its write can still be reported to the client as failed (I1).
 func (n *Node) readLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := n.store.Log(ctx, log, from, maxBytes)
 	local := n.tracker.Local()

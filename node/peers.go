@@ -28,9 +28,11 @@ func (k *monitor) updateRegistrations(m *measurement) {
 	}
 }
 
-// shouldRegister reports whether logs should be retained for p. If p exceeds a limit, why describes it. A de-registered
-// peer must be below half of the byte limit to return, because its backlog also shrinks when the entries that it needs
-// are deleted.
+// shouldRegister reports whether log entries should be retained for the peer p. If the peer exceeds a retention limit,
+// why describes the limit.
+//
+// A de-registered peer is registered again only below half of the byte limit. The margin is needed because its backlog
+// also shrinks without any progress, when entries that it needs are deleted.
 func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerState) (registered bool, why string) {
 	held := m.heldBytes[p.Region]
 	switch {
@@ -50,8 +52,8 @@ func timeSinceReport(p position.PeerState) time.Duration {
 	return min(time.Since(p.Reported), p.SinceReport)
 }
 
-// retainedBytes estimates the size of the stored log entries that applied does not cover. It assumes that all entries
-// of a log have the same size.
+// retainedBytes estimates the bytes of stored log entries that a peer has yet to apply, given the peer's applied
+// vector. It assumes that all entries of a log have the same size.
 func (m *measurement) retainedBytes(applied crdt.Vector) (bytes int64) {
 	for log, total := range m.logBytes {
 		first, last := m.floors[log], m.stored[log]

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxClockLead is the threshold of the alert PangeaClockOff.
+// maxClockLead is how far this region's clock may differ from the median of all regions' clocks before that is reported
+// as a problem. The alert PangeaClockOff uses the same threshold.
 const maxClockLead = time.Second
 
 // problems returns the conditions of this region that last until an operator acts.

@@ -25,10 +25,12 @@ const (
 	replayBatchSize                    = 256 // maximum number of entries per delivery to the writer
 )
 
-// replayStream recovers entries of an earlier epoch from the region's own stream, which may have the only copy after a
-// restore. It must run before the shipper replaces the stream. It retries until every recoverable entry is stored, or
-// ctx ends. Meanwhile peers read the current log from /log, and the region serves no clients (I13), unless
-// serveIfReplayBlocked allows it.
+// replayStream copies entries of an earlier epoch from the region's own stream back into the database. After a database
+// restore, the stream may have their only copy, so this must run before the shipper replaces the stream. It retries
+// until every recoverable entry is stored, or ctx ends.
+//
+// Meanwhile peers read the current log from GET /log. The region serves no clients (I13), unless serveIfReplayBlocked
+// allows it.
 func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 	s := &streamReplay{node: n, log: n.stream.Log(own), currentLog: own}
 	wait, since := replayMinBackoff, time.Now()
@@ -96,7 +98,8 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 	return s.deliver(ctx, run)
 }
 
-// continuesRun reports whether run is empty, or e directly follows its last entry in the same log and checksum chain.
+// continuesRun reports whether the entry e directly follows the last entry of run, in the same log and checksum chain.
+// It is true if run is empty.
 func continuesRun(run []*region.Entry, e *region.Entry) bool {
 	if len(run) == 0 {
 		return true
@@ -105,8 +108,8 @@ func continuesRun(run []*region.Entry, e *region.Entry) bool {
 	return e.Origin == last.Origin && e.Seq == last.Seq+1 && e.Follows(last.Checksum)
 }
 
-// deliver passes run to the writer. It drops only entries that can never be stored: those of a forked history, and
-// those after a gap that no peer's log or snapshot can fill.
+// deliver passes consecutive entries from the stream to the writer. It drops only entries that can never be stored:
+// those of a forked history, and those after a gap that no peer's log or snapshot can fill.
 func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	if len(run) == 0 {
 		return nil

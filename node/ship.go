@@ -13,17 +13,19 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-// runShipper ships the region's log, one epoch after another. Before each epoch it replays any entries of an earlier
-// epoch that the stream still holds.
+// runShipper publishes the region's log to its stream, one epoch after another. Before each epoch it recovers any
+// entries of an earlier epoch that the stream holds and the database lacks.
 func (n *Node) runShipper(ctx context.Context) error {
 	if !n.waitOpen(ctx) {
 		return nil
 	}
 	since := time.Now()
-	var unused crdt.Origin // the latest log that was seen empty, for which a missing stream is normal
+	var unused crdt.Origin // the latest log that was seen without entries; such a log is not expected to have a stream yet
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
-		if !local.Log.Permits(recovery.Ship) { // wait for the rollback check: a stream rebuilt from the database would always match it (I18)
+		// Wait until the writer has compared the stream with the database. Shipping could rebuild the stream from the
+		// database, and so destroy the signs of a rollback (I18).
+		if !local.Log.Permits(recovery.Ship) {
 			poll.Sleep(ctx, streamCheckPollInterval)
 			continue
 		}
@@ -50,7 +52,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 	return nil
 }
 
-// shipEpoch ships the log origin until the region starts a new epoch or ctx ends.
+// shipEpoch publishes the given log to the region's stream, until the region starts a new epoch or ctx ends.
 func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -63,9 +65,9 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 	})
 }
 
-// guardedLog refuses to recreate a stream that shows that the database was rolled back under the running process,
-// because the stream may have the only copy of the lost entries. The writer will also detect the rollback, and start a
-// new epoch.
+// guardedLog wraps the region's stream, and refuses to recreate it while it is ahead of the database. That happens if
+// the database is rolled back while the process runs, and the stream may then have the only copy of the lost entries.
+// The writer detects the rollback too, and starts a new epoch.
 type guardedLog struct {
 	Log
 	node *Node
@@ -92,9 +94,11 @@ const streamCheckTimeout = 3 * time.Second
 // streamCheckPollInterval is how often runShipper polls whether the writer has called checkStream.
 const streamCheckPollInterval = 20 * time.Millisecond
 
-// checkStream compares the stream that the previous process left with the database, whose log origin ends at head, to
-// detect a rollback (I14). If the stream cannot be read in time it assumes a rollback, so the region starts a new epoch
-// and its stock is frozen.
+// checkStream detects a database rollback by comparing the database with the stream that the previous process left
+// (I14). origin is the database's current log, and head is the end of that log.
+//
+// If the stream cannot be read in time, it assumes a rollback. The region then starts a new epoch, and stops selling
+// the stock in its old escrow account.
 func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, streamCheckTimeout)
 	defer cancel()
@@ -102,7 +106,8 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 		tail, err := n.streamTail(ctx, origin)
 		if err == nil {
 			why := detectRollback(tail, origin, head)
-			// A stream that is being refilled may end long before the log did, so it cannot rule out a rollback (I18).
+			// A stream that was still being rebuilt from the database may lack the newest entries, so it cannot rule
+			// out a rollback (I18).
 			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refilling
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
@@ -115,8 +120,8 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 	}
 }
 
-// freezeStock makes the region treat its database as rolled back, so that it opens a new escrow account. It returns the
-// previous account, whose units are now frozen.
+// freezeStock stops the region from selling the stock that it currently holds. It makes the region treat its database
+// as rolled back, so that the region opens a new, empty escrow account. It returns the previous account.
 func (n *Node) freezeStock(ctx context.Context) (crdt.Origin, error) {
 	for account := n.tracker.Local().EscrowAccount; ; {
 		local := n.tracker.Local()
@@ -157,7 +162,7 @@ func detectRollback(tail stream.Tail, origin crdt.Origin, head region.Head) stri
 	}
 	e, err := region.Decode(tail.Last.Payload)
 	if err != nil || e.Checksum == head.Checksum {
-		return "" // the shipper replaces a damaged stream
+		return "" // an undecodable entry is no sign of a rollback; the shipper rebuilds a damaged stream
 	}
 	return fmt.Sprintf("the stream ends in another entry %d than the database", e.Seq)
 }

@@ -37,7 +37,9 @@ func (k *monitor) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.WALWritten}) // publish the retained bytes before they cause a de-registration
+	// Publish the bytes retained for each peer first, so that the metrics already show the cause when a peer is
+	// de-registered.
+	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.WALWritten})
 	k.updateRegistrations(m)
 	m.peers = k.node.tracker.View().Peers()
 	stores, err := k.describeStores(m)
@@ -78,8 +80,8 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err erro
 	return m, nil
 }
 
-// describeStores returns the size, limit and forecast of each growing store. Only the logs, which are retained for
-// peers, and the disk can run out of space.
+// describeStores returns the size, limit and growth forecast of each kind of storage, such as the logs, the stream and
+// the disk. A time until space runs out is forecast only for the logs and the disk.
 func (k *monitor) describeStores(m *measurement) ([]region.Space, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
@@ -141,7 +143,8 @@ func diskUsage(dir string) (region.Space, error) {
 	}, nil
 }
 
-// describeLogs returns the space used by the store name, which consists of the logs for which belongs returns true.
+// describeLogs returns the total space used by the logs that the predicate belongs selects. name labels the result, as
+// "outbox" or "inbox".
 func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
 	limits := k.node.cfg.Topology.Retention
 	s := region.Space{
@@ -157,8 +160,9 @@ func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Or
 	return s
 }
 
-// blockingPeer returns the registered peer with the most retained bytes among those that are behind applied in a log
-// selected by belongs. It returns "" if no peer is behind.
+// blockingPeer returns the registered peer that holds back the deletion of log entries most, by retained bytes. It
+// considers only the logs that the predicate belongs selects, and only peers that are behind the vector applied in one
+// of them. It returns "" if there is no such peer.
 func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
 	logs := slices.Collect(maps.Keys(applied))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {
@@ -172,7 +176,7 @@ func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin
 	}).Region
 }
 
-// forecast sets the growth rate of s, and the time until s reaches its limit.
+// forecast fills in the growth rate of the store s, and the time until that store reaches its size limit.
 func (k *monitor) forecast(s *region.Space, m *measurement) {
 	growth := k.growth[s.Name]
 	s.GrowthPerSecond, s.RunsOutSeconds = growth.add(time.Now(), s.Size), -1

@@ -79,8 +79,8 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 	}
 }
 
-// tryDonors tries each donor in order until a snapshot is installed. If all fail, it postpones this region's request,
-// so that peers waiting for a snapshot from this region can go first.
+// tryDonors asks each of the given peers for a snapshot, in order, until one is installed. If all fail, this region
+// gives up its turn, so that peers that need a snapshot from this region can go first.
 func (s *Bootstrapper) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
 		err := s.fetchAndInstall(ctx, donor)
@@ -119,7 +119,9 @@ func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error 
 	if snap.Header.Donor != donor {
 		return fmt.Errorf("it is %s's: check the addresses of %s in topology.yaml", snap.Header.Donor, donor)
 	}
-	defer s.tracker.BeginDelivery()() // a snapshot contains peers' entries, so it counts as a delivery in progress
+	// A snapshot adds peers' entries to the database. Until it is installed, this region must not confirm to a
+	// restarted peer how much of that peer's log it stores.
+	defer s.tracker.BeginDelivery()()
 	s.tracker.SetDonor(donor)
 	if err := s.install(ctx, s.beginAttempt(donor, snap)); err != nil {
 		s.tracker.SetDonor("")

@@ -39,7 +39,8 @@ func (a *attempt) logAttrs() []any {
 
 func secondsToDuration(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// recordNeed records why a snapshot is needed, and logs a new reason if no donor is available.
+// recordNeed records why a snapshot is needed. It logs a warning if the reason has changed and no peer can provide a
+// snapshot.
 func (s *Bootstrapper) recordNeed(why string, donors []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -81,7 +82,8 @@ func (s *Bootstrapper) finishAttempt(err error) {
 // readTotals counts the rows and bytes read from snapshots.
 type readTotals struct{ rows, bytes int64 }
 
-// totalRead returns the totals since the process started, including the current attempt. The caller must hold mu.
+// totalRead returns the rows and bytes of snapshots read since the process started, including the current download. The
+// caller must hold mu.
 func (s *Bootstrapper) totalRead() readTotals {
 	if s.current == nil {
 		return s.earlierTotals

@@ -23,7 +23,9 @@ func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assign
 			return c.assignmentFromTopology(v, a)
 		}
 		return nil
-	case v.hasNewGeneration(a) && v.allVoteWithSameTopology(): // checked first, because an unfinished membership change may need the lost regions
+	// An operator has force-removed regions. This case comes first, because an unfinished membership change may be
+	// waiting for those regions forever.
+	case v.hasNewGeneration(a) && v.allVoteWithSameTopology():
 		return c.assignmentFromTopology(v, a)
 	case a.Reconfiguring():
 		if c.changeComplete(v, latest) {
@@ -69,8 +71,9 @@ func (v *view) hasStrandedVoter(latest region.Vote) bool {
 	})
 }
 
-// assignmentFromTopology returns the successor of a that topology.yaml describes, with each home as its own leader. If
-// the members differ, the result keeps the previous members too, and needs a majority of both sets (joint consensus).
+// assignmentFromTopology builds the next leader assignment from topology.yaml, to replace the assignment a. Each region
+// leads the handles that the file gives to it. If the set of voters changes, the result keeps the previous voters too,
+// and needs a majority of both sets (joint consensus).
 func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
 		Version: c.nextVersion(v, a), WorldDigest: v.World.Digest, Generation: v.World.Generation,
@@ -96,9 +99,12 @@ func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region
 	return next
 }
 
-// changeComplete reports whether a change of members or holders can be finalized. A quorum and all holders must have
-// accepted the assignment, and earlier decisions must be durable under it, or a new quorum could miss them. For a
-// founding assignment every region must store the earlier decisions, because as few as two regions had each of them.
+// changeComplete reports whether a reconfiguration can be finalized. A quorum and all required replicas must
+// have accepted the new assignment. Earlier handle claims must also be durable under it, or a new quorum could miss
+// them.
+//
+// The first elected assignment, or the first after a forced removal, needs every region to store the earlier claims,
+// because as few as two regions had each of them.
 func (c *Election) changeComplete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
@@ -114,7 +120,7 @@ func (c *Election) changeComplete(v *view, latest region.Vote) bool {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
 	}
 	if !done {
-		c.tracker.RequestReports() // otherwise peers report their progress up to a second later
+		c.tracker.RequestReports() // poll the peers, because their next regular status reports may be a second away
 	}
 	return done
 }
@@ -126,7 +132,8 @@ func (v *view) storedBy(name string) crdt.Vector {
 	return v.Peers[name].Stored
 }
 
-// A changeBarrier records the entries that the acceptors of a ballot stored when they first formed a quorum.
+// A changeBarrier records the log entries that must be replicated before a reconfiguration is complete. They are the
+// entries that the ballot's acceptors stored when they first formed a quorum.
 type changeBarrier struct {
 	ballot region.Ballot
 	stored crdt.Vector
@@ -141,7 +148,8 @@ func (v *view) storedByAny(regions regionSet) crdt.Vector {
 	return all
 }
 
-// reassignLeaders returns the successor of a with new leaders, terms or holders, or nil if none need to change.
+// reassignLeaders returns a new version of the assignment a with updated leaders, terms or required replicas.
+// It returns nil if nothing needs to change.
 func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assignment {
 	next := a.Next()
 	next.Version = c.nextVersion(v, a)
@@ -149,7 +157,9 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 	for home, leader := range a.Leaders {
 		to := c.successor(v, next, home, leader.Region)
 		if a.Founding && to != leader.Region {
-			continue // the home may not have accepted a yet, and may still act as owner by its topology.yaml
+			// No failover during the switch to elected leaders: the region that topology.yaml names as the owner may
+			// not have accepted the assignment yet, and may still grant handles.
+			continue
 		}
 		if c.isEligible(to) && (to != leader.Region || v.processOf(to) != leader.Process || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
 			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
@@ -161,12 +171,16 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 	return next
 }
 
-// failbackAfter is how long a home must be eligible without interruption before it leads its handles again.
+// failbackAfter is how long a region must be continuously eligible after a failover before it takes back the leadership
+// of its own handles.
 const failbackAfter = 30 * time.Second
 
-// successor returns the region that should lead the handles of home. It prefers the home, once that has been eligible
-// for failbackAfter. Next it prefers the current leader, if that is eligible or only some links to it are down.
-// Otherwise it picks the first eligible member in name order, starting at the home.
+// successor returns the region that should lead the handles that topology.yaml gives to the region home. In order of
+// preference:
+//
+//   - the home region, once it has been eligible for failbackAfter
+//   - the current leader, if it is eligible or only some links to it are down
+//   - the first eligible member in name order, starting at the home region
 func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
 	since := c.eligibleSince[home]
 	switch {
@@ -191,8 +205,8 @@ func (c *Election) hasResigned(v *view, home string, leader region.Leader) bool 
 	return v.Peers[leader.Region].Resigned[home] >= leader.Term
 }
 
-// eligibilityGrace is how long a region still counts as eligible after it stops satisfying the conditions, so that a
-// brief stall causes no failover.
+// eligibilityGrace is how long a region remains eligible to lead after it becomes unready or loses its quorum, so that
+// a brief stall causes no failover.
 const eligibilityGrace = time.Second
 
 // updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
@@ -212,7 +226,9 @@ func (c *Election) updateEligibility(v *view) {
 	}
 	for name := range c.lastListed {
 		_, listed := v.Peers[name]
-		if !listed && !c.removedPeers[name] { // the peer was removed at some time since the last step, so assume the latest
+		// The peer was removed from topology.yaml since the last step. Assume that it happened just now, so that any
+		// lease of that peer has time to expire.
+		if !listed && !c.removedPeers[name] {
 			c.lastListed[name] = time.Now()
 		}
 		c.removedPeers[name] = !listed

@@ -36,15 +36,15 @@ type Election struct {
 	tracker *position.Tracker
 	started time.Time
 
-	// The fields from here to ineligible are accessed only by Run's goroutine.
+	// The following block of fields is accessed only by Run's goroutine.
 	voteRevision      int64                // revision of the stored vote; 0 if the vote must be read from the store again
 	nextSaveAt        time.Time            // earliest time for another attempt after a failed save
 	voteLost          bool                 // the database has no vote, or an outdated one
-	dbReplacements    uint64               // number of database replacements that loadVote has handled
+	dbReplacements    uint64               // number of database rollbacks for which loadVote has already discarded the vote
 	ballot            region.Ballot        // ballot that this process is running as a proposer; zero if there is none
-	proposal          *region.Proposal     // value proposed in that ballot; nil until a quorum has promised
+	proposal          *region.Proposal     // value that this process proposes in its current ballot; nil until a quorum has promised
 	nextBallotAt      time.Time            // earliest time at which this process may start another ballot
-	recoveryTarget    crdt.Vector          // entries to store before voting again after a lost vote; nil until enough peers have reported
+	recoveryTarget    crdt.Vector          // log entries to store before voting again, if the database lost its vote; nil until enough peers have reported
 	recoveryPeers     regionSet            // peers whose reports recoveryTarget was computed from
 	barrier           *changeBarrier       // entries that must be replicated before the current membership change is complete
 	eligibleSince     map[string]time.Time // for each eligible region, the time at which it became eligible
@@ -52,7 +52,7 @@ type Election struct {
 	removedPeers      regionSet            // peers that topology.yaml no longer lists
 	ballotNeededSince time.Time            // when this region first saw the need for a new ballot; zero if it sees none
 	lastEligible      time.Time            // last time at which this region satisfied the conditions for leading
-	ineligible        bool                 // those conditions have not held for eligibilityGrace
+	ineligible        bool                 // whether this region has been unfit to lead for at least eligibilityGrace
 
 	durability atomic.Pointer[durabilityRule]
 
@@ -60,13 +60,13 @@ type Election struct {
 	vote              region.Vote
 	voting            bool   // the vote is loaded or recovered, so the region may act as an acceptor
 	chosen            bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
-	unavailableReason string // why this region cannot serve claims now; "" if it can
+	unavailableReason string // why this region cannot serve claims of handles (unique names) now; "" if it can
 	canElect          bool   // enough voters are reachable to elect a leader; true before the first step
 	hasSuccessor      bool   // another member is eligible to lead in place of this region
 	leaving           bool
-	terms             map[string]*term  // this process's latest term for each home
-	endedTerms        map[string]uint64 // for each home, the latest term that this process has ended
-	observedTerms     map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
+	terms             map[string]*term  // this process's latest leadership term, keyed by the home region of the handles led
+	endedTerms        map[string]uint64 // the latest term from which this process has resigned, keyed by the handles' home region
+	observedTerms     map[string]uint64 // the highest term found in stored handles that exceeded the leader's, keyed by their home region
 	probes            []probe
 	changed           chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
 	wake              chan struct{} // signals Run to take a step now
@@ -85,7 +85,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 }
 
 const (
-	minStepInterval = 10 * time.Millisecond // minimum time between two steps
+	minStepInterval = 10 * time.Millisecond // minimum time between two iterations of the election loop
 	// busyInterval and idleInterval are the maximum time between two steps while the election is busy and idle. Run
 	// needs a timer because no event signals that a peer has stopped reporting.
 	busyInterval, idleInterval = 100 * time.Millisecond, time.Second
@@ -140,15 +140,17 @@ func (c *Election) idleTimeout(v *view) time.Duration {
 	return max(wait, minStepInterval)
 }
 
-// step runs the acceptor, the proposer and the leader once against v, and publishes the resulting state.
+// step runs the Paxos acceptor, the proposer and the leader once on the view v, and publishes the resulting state to
+// the peers.
 func (c *Election) step(ctx context.Context, v *view) {
 	c.updateEligibility(v)
 	if c.loadVote(ctx, v) {
 		v.vote = c.vote
 		next := c.stepAcceptor(v)
 		if next.Assignment != c.vote.Assignment {
-			// Saving takes time, and the old leader must not renew its lease on the old vote meanwhile. So withhold the
-			// vote from reports first. Then check again, because the leader may have reported since v was taken.
+			// This region is about to accept a new assignment. While that is being saved, the old leader must not renew
+			// its lease with this region's old vote, so stop reporting the vote first. Then check again on fresh
+			// state, because the leader may have just renewed the lease.
 			c.publishState(v, false)
 			c.refreshView(v)
 			next = c.stepAcceptor(v)

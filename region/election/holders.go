@@ -7,21 +7,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A witness stores no decisions, so in a world of two regions and a witness a majority does not guarantee durability.
-// The assignment instead names holders, and every holder must store every decision. Normally both regions are holders.
-// If one becomes unreachable, the other removes it with the witness's vote. When the region returns it is added as a
-// joining holder, and may lead once it also stores the earlier decisions.
+// A witness votes but stores no data, so with two regions and a witness a majority does not guarantee durability. The
+// assignment instead names holders: required replicas that must each store every claim and release of a handle.
+//
+// Normally both regions are holders. If one becomes unreachable, the other removes it with the witness's vote. When the
+// region returns it is added again, and may lead once it has caught up.
 
-// durabilityRule defines which regions must store a decision before the leader acknowledges it. The decision must be
-// durable under both the assignment that this region has accepted and the last one known to be chosen, because an
-// accepted assignment can still lose to another proposal.
+// durabilityRule defines which regions must store a claim or release of a handle before the leader acknowledges it. The
+// write must be durable under both the assignment that this region has accepted and the last one known to be chosen.
+// Both are needed because an accepted assignment can still lose to another Paxos proposal.
 type durabilityRule struct{ accepted, chosen *region.Assignment }
 
 func (r *durabilityRule) satisfiedBy(stores func(region string) bool) bool {
 	return r.accepted.Durable(stores) && (r.chosen == nil || r.chosen.Durable(stores))
 }
 
-// setDurability updates the durability rule for the accepted assignment a. chosen says whether a quorum has accepted a.
+// setDurability updates which regions must store a handle claim, after this region has accepted the assignment a.
+// chosen says whether a quorum has accepted that assignment too.
 func (c *Election) setDurability(a *region.Assignment, chosen bool) {
 	next := durabilityRule{accepted: a, chosen: c.durability.Load().chosen}
 	if chosen {
@@ -30,13 +32,14 @@ func (c *Election) setDurability(a *region.Assignment, chosen bool) {
 	c.durability.Store(&next)
 }
 
-// updateHolders removes ineligible regions from next.Holders, or else adds one eligible region as a joining holder. It
-// always keeps a holder that has all decisions.
+// updateHolders updates the required replicas in the assignment next, which are the regions that must store every
+// handle claim. It removes ineligible regions, or else adds one eligible region, which must then catch up. It always
+// keeps a region that has all claims.
 func (c *Election) updateHolders(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isEligible(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
-	case !slices.ContainsFunc(reached, next.CanLead): // no eligible holder has all decisions
+	case !slices.ContainsFunc(reached, next.CanLead): // no eligible region has all handle claims, so the set of replicas must not change
 	case len(reached) < len(next.Holders):
 		next.Holders = reached
 		if !slices.Contains(reached, next.Joining) {
@@ -52,21 +55,22 @@ func (c *Election) updateHolders(v *view, next *region.Assignment) {
 	}
 }
 
-// allHaveDecisions reports whether every region that is both a member of a and listed in topology.yaml has all
-// decisions.
+// allHaveDecisions reports whether all members of the assignment a have every claim and release of a handle. Members
+// that topology.yaml no longer lists are ignored.
 func (v *view) allHaveDecisions(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
-// holderUnavailable reports whether another holder is unreachable or ineligible, so that decisions may not become
-// durable. The leaders then resign, which lets one region be elected as the only holder.
+// holderUnavailable reports whether another region that must store every handle claim is unreachable or ineligible. New
+// claims might then never become durable. The leaders therefore resign, so that one region can be elected as the only
+// required replica.
 func (c *Election) holderUnavailable(v *view) bool {
 	a := v.vote.Assignment
 	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isEligible(name) })
 }
 
-// WaitDurable waits until the entry at p is stored by a quorum or, in a world with a witness, by all holders. It
-// returns ctx's error if ctx ends first.
+// WaitDurable waits until a quorum stores the log entry at position p. If one voter is a witness, which stores no data,
+// it waits for all required replicas instead. It returns ctx's error if ctx ends first.
 func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitStoredByQuorum(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {

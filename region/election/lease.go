@@ -18,8 +18,9 @@ var (
 	errTermEnded        = errors.New("this region's term as leader for the handle has ended")
 )
 
-// UsesLeaders reports whether handles are owned by elected leaders instead of their homes in topology.yaml. A region
-// that has not recovered its vote must assume that they are, if the world is large enough for elections.
+// UsesLeaders reports whether handles (unique names) are owned by elected leaders, instead of the fixed owners in
+// topology.yaml. A region that has not loaded its stored vote yet cannot know, and returns true if there are enough
+// voters for elections.
 func (c *Election) UsesLeaders() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -39,7 +40,8 @@ func (c *Election) Leader(name string) string {
 	return a.Leader(homeOf(a, name)).Region
 }
 
-// WaitLeaderChange waits until the region from is no longer the leader for the named handle, or until ctx ends.
+// WaitLeaderChange waits until the named handle has a different leader, or until ctx ends. from is the region that led
+// it so far.
 func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
 	for {
 		c.mu.Lock()
@@ -67,9 +69,9 @@ func homeOf(a *region.Assignment, name string) string {
 // the request must call Confirm before it responds.
 type LeaseGuard struct {
 	Term uint64
-	// MustRewrite is true if the term was opened without some member. That member may store an unacknowledged decision
-	// from an earlier term, which could win a later merge. So a claim from an earlier term must be written again in
-	// this term before a client sees it.
+	// MustRewrite is true if the leader took over without catching up with every member. A missing member may store an
+	// unacknowledged claim or release from an earlier term, which could override the leader's data when it is merged.
+	// So a claim from an earlier term must be written again in this term before a client sees it.
 	MustRewrite bool
 
 	election       *Election
@@ -121,10 +123,11 @@ func (c *Election) triggerStep() {
 	}
 }
 
-// Confirm waits until it is safe to send a response that depends on the entry at p. A quorum must store the entry while
-// following this leader, so that every successor inherits it. The leader must hold its lease, so that no successor has
-// made a newer decision. Finally, the database must not have been replaced during the request, or the result may come
-// from rolled-back rows.
+// Confirm waits until it is safe to send a response that depends on the log entry at position p:
+//
+//   - A quorum stores the entry while following this leader, so every successor inherits it.
+//   - The leader holds its lease, so no successor has changed the handle since.
+//   - The database was not replaced during the request, so the result does not come from rolled-back rows.
 func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {
@@ -147,9 +150,9 @@ func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	return nil
 }
 
-// waitForLease waits until the lease is valid, or until a quorum has echoed a probe that was sent after the guard was
-// acquired. Either shows that this process was the leader at some point during the request. It sends a probe when less
-// than half of the lease remains.
+// waitForLease confirms that this process was the leader at some point during the request. It waits until the lease is
+// valid, or until a quorum has acknowledged a probe (heartbeat) sent after the request began. It starts a renewal when
+// less than half of the lease remains.
 func (s *LeaseGuard) waitForLease(ctx context.Context) error {
 	c := s.election
 	for {
@@ -178,7 +181,7 @@ func (s *LeaseGuard) waitForLease(ctx context.Context) error {
 
 const (
 	probeInterval = 100 * time.Millisecond
-	// maxProbes is the number of recent probes whose send times are remembered.
+	// maxProbes is the number of recent lease-renewal probes whose send times are remembered.
 	maxProbes = 128
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// Resign hands this region's roles as leader and holder to other regions. It returns when the region has neither role,
-// when no successor is available, or when ctx ends.
+// Resign hands this region's roles, as a leader for handles and as a required replica of them, to other regions. It
+// returns when the region has neither role, when no successor is available, or when ctx ends.
 func (c *Election) Resign(ctx context.Context) {
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
@@ -23,8 +23,10 @@ func (c *Election) Resign(ctx context.Context) {
 const leaveTimeout = 30 * time.Second
 
 // Leave is like Resign, for a region that is being removed permanently. world is the new membership. Leave waits until
-// the remaining voters have a quorum without this region. It returns earlier if too few voters remain for that, or if
-// world has a new generation, which needs no quorum of the old members.
+// the remaining voters have a quorum without this region.
+//
+// It returns earlier if too few voters remain to ever form a quorum. It also does if an operator has forced the change
+// by raising the generation in topology.yaml, because that needs no quorum of the old members.
 func (c *Election) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
 	lastPossible := begun // last time at which a quorum still seemed possible
@@ -40,7 +42,9 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		} else if time.Since(lastPossible) >= leaveTimeout {
 			return true
 		}
-		if !voting { // without a loaded vote, leaving is safe only if the store has none
+		// The vote is not loaded, so this region cannot know whether a quorum depends on it. It may leave only if the
+		// database has no vote at all.
+		if !voting {
 			_, revision, err := c.store.Vote(ctx)
 			return err == nil && revision == 0
 		}
@@ -48,16 +52,18 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		if !a.HasLeaders() || world.Generation > a.Generation || v.lacksMajority() {
 			return true
 		}
-		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
-		// Their reports can show a new file up to 2 s late.
+		// Stay while the regions may be about to vote on an earlier change of topology.yaml, because they would need
+		// this region's vote. Their status reports can take 2 s to show that they have the new file.
 		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveDecisions(a))
 		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }
 
-// needsRemovedPeer reports whether a ballot depends on another removed peer that is unreachable or not voting. voting
-// says whether this region has its vote. A region that has lost its vote may need a report from every peer to recover
-// it.
+// needsRemovedPeer reports whether the election is stuck on a peer that is also being removed, and that is unreachable
+// or not voting. world is the new membership.
+//
+// voting says whether this region has loaded its stored vote. If not, any such peer counts, because recovering a lost
+// vote may take a status report from every peer.
 func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 	gone := func(name string) bool {
 		return name != v.self && !isVoterIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
@@ -85,8 +91,9 @@ func (v *view) lacksMajority() bool {
 	})
 }
 
-// canLeaveQuorum reports whether assignment a can spare this region: either the members that remain in world include a reachable
-// majority, or they are too few to ever form one.
+// canLeaveQuorum reports whether this region may stop voting under the assignment a. It may if a majority of the
+// members is reachable and remains in the new membership world. It also may if too few remain to ever form a majority,
+// because waiting would not help.
 func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
 	remains := func(name string) bool { return isVoterIn(world, name) }
 	return !a.HasQuorum(remains) || a.HasQuorum(func(name string) bool { return remains(name) && v.reachable(name) })
@@ -110,8 +117,8 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 	}
 }
 
-// isNeeded reports whether this region is a leader or a holder, or cannot rule that out because its assignment is not
-// chosen yet. The caller must hold mu.
+// isNeeded reports whether this region is a leader or a required replica for handles. It also returns true while no
+// quorum has accepted the assignment, because the roles are then uncertain. The caller must hold mu.
 func (c *Election) isNeeded() bool {
 	a := c.vote.Assignment
 	if !c.chosen || a != nil && slices.Contains(a.Holders, c.cfg.Region) {

@@ -42,8 +42,8 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	return c.voteRevision > 0
 }
 
-// discardVote stops this region from voting until loadVote succeeds. It also ends all terms of this process, because
-// the database may have lost decisions that were made in them.
+// discardVote stops this region from voting until loadVote succeeds. It is called when the database may have been
+// rolled back. It also ends this process's leadership terms, because handle claims granted in them may be lost.
 func (c *Election) discardVote() {
 	c.voteRevision, c.ballot, c.proposal = 0, region.Ballot{}, nil
 	if !c.voting {
@@ -58,7 +58,8 @@ func (c *Election) discardVote() {
 	})
 }
 
-// acknowledgedByPeer reports whether at least one peer has echoed a report of this process, or there are no peers.
+// acknowledgedByPeer reports whether at least one peer has confirmed receiving a status report from this process, or
+// there are no peers.
 func (v *view) acknowledgedByPeer() bool {
 	return len(v.Peers) == 0 || v.anyPeer(func(p position.VoterReport) bool { return p.Acknowledged })
 }
@@ -69,13 +70,13 @@ func (v *view) peerSawLaterPromise(vote region.Vote) bool {
 	return v.anyPeer(func(p position.VoterReport) bool { return p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 })
 }
 
-// recoverVote raises vote to the highest promised and accepted ballots that the peers report, and reports whether the
-// region may vote again. Two conditions must hold.
+// recoverVote rebuilds a lost Paxos vote from the highest promised and accepted ballots that the peers report. It
+// reports whether the region may vote again, which needs both of these:
 //
-// First, the peers that report a vote must intersect every quorum that this region may have been part of, so that no
-// chosen assignment is missed. Failing that, all peers must have responded and none may be withholding a vote. Second,
-// the region must store every entry that those peers store, because its lost copy may have counted towards the quorum
-// for a decision.
+//   - No chosen assignment can be missed. Either the peers that report a vote intersect every quorum that this region
+//     may have been part of, or all peers have responded and none withholds a vote.
+//   - The region stores every log entry that those peers store, because its lost database may have counted towards the
+//     quorum for a handle claim.
 func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 	responders, voters, withheld := regionSet{}, regionSet{}, false
 	for name, p := range v.Peers {

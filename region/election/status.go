@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// diagnose returns why this region cannot serve claims now, or "" if it can. canElect says whether enough voters are
-// reachable for an election to resolve the problem.
+// diagnose returns why this region cannot serve claims of handles (unique names) now, or "" if it can. canElect says
+// whether enough voters are reachable for an election to resolve the problem.
 func (c *Election) diagnose(v *view) (why string, canElect bool) {
 	a := v.vote.Assignment
 	if !c.voting {
@@ -35,12 +35,14 @@ func (c *Election) diagnose(v *view) (why string, canElect bool) {
 	return "", true
 }
 
-// noPeerTimedOut reports whether every peer has reported within position.FailoverTimeout, or this process is younger than that.
+// noPeerTimedOut reports whether no peer has gone without a status report for position.FailoverTimeout. For a peer that
+// has never reported, the time counts from the start of this process.
 func (v *view) noPeerTimedOut() bool {
 	return !v.anyPeer(func(p position.VoterReport) bool { return p.SinceReport >= position.FailoverTimeout })
 }
 
-// termIsOpen reports whether this process has opened leader's term for home, and has not ended it.
+// termIsOpen reports whether this process has caught up as the given leader for the handles of the region home, and has
+// not ended that term.
 func (c *Election) termIsOpen(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,7 +75,8 @@ func (c *Election) OwnedShards() string {
 	return strings.Join(owned, ",")
 }
 
-// Homes returns the shards, the current owner and the term of each home, sorted by home.
+// Homes returns one status for each home region, sorted by name. A status has the handle shards that topology.yaml
+// gives to that region, the region that currently owns them, and that owner's term.
 func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.View().World().Owners

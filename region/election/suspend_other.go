@@ -4,6 +4,6 @@ package election
 
 import "time"
 
-// sinceBoot returns 0, so leases rely on Go's monotonic clock alone. On these systems that clock includes time spent
-// suspended, or no other clock does.
+// sinceBoot returns 0 on systems other than Linux, so leases rely on Go's monotonic clock alone. Either that clock
+// already counts time spent suspended there, or the system offers no better clock.
 func sinceBoot() time.Duration { return 0 }

@@ -11,28 +11,31 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// A term is a period in which this process leads the handles of one home. It is opened at most once, and never reopens
-// after it has ended, because peers that see the resignation accept a successor without waiting for the lease.
+// A term is a period in which this process is the leader for one region's share of the handles (unique names). A term
+// never resumes after it has ended, because peers that see the resignation accept a successor without waiting for the
+// lease to expire.
 type term struct {
 	leader              region.Leader
-	catchUpTarget       crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
+	catchUpTarget       crdt.Vector   // log entries to apply before serving as leader; nil until a quorum follows this leader
 	catchUpPeers        regionSet     // followers whose reports catchUpTarget was computed from
 	open                bool          // the leader has caught up and may serve requests
-	mustRewrite         bool          // the term was opened without some member: see LeaseGuard.MustRewrite
+	mustRewrite         bool          // whether claims from earlier terms must be written again, because a member was missing at the takeover
 	resigningSince      time.Time     // when the leader began to resign and stopped admitting requests; zero before that
 	ended               atomic.Bool   // the term has ended permanently
 	activeRequests      int           // number of lease guards that have not been released
-	leaseStart          time.Time     // send time of the latest probe that a quorum of followers has echoed
-	leaseStartSinceBoot time.Duration // leaseStart as measured by sinceBoot
+	leaseStart          time.Time     // send time of the latest lease-renewal probe that a quorum has acknowledged
+	leaseStartSinceBoot time.Duration // the start of the lease on the boot clock, which keeps running during a suspend
 }
 
-// A probe asks the members to confirm the leader. It records its send time as measured by sinceBoot.
+// A probe is a heartbeat that asks the members to confirm the leader, in order to renew its lease. Its send time is
+// also recorded on the boot clock, which keeps running during a suspend.
 type probe struct {
 	position.Probe
 	sentSinceBoot time.Duration
 }
 
-// term returns the state of leader's term for home, and creates it if necessary. The caller must hold mu.
+// term returns the state of the given leader's term for the handles of the region home, and creates it if necessary.
+// The caller must hold mu.
 func (c *Election) term(home string, leader region.Leader) *term {
 	t := c.terms[home]
 	if t == nil || t.leader != leader {
@@ -45,8 +48,9 @@ func (c *Election) term(home string, leader region.Leader) *term {
 // drainTimeout is how long a resigning leader waits for requests in progress to finish.
 const drainTimeout = 500 * time.Millisecond
 
-// resign stops admitting requests to leader's term, and ends the term once they have drained or drainTimeout has
-// passed. It reports whether the term has ended. The term of an earlier process of this region ended with that process.
+// resign gives up the leadership for the handles of the region home, and reports whether the term has ended. It stops
+// admitting requests, and ends the term once they have drained or drainTimeout has passed. A term held by an earlier
+// process of this region counts as ended.
 func (c *Election) resign(home string, leader region.Leader) bool {
 	if leader.Process != c.cfg.Process {
 		return true
@@ -63,14 +67,15 @@ func (c *Election) resign(home string, leader region.Leader) bool {
 	return t.ended.Load()
 }
 
-// endTerm ends t and records the resignation for the next report. The caller must hold mu.
+// endTerm ends the leadership term t, and records the resignation so that the next status report announces it. The
+// caller must hold mu.
 func (c *Election) endTerm(home string, t *term) {
 	t.ended.Store(true)
 	c.endedTerms[home] = max(c.endedTerms[home], t.leader.Term)
 }
 
-// isResigning reports whether resign was called for the term. A resignation is completed even if its cause has
-// disappeared.
+// isResigning reports whether this process has begun to resign from the term. A resignation is always completed, even
+// if its cause has disappeared.
 func (c *Election) isResigning(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -83,8 +88,8 @@ func (c *Election) termHasEnded(home string, leader region.Leader) bool {
 	return c.term(home, leader).ended.Load()
 }
 
-// stepLeader records whether the accepted assignment is chosen. It then opens the terms of this process and renews
-// their leases, or resigns them if the region can no longer lead.
+// stepLeader records whether a quorum has accepted this region's leader assignment. For each term that the assignment
+// gives to this process, it then starts serving and renews the lease, or resigns if the region can no longer lead.
 func (c *Election) stepLeader(v *view) {
 	if a := v.vote.Assignment; a != nil {
 		accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
@@ -99,7 +104,7 @@ func (c *Election) stepLeader(v *view) {
 			continue
 		}
 		if (c.ineligible || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
-			continue // only once the term has ended: draining requests still need the lease
+			continue // The term has ended. Until then the lease is still renewed below, for requests in progress.
 		}
 		followers := v.votersMatching(func(o *region.Vote) bool { return o.Assignment.Leader(home) == leader })
 		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.reachable(name) })
@@ -115,8 +120,8 @@ func (c *Election) stepLeader(v *view) {
 	}
 }
 
-// tryOpenTerm opens the term once this region has applied every entry that its followers stored. The followers are a
-// quorum, so those entries include every acknowledged decision of earlier terms.
+// tryOpenTerm lets a new leader start serving once it has applied every log entry that its followers stored. The
+// followers are a quorum, so those entries include every handle claim and release acknowledged in earlier terms.
 //
 // The target is fixed when it is first computed, so that new writes cannot postpone the term. It is recomputed if a
 // follower drops out, because that follower may have the only copy of an entry, and the remaining quorum suffices.
@@ -137,8 +142,9 @@ func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, follo
 	}
 }
 
-// renewLease starts the lease at the send time of the latest probe that a quorum of followers has echoed. Each follower
-// starts its own timeout later, when it receives the probe, so the lease expires first.
+// renewLease restarts the leader's lease at the send time of the latest probe (heartbeat) that a quorum has
+// acknowledged. Each follower starts its own timeout later, when it receives the probe, so the lease expires before any
+// follower accepts another leader.
 func (c *Election) renewLease(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
 	probes, leaseStart := c.probes, c.term(home, leader).leaseStart

@@ -11,9 +11,9 @@ import (
 
 // A view is the input of one election step: the state of this region, and the latest report of every other voter.
 type view struct {
-	Local           *position.Local // nil before the database is open
-	Eligible        bool            // the region is ready, can commit, and has all of its own decisions
-	HasOwnDecisions bool            // the database has every decision that this region has written
+	Local           *position.Local // the committed state of this region's database; nil before the database is open
+	Eligible        bool            // whether the region may lead: it is ready, can commit, and has lost none of its handle claims
+	HasOwnDecisions bool            // whether the database has every claim and release of a handle that this region has written
 	DBReplacements  uint64          // number of times that the database was replaced while this process ran
 	World           region.World
 	Peers           map[string]position.VoterReport
@@ -46,8 +46,8 @@ func (s regionSet) containsAll(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return !s[name] })
 }
 
-// votersMatching returns the voters whose vote satisfies matches. It omits a voter if another reachable voter in the
-// set echoes a different process of that voter. The voter may then have restarted and lost its vote, so the old
+// votersMatching returns the voters whose vote satisfies matches. It omits a voter if another reachable matching voter
+// knows it under a different process ID. The voter may then have restarted and lost its stored vote, so the old
 // process's vote must not count towards a quorum.
 func (v *view) votersMatching(matches func(*region.Vote) bool) regionSet {
 	voters := regionSet{}
@@ -95,9 +95,9 @@ func (v *view) allHaveSameTopology() bool {
 	})
 }
 
-// quorumLostContact reports whether a quorum, counting this region, has had no report from the region lost for
-// followerTimeout. If not, only a link may be down, and the other members would refuse to replace that region as
-// leader.
+// quorumLostContact reports whether a quorum, counting this region, has had no status report for followerTimeout from
+// the region named by lost. If not, perhaps only one link is down, and the other members would refuse to replace that
+// region as leader.
 func (v *view) quorumLostContact(a *region.Assignment, lost string) bool {
 	return a.IsChosen(func(name string) bool {
 		if name == v.self {
@@ -110,7 +110,8 @@ func (v *view) quorumLostContact(a *region.Assignment, lost string) bool {
 }
 
 const (
-	// leaseDuration is how long a leader may serve reads after it sent a probe that a quorum has echoed.
+	// leaseDuration is how long a leader may serve reads after sending a probe (heartbeat) that a quorum has
+	// acknowledged.
 	leaseDuration = time.Second
 	// followerTimeout is how long a member refuses other leaders after a report from the current leader. It must exceed
 	// leaseDuration, with a margin for clocks that run at different rates.
@@ -128,7 +129,9 @@ func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed ti
 	case p.Instance != "" && p.Instance != leader.Process, p.Resigned[home] >= leader.Term, p.SinceReport >= followerTimeout:
 		return true
 	}
-	later := p.Vote // a leader that never learned of its election reports no resignation
+	// A leader that never learned of its election reports no resignation, so check whether it has voted for a
+	// successor.
+	later := p.Vote
 	return later != nil && later.Accepted.Compare(v.vote.Accepted) > 0 && later.Assignment.Leader(home) != leader
 }
 

@@ -44,8 +44,9 @@ func (c *Election) proposals(v *view) (all []region.Proposal) {
 	return all
 }
 
-// tryEndReplacedTerms reports whether this region may accept next in place of a: no leader that next replaces may still
-// rely on a lease from this region. If this region is such a leader, it begins to resign.
+// tryEndReplacedTerms reports whether this region may accept the assignment next in place of the current assignment a.
+// It may once none of the leaders being replaced can still hold a lease from this region. If this region is itself
+// being replaced, it begins to resign.
 func (c *Election) tryEndReplacedTerms(v *view, a, next *region.Assignment) bool {
 	all := true
 	for home, leader := range leadersOf(a) {
@@ -116,16 +117,17 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 // running, the numbers that they use remain lower.
 const generationGap = 1 << 20
 
-// hasNewGeneration reports whether an operator has raised the generation in topology.yaml above a.Generation, which
-// declares that members of a are permanently lost.
+// hasNewGeneration reports whether an operator has raised the generation number in topology.yaml since the assignment a
+// was made. That is how an operator declares members permanently lost and forces their removal.
 func (v *view) hasNewGeneration(a *region.Assignment) bool {
 	return a != nil && v.World.Generation > a.Generation
 }
 
-// isQuorum reports whether voters suffice to choose or replace a. Normally a majority does. While there are no elected
-// leaders, every voter is required, because a region that is left out would still act as owner by its own
-// topology.yaml. The same holds for a new generation. In both cases, voters that topology.yaml no longer lists are
-// exempt.
+// isQuorum reports whether voters form a quorum for choosing or replacing the assignment a. Normally that is a
+// majority.
+//
+// The first election needs every voter listed in topology.yaml, because a region that is left out would keep granting
+// handles as their fixed owner. The first election after a forced removal of regions needs them all too.
 func (v *view) isQuorum(a *region.Assignment, voters regionSet) bool {
 	if !a.HasLeaders() || v.hasNewGeneration(a) {
 		a = &region.Assignment{Members: v.World.Voters(), Founding: true}

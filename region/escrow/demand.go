@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// salesWindow is the minimum period over which recent sales are measured. While takes keep arriving, the period is
-	// at most twice as long.
+	// salesWindow is the minimum period over which a stock's recent sales are measured. While purchases keep arriving,
+	// the period is at most twice as long.
 	salesWindow = 5 * time.Second
-	// generationKeys is the number of stocks in each of the two generations of the salesHistory cache.
+	// generationKeys is the maximum number of stock keys in each of the two generations of the salesHistory cache.
 	generationKeys = 2048
 )
 
@@ -20,7 +20,7 @@ const (
 // account's recent sales.
 type salesHistory struct {
 	mu         sync.Mutex
-	young, old map[string]*salesSamples // two cache generations, by stock key; when young is full, it replaces old
+	young, old map[string]*salesSamples // two cache generations, by stock key; when the young one is full, it replaces the old one
 }
 
 type salesSamples struct {
@@ -28,7 +28,8 @@ type salesSamples struct {
 	sampledAt    time.Time // when the newer sample was taken
 }
 
-// fillRecentSales sets recentSales in every share of s. The values are 0 if the stock was not in the cache.
+// fillRecentSales records in each region's share of a stock how many units that region has sold recently. The numbers
+// are 0 if no earlier sample of the stock is cached.
 func (d *salesHistory) fillRecentSales(key string, s *shares, now time.Time) {
 	then := d.baseline(key, s.stock, now)
 	s.own.recentSales = max(0, s.stock.Sales(s.own.account)-then.Sales(s.own.account))
@@ -37,8 +38,8 @@ func (d *salesHistory) fillRecentSales(key string, s *shares, now time.Time) {
 	}
 }
 
-// baseline returns the earlier totals from which recent sales of key are measured. It stores stock as a new sample once
-// per salesWindow.
+// baseline returns an earlier sample of the stock with the given key, against which recent sales are measured. Once per
+// salesWindow, it saves the current value stock as a new sample.
 func (d *salesHistory) baseline(key string, stock crdt.Stock, now time.Time) crdt.Stock {
 	d.mu.Lock()
 	defer d.mu.Unlock()

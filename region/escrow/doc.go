@@ -1,5 +1,5 @@
 // Package escrow moves units of stock to the regions that are selling them (I18). Each region sells only from its own
-// escrow account. A take is a sale of some units, and a share is one account's balance of one stock.
+// escrow account. A take is a purchase of some units, and a share is one account's balance of one stock.
 //
 //	take ─▶ the local share suffices ─▶ a local commit ─▶ if another share will last longer, ask in the background
 //	     └▶ it does not ─▶ request the shortfall ─▶ each donor commits a transfer ─▶ apply the transfers ─▶ take

@@ -7,21 +7,26 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// TransferRequest is the body of POST /give. The donor transfers half of its share, but at most MaxUnits, and at least
-// MinUnits if it has that many. Older builds that do not know these two fields ignore them.
+// TransferRequest is the body of POST /give, which asks another region (the donor) for units of a stock. The donor
+// transfers half of its units, but at most MaxUnits, and at least MinUnits if it has that many. Older builds ignore
+// these two limits.
 type TransferRequest struct {
-	Key             string      `json:"key"`
-	Account         crdt.Origin `json:"till"`
-	AlreadyReceived int64       `json:"had"`            // total units received from the donor so far; if the donor has sent more, it makes no new transfer
-	MaxUnits        int64       `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
-	Urgent          bool        `json:"urgent"`         // a take is waiting, so the donor may transfer even its last unit
-	MinUnits        int64       `json:"takes,omitzero"` // the donor's part of the waiting takes' shortfall; used only if Urgent
+	Key     string      `json:"key"`
+	Account crdt.Origin `json:"till"`
+	// AlreadyReceived is the total number of units that the requester has received from the donor so far. If the donor
+	// has sent more, a transfer is still in transit, and the donor makes no new one.
+	AlreadyReceived int64 `json:"had"`
+	MaxUnits        int64 `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
+	Urgent          bool  `json:"urgent"`         // whether a purchase is waiting, so that the donor may transfer even its last unit
+	MinUnits        int64 `json:"takes,omitzero"` // the number of units that waiting purchases need from this donor; used only if Urgent
 }
 
 // TransferResponse is the donor's response to a TransferRequest.
 type TransferResponse struct {
-	Transferred bool            `json:"given"`
-	At          region.Position `json:"at,omitzero"` // the entry that has the transfer or shows that there is nothing to transfer; zero if the donor declines
+	Transferred bool `json:"given"`
+	// At is the entry of the donor's log that the requester should wait for. It contains the transfer or, if none was
+	// made, is the donor's latest entry. It is zero if the donor declined the request.
+	At region.Position `json:"at,omitzero"`
 	// Limit is the total that the requesting account can obtain from the donor: the units transferred so far plus the
 	// donor's remaining share. It is nil if the donor does not report it.
 	Limit *int64 `json:"limit,omitzero"`
@@ -29,9 +34,9 @@ type TransferResponse struct {
 
 // GrantTransfer handles a peer's transfer request, and calls commit to write the transfer.
 //
-// If takes of the same stock are waiting in both regions, the regions could pass units back and forth until both time
-// out. To prevent that livelock, a region with waiting takes grants only urgent requests from regions whose names sort
-// before its own, and only the minimum amount.
+// If purchases of the same stock are waiting in both regions, the regions could pass units back and forth until both
+// time out. To prevent that livelock, a region with waiting purchases grants only urgent requests from regions whose
+// names sort before its own, and only the minimum amount.
 func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (TransferResponse, error) {
 	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Account, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
 	if q.Urgent {
@@ -50,7 +55,7 @@ func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit f
 	return r.buildResponse(ctx, q, result), nil
 }
 
-// buildResponse returns the response to q, given the result of committing the transfer.
+// buildResponse returns the response to the transfer request q, given the result of committing the transfer.
 func (r *Manager) buildResponse(ctx context.Context, q TransferRequest, result region.Result) TransferResponse {
 	own := r.Positions.EscrowAccounts().Own
 	response := TransferResponse{Transferred: result.Position.Seq > 0, At: result.Position}

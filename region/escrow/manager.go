@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Reader reads committed stock.
+// Reader reads the committed state of a stock (an inventory counter) from the local database.
 type Reader interface {
 	Stock(ctx context.Context, key string) (crdt.Stock, error)
 }
@@ -34,7 +34,8 @@ type Parts struct {
 	Call func(ctx context.Context, to, path string, wait time.Duration, in, out any) error
 }
 
-// A Manager obtains units from peers for one region's takes, and serves the peers' transfer requests.
+// A Manager obtains units of stock from peers for the purchases in this region, and serves the peers' requests for
+// units.
 type Manager struct {
 	Parts
 	waitSeconds   prometheus.Histogram
@@ -43,7 +44,7 @@ type Manager struct {
 	sales salesHistory
 
 	mu         sync.Mutex
-	queues     map[string]*takeQueue // queues by stock key
+	queues     map[string]*takeQueue // the purchases waiting for units, by stock key
 	numPending int                   // number of transfer requests in progress, over all stocks
 }
 
@@ -60,10 +61,12 @@ func New(parts Parts, metrics prometheus.Registerer) *Manager {
 	}
 }
 
-// Sell obtains the units for all takes in the atomic batch writes, and calls commit. Units are not reserved, so a
-// concurrent take may use them first. Sell therefore retries until deadline while commit returns a *region.ShortageError
-// that peers can cover. Peers' transfer requests may be declined while commit runs, so commit should not wait for peer
-// acknowledgements.
+// Sell obtains the units of stock for all purchases in an atomic batch of writes, and then calls commit.
+//
+// Units are not reserved, so a concurrent purchase may use them first. Sell therefore retries until deadline while
+// commit returns a *region.ShortageError that peers can cover.
+//
+// commit should not wait for peer acknowledgements, because peers' requests for units may be declined while it runs.
 func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
 	needed := unitsNeeded(writes)
 	if len(needed) == 0 {
@@ -83,7 +86,8 @@ func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time
 	}
 }
 
-// SellEach is like Sell for writes that succeed or fail independently. It retries only the takes that lacked units.
+// SellEach is like Sell for writes that succeed or fail independently. It retries only the purchases that failed for
+// lack of units.
 func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
@@ -106,8 +110,8 @@ func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline 
 	return results, errs
 }
 
-// unitsNeeded returns, for each stock that writes take from, the local share that is required to execute writes in
-// order. Units that a write adds are available to later takes.
+// unitsNeeded returns, by stock key, how many units this region must hold to execute the writes in order. Units that
+// one write adds are available to later purchases.
 func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 	if !slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.TakeStock }) {
 		return nil
@@ -125,8 +129,8 @@ func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 	return needed
 }
 
-// satisfiableUnits sums the takes in writes by stock key, skipping each take for which the reachable regions have too
-// few units.
+// satisfiableUnits returns, by stock key, the total units that the writes purchase. It skips each purchase for which
+// the reachable regions have too few units.
 func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) map[string]int64 {
 	needed, all := unitsNeeded(writes), map[string]int64{}
 	for key := range needed {
@@ -140,8 +144,8 @@ func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) m
 	return needed
 }
 
-// recomputeShortage rewrites a *region.ShortageError in err to describe what the whole batch needs of that stock, because a
-// refused batch writes none of its lines.
+// recomputeShortage updates a *region.ShortageError in err to state how many units the whole atomic batch needs. The
+// original numbers assume that the batch's earlier writes took effect, but a refused batch writes nothing.
 func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
@@ -150,9 +154,11 @@ func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[s
 	}
 }
 
-// acquireAndCommit waits until the local account has the needed units of each stock, or cannot get them by deadline,
-// and then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full. The
-// takes remain queued until commit returns, so that GrantTransfer does not send the units straight back.
+// acquireAndCommit waits until this region holds the needed units of each stock, or cannot get them by deadline, and
+// then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full.
+//
+// The purchases remain queued until commit returns, so that the units are not transferred away again before they are
+// sold.
 func (r *Manager) acquireAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
 	var joined map[string]int64
 	for key, want := range needed {

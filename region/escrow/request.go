@@ -9,20 +9,21 @@ import (
 )
 
 const (
-	// maxPendingRequests limits a region's concurrent transfer requests. A take that needs one more tries again after
-	// retryDelay.
+	// maxPendingRequests limits a region's concurrent requests for transfers of stock. At the limit, a purchase that
+	// needs a transfer tries again after retryDelay.
 	maxPendingRequests = 512
 	// transferTimeout bounds a transfer request together with the wait for the donor's log entry.
 	transferTimeout = 2 * time.Second
 	// retryDelay is the pause after a transfer request that yielded no units.
 	retryDelay = 50 * time.Millisecond
-	// spareTakes is how many more takes may queue once earlier takes need all reachable units. They can still succeed,
-	// because units are not reserved and earlier takes may be cancelled.
+	// spareTakes is how many more purchases may queue for a stock once the queued purchases already need all obtainable
+	// units. The extra purchases can still succeed, because units are not reserved and earlier purchases may be
+	// cancelled.
 	spareTakes = 64
 )
 
-// A takeQueue counts the takes of one stock that are waiting for units or committing, and tracks the stock's transfer
-// requests. It exists only while it has a take or a request. Manager.mu guards it.
+// A takeQueue counts the purchases of one stock that are waiting for units or committing, and tracks the transfers
+// requested for them. It exists only while there is such a purchase or transfer. Manager.mu guards it.
 type takeQueue struct {
 	key          string
 	takes, units int64
@@ -33,8 +34,8 @@ type takeQueue struct {
 // pendingTransfer is a transfer request in progress. Both fields are cumulative totals of the units transferred from
 // the donor's account to the local account, so they remain correct when the transfer is applied.
 type pendingTransfer struct {
-	expected int64  // expected total after the transfer; 0 if the request yielded nothing
-	limit    *int64 // TransferResponse.Limit; nil until the donor has sent it
+	expected int64  // total units received from the donor once this transfer arrives; 0 if the request yielded nothing
+	limit    *int64 // units that the donor has already sent plus those that it still holds; nil until it reports them
 }
 
 func (q *takeQueue) notify() {
@@ -59,8 +60,8 @@ func (r *Manager) dropIfIdle(q *takeQueue) {
 	}
 }
 
-// enqueue adds a take to the queue for key. It returns false instead if earlier takes, not counting spareTakes of them,
-// already need all reachable units.
+// enqueue adds a purchase of want units to the queue of the stock key. It returns false if the queue is full: the
+// queued purchases need all obtainable units, and spareTakes further purchases are already waiting.
 func (r *Manager) enqueue(key string, want int64, s shares) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,8 +73,9 @@ func (r *Manager) enqueue(key string, want int64, s shares) bool {
 	return true
 }
 
-// reachableUnits returns how many units the queued takes can obtain. It prefers the limit in a donor's response to the
-// local replica, which can be far behind after a partition.
+// reachableUnits returns how many units the queued purchases can obtain from this region and its reachable peers. It
+// uses the amount that a peer has stated in a response, if any, because the local replica can be far behind after a
+// partition.
 func (q *takeQueue) reachableUnits(s shares) int64 {
 	n := s.own.units
 	for _, d := range s.peers {
@@ -93,7 +95,7 @@ func (r *Manager) dequeue(key string, want int64) {
 	r.dropIfIdle(q)
 }
 
-// hasTakes reports whether any take of key is queued.
+// hasTakes reports whether any purchase of the stock key is queued for units from other regions.
 func (r *Manager) hasTakes(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -101,8 +103,8 @@ func (r *Manager) hasTakes(key string) bool {
 	return q != nil && q.takes > 0
 }
 
-// shortfall returns how many units the queued takes will still lack after the pending transfers, and the peers' shares
-// for which no request is pending.
+// shortfall returns how many units the queued purchases will still lack after the pending transfers arrive. It also
+// returns the balances of the peers that have not been asked for units yet.
 func (q *takeQueue) shortfall(s shares) (units int64, unasked []share) {
 	units = q.units - s.own.units
 	for _, d := range s.peers {
@@ -115,8 +117,8 @@ func (q *takeQueue) shortfall(s shares) (units int64, unasked []share) {
 	return units, unasked
 }
 
-// requestShortfall asks peers for the units that the queued takes of key lack. It returns a channel that is closed when
-// the caller should check the stock again.
+// requestShortfall asks peers for the units that the queued purchases of the stock key still lack. It returns a channel
+// that is closed when the caller should check the stock again.
 func (r *Manager) requestShortfall(key string, want int64, s shares) <-chan struct{} {
 	r.sales.fillRecentSales(key, &s, time.Now())
 	r.mu.Lock()
@@ -133,8 +135,8 @@ func (r *Manager) requestShortfall(key string, want int64, s shares) <-chan stru
 	return q.changed
 }
 
-// refill requests units in the background from each peer whose share will outlast the local share, so that later takes
-// need not wait.
+// refill requests units of a stock in the background from each peer that would sell out later than this region, so that
+// future purchases need not wait.
 func (r *Manager) refill(key string, want int64, s shares) {
 	if len(s.peers) == 0 {
 		return
@@ -168,7 +170,7 @@ func (r *Manager) startTransfer(q *takeQueue, s shares, donor share, request Tra
 		if r.requestsTotal.WithLabelValues(donor.account.Region, outcome).Inc(); outcome != "given" {
 			r.mu.Lock()
 			p.expected = 0
-			q.notify() // lets the waiting takes try other donors during the delay
+			q.notify() // lets the waiting purchases ask other regions during the retry delay
 			r.mu.Unlock()
 			time.Sleep(retryDelay)
 		}
@@ -181,8 +183,9 @@ func (r *Manager) startTransfer(q *takeQueue, s shares, donor share, request Tra
 	}()
 }
 
-// requestTransfer calls the donor, waits until the donor's entry is applied locally, and returns the outcome label for
-// the metric. It does not use a client's context, because all takes of the stock share the transfer.
+// requestTransfer asks the donor region for units, and waits until the transfer has replicated to this region. It
+// returns the outcome as a metric label. It does not use a client's context, because all waiting purchases of the stock
+// depend on the transfer.
 func (r *Manager) requestTransfer(p *pendingTransfer, donor crdt.Origin, request TransferRequest) (outcome string) {
 	ctx, cancel := context.WithTimeout(context.Background(), transferTimeout)
 	defer cancel()

@@ -14,8 +14,8 @@ import (
 type shares struct {
 	stock      crdt.Stock
 	own        share
-	peers      []share // non-empty shares of reachable peers, largest first
-	totalUnits int64   // total units in own and peers
+	peers      []share // the balances of the reachable peers that hold units of the stock, largest first
+	totalUnits int64   // the units held by this region and its reachable peers together
 }
 
 type share struct {
@@ -24,9 +24,11 @@ type share struct {
 	recentSales int64 // units sold recently; set by salesHistory.fillRecentSales
 }
 
-// readShares returns the current shares of the stock key. They are empty if the stock cannot be read, in which case the
-// commit fails too. Peers' shares are omitted until this region's log is verified, because the next commit may open a
-// new escrow account, which would freeze any units transferred to the current one.
+// readShares returns how many units of the stock key this region and each reachable peer hold. The result is empty if
+// the stock cannot be read, in which case the commit fails too.
+//
+// Peers are omitted until this region's log has passed the rollback check. Before that, the region may still switch to
+// a new escrow account, and units transferred to the old account could not be sold.
 func (r *Manager) readShares(ctx context.Context, key string) shares {
 	stock, _ := r.Reader.Stock(ctx, key)
 	accounts, units := r.Positions.EscrowAccounts(), stock.Units()
@@ -40,12 +42,12 @@ func (r *Manager) readShares(ctx context.Context, key string) shares {
 	return s
 }
 
-// needsTransfer reports whether the local share is too small for a take, and reachable peers have the remainder.
+// needsTransfer reports whether this region holds too few units for a purchase of want units, and reachable peers hold
+// the remainder.
 func (s shares) needsTransfer(want int64) bool { return s.own.units < want && want <= s.totalUnits }
 
-// chooseDonors yields the peers' shares from which to request a shortfall, each with an amount proportional to its
-// size. It uses the fewest peers that can cover the shortfall with half of their shares, or all peers if that is
-// impossible.
+// chooseDonors yields the peers to ask for the lacking units, and how many to ask of each, in proportion to what each
+// holds. It uses the fewest peers that can cover the need with half of their units, or all peers if that is impossible.
 func chooseDonors(lacking int64, near []share) iter.Seq2[share, int64] {
 	var n int
 	var halves, all int64
@@ -61,19 +63,20 @@ func chooseDonors(lacking int64, near []share) iter.Seq2[share, int64] {
 	}
 }
 
-// assumedTakes smooths the estimate of sales rates, because a few sales predict little. Each account is treated as
-// having served this many additional takes of the current take's size.
+// assumedTakes smooths the estimate of sales rates, because a few sales predict little. Each region is treated as
+// having served this many additional purchases of the same size as the current purchase.
 const assumedTakes = 8
 
-// outlasts reports whether d will last clearly longer than own at recent sales rates: an eighth longer if both accounts
-// sell a lot, and four times as long if they sell little. The margin keeps units from moving back and forth.
+// outlasts reports whether a peer's share of a stock will last clearly longer than this region's share own, at recent
+// sales rates. It must last an eighth longer if both regions sell a lot, and four times as long if they sell little.
+// The margin keeps units from moving back and forth.
 func (d share) outlasts(own share, take int64) bool {
 	assumed := assumedTakes * float64(take)
 	return d.units > 1 && float64(d.units)*(float64(own.recentSales)+assumed) > float64(own.units)*(float64(d.recentSales)*9/8+4*assumed)
 }
 
-// surplus returns how many units d must transfer to own so that both shares last equally long. The result is at least
-// 1.
+// surplus returns how many units must move from a peer's share of a stock to this region's share own, so that both sell
+// out at the same time. The result is at least 1.
 func (d share) surplus(own share, take int64) int64 {
 	assumed := assumedTakes * float64(take)
 	part := (float64(own.recentSales) + assumed) / (float64(own.recentSales+d.recentSales) + 2*assumed)

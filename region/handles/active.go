@@ -9,11 +9,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// activeBatches tracks the batches that this process is coordinating. It only affects which requests wait. Safety does
-// not depend on it, because the rows of the handles determine whether a batch may commit.
+// activeBatches tracks the atomic batches whose two-phase commit this process is coordinating, so that conflicting
+// requests can wait for them. Safety does not depend on it: the reservations stored in the database determine whether a
+// batch may commit.
 type activeBatches struct {
 	mu     sync.Mutex
-	lastID int64 // number of the latest batch
+	lastID int64 // the timestamp, in microseconds, in the latest batch ID; keeps IDs strictly increasing
 	done   map[region.BatchID]chan struct{}
 }
 
@@ -26,7 +27,7 @@ func (r *activeBatches) newID(self string) region.BatchID {
 	return region.BatchID(fmt.Sprintf("%014x@%s", r.lastID, self))
 }
 
-// begin records an attempt to write a batch, until end is called.
+// begin marks the batch with the given id as in progress, until the returned function is called.
 func (r *activeBatches) begin(id region.BatchID) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,14 +12,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Commit writes an atomic batch that claims or releases handles, as the coordinator of a two-phase commit (I15). First
-// the owners reserve the handles. Then this region commits all lines in one log entry, so every region applies all of
-// them or none. A refused line is returned as a *region.BatchLineError. Commit modifies batch.Lines.
+// Commit writes an atomic batch that claims or releases handles (unique names), as the coordinator of a two-phase
+// commit (I15). First the owning regions reserve the handles. Then this region commits all of the batch's writes in one
+// log entry, so every region applies all of them or none.
+//
+// If one write is refused, the error is a *region.BatchLineError. The elements of batch.Lines are modified.
 func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptions) (region.Result, error) {
 	if older := h.parts.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
-	if !h.parts.Positions.CanSettle() { // reservations that this region cannot resolve would block the handles everywhere
+	if !h.parts.Positions.CanSettle() { // refuse early: reservations that this region could neither commit nor abort would block the handles
 		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
@@ -44,7 +46,7 @@ func (h *Handles) tryCommit(ctx context.Context, id region.BatchID, batch region
 	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
 		attachReservations(batch.Lines, names)
 		result, err = h.parts.Writer.Do(ctx, batch)
-	} else if batch.Idempotency.Key != "" { // without reservations the writer commits nothing, but can replay the result for the idempotency key
+	} else if batch.Idempotency.Key != "" { // the batch may be a retry: the writer then returns the saved result, and otherwise commits nothing
 		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
 			result, err = earlier, why
 		}
@@ -55,8 +57,9 @@ func (h *Handles) tryCommit(ctx context.Context, id region.BatchID, batch region
 	return result, err
 }
 
-// reserveAll is the prepare phase. It returns nil once all handles are reserved and this region has applied the
-// reservations, which the writer checks in its own rows when it commits. It retries during a change of owner.
+// reserveAll is the prepare phase of the two-phase commit. It returns nil once all handles are reserved and the
+// reservations have replicated to this region, where the commit checks them. It retries while a handle's owner is
+// changing.
 func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) error {
 	for missing, since := names, time.Now(); ; {
 		h.reserveAtOwners(ctx, id, missing, wait)
@@ -91,9 +94,9 @@ func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
 	return &region.BatchLineError{Line: n.refusedLine(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
 }
 
-// abortReservations aborts the reservations of a batch. That is safe even if the outcome of the commit is unknown,
-// because the writer aborts a reservation only while the row still holds it. AbortAbandoned finds any that are missed
-// here.
+// abortReservations aborts the handle reservations of a batch. That is safe even if the batch may have committed,
+// because aborting a reservation that no longer exists has no effect. If an abort fails here, AbortAbandoned repeats it
+// later.
 func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
 	var writes []region.Write
 	for _, n := range names {

@@ -11,15 +11,16 @@ import (
 // batchHandle is the coordinator's state for one handle in a batch.
 type batchHandle struct {
 	Intent
-	firstLine, lastLine int    // indexes of the first and the last line that name the handle
-	finalClaimant       string // the handle's claimant after the last line; "" if the batch releases it
+	firstLine, lastLine int    // indexes of the batch's first and last write to this handle
+	finalClaimant       string // who holds the handle after the whole batch; "" if the batch releases it
 	owner               string // region that was last asked to reserve the handle
 	ReserveResult
-	err error // why the last attempt neither reserved nor denied the handle
+	err error // the error of the last reservation attempt; nil if the owner granted or denied the reservation
 }
 
-// collectHandles returns the distinct handles in lines, and replaces each line's key with the handle's row name. It
-// refuses a line that conflicts with an earlier line for the same handle.
+// collectHandles returns the distinct handles that a batch's writes (lines) claim or release. It replaces the key of
+// each such write with the spelling under which the handle is stored. It refuses a write that contradicts an earlier
+// write to the same handle.
 func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (names []*batchHandle, err error) {
 	byRow := map[string]*batchHandle{}
 	for i := range lines {
@@ -42,7 +43,7 @@ func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (nam
 	return names, nil
 }
 
-// claimants returns the claimant that the handle must have before w, and the claimant after w. "" means that the handle
+// claimants returns who must hold the handle before the write w, and who holds it afterwards. "" means that the handle
 // is free.
 func claimants(w *region.Write) (before, after string) {
 	if w.Op == region.ReleaseHandle {
@@ -60,7 +61,7 @@ func (n *batchHandle) alreadyTransferred() bool {
 	return n.denied() && n.Release && n.finalClaimant != "" && n.Holder == n.finalClaimant
 }
 
-// refusedLine returns the index of the batch line to which a refusal of this handle is attributed.
+// refusedLine returns the index of the write in the batch that is reported as failed if this handle cannot be reserved.
 func (n *batchHandle) refusedLine() int {
 	if n.alreadyTransferred() {
 		return n.lastLine
@@ -68,9 +69,11 @@ func (n *batchHandle) refusedLine() int {
 	return n.firstLine
 }
 
-// errorRank selects which failed handle is reported to the client: the lowest rank wins. Claims come first, even those
-// without a response, and then transfers. A client that retries a committed batch recognizes its success by the
-// claimant in such an error, whereas a refused release would reveal nothing.
+// errorRank orders the failed handles of a batch. The client gets the error with the lowest rank: failed claims come
+// first, then transfers, then releases.
+//
+// The order helps a client that retries a batch that has already committed. A refused claim or transfer names the
+// current holder, which shows the client that its first attempt succeeded. A refused release does not.
 func (n *batchHandle) errorRank() int {
 	switch {
 	case !n.Release && n.denied():
@@ -85,8 +88,8 @@ func (n *batchHandle) errorRank() int {
 	return 4
 }
 
-// attachReservations stores in each handle line the position of its reservation. The writer commits the batch only if
-// every row still holds exactly that reservation.
+// attachReservations adds to each of a batch's handle writes the log position of the handle's reservation. The writer
+// commits the batch only if every handle still has exactly that reservation.
 func attachReservations(lines []region.Write, names []*batchHandle) {
 	at := make(map[string]region.Position, len(names))
 	for _, n := range names {

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// Call posts in as JSON to path at the region to, through a third region if the direct link is down, and decodes the
-// response into out. wait is how long the called region may wait for its own peers.
+// Call sends a JSON POST request to another region, through a third region if the direct link is down. The parameter to
+// names the region, in is the request body, and out receives the decoded response. wait is how long the called region
+// may wait for its own peers.
 func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration, in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
@@ -27,8 +28,8 @@ func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration,
 	return json.Unmarshal(reply.Body, out)
 }
 
-// Send sends r to the region to. Every error wraps ErrOwnerUnavailable, even if the request may have arrived, so r must
-// be safe to repeat.
+// Send sends the request r to the named region. Every error wraps ErrOwnerUnavailable, even if the request may have
+// arrived, so the request must be safe to repeat.
 func (h *Handles) Send(ctx context.Context, r ForwardedRequest, to string) (Reply, error) {
 	reply, _, err := h.sendViaAny(ctx, r, h.nextHops(r, to), to)
 	if err != nil {

@@ -33,7 +33,9 @@ func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers
 func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, name, peers, func(guard *election.LeaseGuard) (region.Result, error) {
 		held, err := l.readAsOwner(ctx, name)
-		if err == nil && guard.MustRewrite && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
+		// Write the claim again in this term, so that an unacknowledged write of an earlier leader cannot override it
+		// later.
+		if err == nil && guard.MustRewrite && held.Value != "" {
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.AlreadyHeld
 		}
@@ -41,11 +43,11 @@ func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (
 	})
 }
 
-// acquireTimeout is how long a request waits for a term that is about to open.
+// acquireTimeout is how long a request waits for this region to be elected and to catch up as the handle's leader.
 const acquireTimeout = time.Second
 
-// withLease runs op in this region's term for the named handle. It returns a result as successful only after
-// LeaseGuard.Confirm, because this region may have been deposed without knowing it.
+// withLease runs op as the leader for the named handle. It confirms the leadership afterwards, before it returns
+// success, because this region may have been deposed without knowing it.
 func (l electedOwners) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.LeaseGuard) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
@@ -75,7 +77,7 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 		return result, nil
 	case result.Outcome == region.Created || result.Outcome == region.Done:
 		return result, fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
-	default: // nothing was written
+	default: // the operation wrote nothing, so return an error that allows a retry
 		return region.Result{}, fmt.Errorf("%w: %w", ErrOwnerUnavailable, err)
 	}
 }

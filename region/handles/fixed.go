@@ -17,9 +17,11 @@ func (f fixedOwners) owner(name string) string { return f.cfg.Topology().Handles
 func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.TopologyMismatch() }
 
 func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
-	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // read before the ownership check, so that the writer detects a reload in between
+	// Read the topology's digest before checking ownership. If topology.yaml is reloaded after the check, the digest no
+	// longer matches and the writer refuses the write.
+	w.Handle.WorldDigest = f.cfg.Topology().World().Digest
 	if c := f.parts.Election; c != nil && c.Assignment() != nil {
-		w.Handle.Term = c.Assignment().Version // higher than the term of any previously elected leader
+		w.Handle.Term = c.Assignment().Version // use a term above those of all earlier elected leaders, so that this write supersedes theirs
 	}
 	if err := f.checkOwner(w.Key); err != nil {
 		return region.Result{}, err
@@ -28,7 +30,9 @@ func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers A
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
-	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesLeaders() { // the votes that recorded that term were lost, so adopt it from the row
+	// The handle was last written in a higher term, from an election whose stored votes were lost. Retry with that
+	// term.
+	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesLeaders() {
 		w.Handle.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}

@@ -30,7 +30,8 @@ const (
 	PositionHeader = "X-Position"
 )
 
-// maxReplyBytes limits the size of an owner's response. It allows for one claimant per line of a batch.
+// maxReplyBytes limits the size of a response from a handle's owner. It is large enough to name a holder for every
+// handle in a batch of the maximum size.
 const maxReplyBytes = 4 << 20
 
 // ForwardedHeaders returns the names of the client's headers that are passed on to the owner.
@@ -54,9 +55,11 @@ type Reply struct {
 	Body   []byte
 }
 
-// outcome classifies a response. A 503 that says the owner is unavailable must not be relayed, because the client would
-// conclude that this region is unavailable. A 503 about the client's minimum version or about a reservation is relayed.
-// Any other 503 comes from a proxy, which may have delivered the request, so the outcome is unknown.
+// outcome determines whether the owner's response is relayed to the client. A 503 has three cases:
+//
+//   - It concerns the client's minimum version or a reserved handle. It is relayed.
+//   - It says that the owner is unavailable. It is not relayed, because the client would blame this region.
+//   - It comes from a proxy, which may have delivered the request. The outcome is unknown.
 func (r Reply) outcome() string {
 	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
 		return outcomeUnavailable
@@ -125,8 +128,8 @@ func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait tim
 	return ctx, cancel
 }
 
-// nextHops returns the regions through which r can reach owner. A request that was already forwarded may only go
-// directly to the owner, which prevents loops.
+// nextHops returns the regions through which the request r can reach the region owner. A request that was already
+// forwarded may only go directly to the owner, which prevents loops.
 func (h *Handles) nextHops(r ForwardedRequest, owner string) []string {
 	hops := h.parts.Positions.RoutesTo(owner)
 	if r.SecondHop {
@@ -196,7 +199,7 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 	return reply, outcome, err
 }
 
-// newRequest builds the HTTP request that forwards r to the region to.
+// newRequest builds the HTTP request that forwards the request r to the named region.
 func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string) (*http.Request, error) {
 	address := h.cfg.Topology().Address(h.cfg.Region, to, topology.HTTP)
 	if address == "" {
@@ -206,10 +209,11 @@ func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string)
 	if err != nil {
 		return nil, err
 	}
-	out.URL.Opaque = r.URI // net/url would encode some keys differently
+	out.URL.Opaque = r.URI // keep the client's exact escaping, because net/url would encode some keys differently
 	out.Header = r.Header.Clone()
-	// net/http retries a request with an Idempotency-Key on its own, and may then report a refused connection although
-	// the first attempt was sent. It does not recognize the lower-case header name, which the owner treats the same.
+	// Send the header name in lower case to disable net/http's automatic retry of requests with an Idempotency-Key.
+	// After such a retry, net/http may report a refused connection although the first attempt arrived. The receiver
+	// ignores the case of the name.
 	if key, ok := r.Header["Idempotency-Key"]; ok {
 		delete(out.Header, "Idempotency-Key")
 		out.Header["idempotency-key"] = key
@@ -219,8 +223,8 @@ func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string)
 	return out, nil
 }
 
-// catchUp waits until this region has applied v, so that a client can read locally what the owner has returned. It
-// stops after Config.CatchUpTimeout, because the response is correct either way.
+// catchUp waits until this region has applied the version vector v, so that a client can read locally what the handle's
+// owner has returned. It gives up after Config.CatchUpTimeout, because the response is correct either way.
 func (h *Handles) catchUp(ctx context.Context, v crdt.Vector) {
 	if len(v) == 0 {
 		return

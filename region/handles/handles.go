@@ -26,7 +26,7 @@ var (
 	ErrNotAcknowledged  = errors.New("no peer has stored the entry in time")
 )
 
-// Writer commits claims and releases.
+// Writer commits claims and releases of handles to this region's database.
 type Writer interface {
 	Do(ctx context.Context, w region.Write) (region.Result, error)
 	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
@@ -37,7 +37,7 @@ type Reader interface {
 	Handle(ctx context.Context, name string) (region.HandleState, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
-	// Spellings returns the other stored handle names that region.Fold maps to folded.
+	// Spellings returns the other stored handle names whose normalized form (region.Fold) equals folded.
 	Spellings(folded string) []string
 }
 
@@ -45,13 +45,16 @@ type Reader interface {
 type Positions interface {
 	Vector() crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
-	// WaitStored returns once a registered peer has stored v, or all have.
+	// WaitStored waits until one registered peer stores the entries up to the vector v or, if all is true, until every
+	// registered peer does.
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
-	// WaitConfirmed returns once a peer that agrees who owns the handle has stored v, or all have.
+	// WaitConfirmed is like WaitStored, but counts only peers that have the same topology.yaml, and so agree on who
+	// owns each handle.
 	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
-	// WaitAppliedBy returns once those of the regions that are reachable have applied v.
+	// WaitAppliedBy waits until each of the given regions has applied the version vector v or is unreachable.
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
-	// CanSettle reports whether the writer would commit a batch with handles, or abort it.
+	// CanSettle reports whether this region is currently able to commit or abort the handle reservations of an atomic
+	// batch.
 	CanSettle() bool
 	// FullyRemoved reports whether the region was removed, and every surviving entry of its logs is applied here.
 	FullyRemoved(region string) bool
@@ -62,7 +65,7 @@ type Positions interface {
 	WhyNotLeading() string
 	// PeersWithout lists the regions whose build lacks a feature.
 	PeersWithout(than region.Feature) []string
-	// Isolated reports whether no peer is reachable that could store a decision.
+	// Isolated reports whether no peer is reachable that could replicate a claim or release of a handle.
 	Isolated() bool
 	// TopologyMismatch describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
 	TopologyMismatch() string
@@ -152,11 +155,12 @@ func (h *Handles) Close() { h.client.CloseIdleConnections() }
 
 // AckOptions specifies which peers must store the entry that a response depends on.
 type AckOptions struct {
-	All  bool          // wait for every registered peer, not only for the minimum
+	All  bool          // whether to wait for every registered peer, instead of only as many as durability requires
 	Wait time.Duration // timeout for the peers' acknowledgements
 }
 
-// ClaimOrRelease executes w on a handle that this region owns. The result's Value is the handle's claimant afterwards.
+// ClaimOrRelease executes the claim or release w on a handle that this region owns. The result's Value is who holds the
+// handle afterwards.
 func (h *Handles) ClaimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.allPeersFoldNames()
 	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.claimOrRelease(ctx, w, peers) })
@@ -167,8 +171,8 @@ func (h *Handles) Get(ctx context.Context, name string, peers AckOptions) (regio
 	return h.retryWhileReserved(ctx, "", func(r ownershipPolicy) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
-// checkPolicyChange returns ErrNotAcknowledged if a request began under fixed ownership more than a second ago and the
-// world has since switched to elections. Such a request holds no lease, and another owner may have been elected
+// checkPolicyChange returns ErrNotAcknowledged if the regions have switched from fixed owners to elected leaders during
+// a request that has run for over a second. Such a request holds no lease, and another region may have been elected
 // meanwhile.
 func (h *Handles) checkPolicyChange(began ownershipPolicy, at time.Time) error {
 	_, now := h.policy().(electedOwners)
@@ -185,8 +189,8 @@ func (e *UnavailableError) Error() string { return "no decision about handles: "
 
 func (e *UnavailableError) Unwrap() error { return region.ErrUnavailable }
 
-// Peek reads the local copy, which may be stale if another region owns the handle. The outcome is
-// Same if it is held, and Free if not.
+// Peek reads a handle from the local database, which may be stale if another region owns the handle. The outcome is
+// region.AlreadyHeld if the handle is claimed, and region.Free if not.
 func (h *Handles) Peek(ctx context.Context, name string) (region.Result, error) {
 	result, _, err := h.peek(ctx, name)
 	return result, err
@@ -204,8 +208,8 @@ func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region
 	return result, held.Reservation(name), nil
 }
 
-// readAsOwner is like Peek, but returns a reservation as an error. The coordinator may already have committed its
-// batch, so the local row may be stale.
+// readAsOwner reads a handle from the local database. If an atomic batch has reserved the handle, it returns the
+// reservation as an error. The batch may already have committed in another region, so the local row cannot be trusted.
 func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, error) {
 	result, reserved, err := h.peek(ctx, name)
 	if reserved != nil {

@@ -18,23 +18,25 @@ type ReserveRequest struct {
 	Intents []Intent       `json:"names"`
 }
 
-// An Intent is the first claim or release of one handle in a batch. The owner checks it before reserving the handle.
+// Intent describes the first operation, a claim or a release, that an atomic batch performs on one handle. The owner
+// reserves the handle only if that operation would succeed.
 type Intent struct {
 	Name     string `json:"name"`
 	Claimant string `json:"claimant"`
 	Release  bool   `json:"release,omitempty"`
 }
 
-// ReserveResponse is the response to POST /reserve. It has one ReserveResult for each Intent, in the same order.
+// ReserveResponse is the response to POST /reserve. It has one ReserveResult for each requested handle, in the same
+// order.
 type ReserveResponse struct {
 	Results []ReserveResult `json:"names"`
 }
 
-// ReserveResult is an owner's response to one Intent.
+// ReserveResult is the owning region's response to a request to reserve one handle.
 type ReserveResult struct {
 	Outcome Outcome         `json:"outcome"`
 	At      region.Position `json:"at,omitzero"`      // the log entry that the result depends on
-	Holder  string          `json:"holder,omitempty"` // the claimant if the handle is Taken, the other batch if it is Blocked
+	Holder  string          `json:"holder,omitempty"` // who holds the handle if it is taken, or the ID of the other batch that has reserved it
 }
 
 // Outcome says whether an owner has reserved a handle, or why it has not.
@@ -45,7 +47,7 @@ const (
 	Taken       Outcome = "taken"
 	Free        Outcome = "free"    // the handle has no claimant, so it cannot be released
 	Blocked     Outcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
-	Erased      Outcome = "erased"  // the name or the claimant is being erased
+	Erased      Outcome = "erased"  // a data erasure in progress covers the handle's name or its claimant
 	Unavailable Outcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
 )
 
@@ -109,9 +111,9 @@ func (h *Handles) reserveAtOwner(ctx context.Context, owner string, request Rese
 // maxConcurrentReserves limits how many handles of one batch are reserved concurrently.
 const maxConcurrentReserves = 512
 
-// Reserve reserves handles that this region owns, as a participant in the prepare phase. It reports a handle as
-// Reserved only when the reservation is durable, so that a successor of this owner honours it. wait is the timeout for
-// that.
+// Reserve reserves handles that this region owns, in the prepare phase of a two-phase commit. It reports a handle as
+// Reserved only once the reservation is replicated, so that the reservation survives a failover. wait is the timeout
+// for the replication.
 func (h *Handles) Reserve(ctx context.Context, request ReserveRequest, wait time.Duration) ReserveResponse {
 	response := ReserveResponse{Results: make([]ReserveResult, len(request.Intents))}
 	var all errgroup.Group
@@ -127,7 +129,9 @@ func (h *Handles) Reserve(ctx context.Context, request ReserveRequest, wait time
 }
 
 func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent Intent, wait time.Duration) ReserveResult {
-	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
+	// Refuse a batch whose coordinating region is not in topology.yaml, because this region could never ask it whether
+	// the batch has committed.
+	_, unknown := h.cfg.Topology().Region(id.Region())
 	if row, err := h.RowName(ctx, intent.Name); err != nil || row != intent.Name || unknown != nil {
 		return ReserveResult{Outcome: Unavailable}
 	}

@@ -10,11 +10,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SettleRequest is the body of POST /settle, by which an owner asks a coordinator to commit or abort a reservation.
+// SettleRequest is the body of POST /settle. The owner of a reserved handle sends it to the region that coordinates the
+// atomic batch, to have the reservation committed or aborted.
 type SettleRequest struct {
 	Name         string          `json:"name"`
 	At           region.Position `json:"at"`           // log position of the reservation
-	WaitingBatch region.BatchID  `json:"by,omitempty"` // the batch that is waiting for the handle; "" for a single request
+	WaitingBatch region.BatchID  `json:"by,omitempty"` // the batch that is waiting for the handle; "" if the waiting request is not a batch
 }
 
 // SettleResponse is the response to a SettleRequest.
@@ -53,10 +54,12 @@ func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op 
 	}
 }
 
-// resolveReservation returns nil once this region has applied the commit or abort of r. Only the coordinator may abort
-// a reservation, and there is no timeout, because an unreachable coordinator may already have committed the batch. The
-// exception is a removed coordinator whose surviving entries are all applied here: no commit can arrive any more, so
-// the owner aborts.
+// resolveReservation returns nil once this region has applied the commit or abort of the reservation r. Only the
+// batch's coordinator may abort a reservation. Reservations never time out, because an unreachable coordinator may
+// already have committed the batch.
+//
+// If the coordinator was removed and all its surviving entries are applied here, no commit can arrive any more. Only
+// then does this region abort the reservation itself.
 func (h *Handles) resolveReservation(ctx context.Context, r *region.Reservation, by region.BatchID) (err error) {
 	var settled SettleResponse
 	switch q, from := (SettleRequest{r.Name, r.At, by}), r.For.Region(); {
@@ -97,9 +100,12 @@ func newAbortWrite(name string, reservation region.Position) region.Write {
 	return region.Write{Op: region.UnreserveHandle, Key: name, Handle: region.HandleArgs{Reservation: reservation}}
 }
 
-// AbortAbandoned aborts the reservations of this region's batches that are no longer running, for example after a
-// crash, and reservations that removed regions have left on handles owned here. Otherwise the next request for such a
-// handle would need the coordinator as well as the owner.
+// AbortAbandoned aborts handle reservations that will never be committed:
+//
+//   - those of this region's batches that are no longer running, for example after a crash
+//   - those that removed regions have left on handles owned here
+//
+// Without this cleanup, the next request for such a handle could succeed only if the batch's coordinator is reachable.
 func (h *Handles) AbortAbandoned(ctx context.Context) error {
 	found, err := h.parts.Reader.Reservations(ctx, region.MaxBatchLines)
 	var writes []region.Write

@@ -11,9 +11,11 @@ func (h *Handles) allPeersFoldNames() bool {
 	return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0
 }
 
-// RowName returns the name under which a handle is stored, which also determines its owner (I10). This is the folded
-// name (region.Fold), unless an older build has stored the handle under an unfolded spelling. Such a row remains in use
-// until the handle is released. If two claimants hold different spellings of one name, each spelling finds its own row.
+// RowName returns the spelling under which a handle is stored, which also determines its owner (I10). Normally this is
+// the normalized name (region.Fold).
+//
+// Older builds stored names without normalizing them. Such a row remains in use until the handle is released. If two
+// claimants hold different spellings of one name, each spelling finds its own row.
 //
 // While a region runs an older build, all regions store names as they are written.
 func (h *Handles) RowName(ctx context.Context, name string) (string, error) {

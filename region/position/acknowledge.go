@@ -6,23 +6,26 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// deliveries tracks the entries of peers that were received and are not stored yet.
+// deliveries tracks the batches of log entries that were received from peers and are not in the database yet.
 //
-// A region that restarts asks its peers how much of its log they store (I14). If a peer responded while it might still
-// store entries received earlier, the region could reuse their numbers. A report therefore acknowledges a peer's new
-// round only after all deliveries have ended that began before the round was first seen.
+// A region that restarts asks its peers how much of its log they store (I14). Each such request is a round. If a peer
+// responded while received entries were still on their way to its database, the restarted region could reuse the
+// sequence numbers of those entries. So this region acknowledges a new round only after all earlier deliveries have
+// ended.
 type deliveries struct {
 	begun         uint64
-	open          []uint64 // the numbers of the deliveries in progress, in ascending order
+	open          []uint64 // the serial numbers of the received batches of entries that are still being stored, ascending
 	commitInDoubt bool     // whether a commit of peers' entries has an unknown outcome
 }
 
-// ended reports whether the first n deliveries have ended.
+// ended reports whether the first n deliveries (batches of entries received from peers) have all been stored or
+// refused.
 func (r *deliveries) ended(n uint64) bool {
 	return !r.commitInDoubt && (len(r.open) == 0 || r.open[0] > n)
 }
 
-// roundID identifies one request of a peer for current positions: the peer's process, and the number of its round.
+// roundID identifies a round, in which a peer asks all regions for fresh status reports. It consists of the peer's
+// process ID and a counter.
 type roundID struct {
 	instance string
 	round    uint64
@@ -30,19 +33,22 @@ type roundID struct {
 
 func roundOf(r region.Report) roundID { return roundID{r.Instance, r.Round} }
 
-// mayAcknowledge reports whether this region may acknowledge the current round of p.
+// mayAcknowledge reports whether this region may acknowledge the latest request of peer p for fresh status reports. It
+// may once all entries received before that request are stored or refused.
 func (v View) mayAcknowledge(p *peer) bool { return v.deliveries.ended(p.deliveriesBefore) }
 
-// owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
+// owesAcknowledgement reports whether this region should send a status report now, because a peer has asked for one (by
+// a new round or a probe) and is waiting.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
 		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.mayAcknowledge(p) || p.echoedProbe != p.report.Probe)
 	})
 }
 
-// passedBarrier reports whether this region and those of peers that have reported have all acknowledged each other's
-// current rounds, and have the same topology.yaml. After that, none of them can store an entry of an earlier process
-// that no report shows.
+// passedBarrier reports whether this region and the given peers have the same topology.yaml, and have all acknowledged
+// each other's latest requests for status reports. Peers that have never reported are skipped.
+//
+// If so, the reports are complete: no entry sent by an earlier process is still on its way into one of these databases.
 func (v View) passedBarrier(peers []*peer) bool {
 	for _, q := range peers {
 		if q.lastSeen.IsZero() {
@@ -60,8 +66,8 @@ func (v View) passedBarrier(peers []*peer) bool {
 	return true
 }
 
-// hasAcknowledged reports whether p has acknowledged the current round of q. If p has never received a report from q,
-// it is true only if q is unreachable from here too.
+// hasAcknowledged reports whether peer p has acknowledged the latest request of peer q for status reports. If p has
+// never received a report from q, the result is true only if this region cannot reach q either.
 func (v View) hasAcknowledged(p, q *peer) bool {
 	echo, received := p.report.Echoes[q.name]
 	if !received {

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Advance records what the writer has committed.
+// Advance records the state of the local database after a commit of the writer.
 func (t *Tracker) Advance(l *Local) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -17,7 +17,9 @@ func (t *Tracker) Advance(l *Local) {
 		t.handleDatabaseChange(t.local, l)
 	}
 	if w := l.World.Digest; w != "" && w != t.membership.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
-		t.membership.mayLackDecisions = true // A database of the first release records no membership, and is assumed to match.
+		// topology.yaml has changed since this database was last used, so other regions may have granted handles
+		// meanwhile. The first release stores no digest, and its databases are assumed to match.
+		t.membership.mayLackDecisions = true
 	}
 	t.reportNow = t.reportNow || !l.Quiet && (t.local == nil || progressed(t.local, l))
 	lacks := t.local != nil && hasLost(t.local, l)
@@ -33,15 +35,16 @@ func (t *Tracker) Advance(l *Local) {
 	}
 }
 
-// hasLost reports whether the database has lost entries or its vote between two commits. The vote is deleted when a
-// rollback is detected.
+// hasLost reports whether the database has lost log entries or its election vote between the earlier state was and the
+// current state is. A newly detected rollback counts as a loss, because it deletes the stored vote.
 func hasLost(was, is *Local) bool {
 	older := is.Suspicion == region.SuspectRollback && (was.Suspicion != region.SuspectRollback || was.Origin != is.Origin)
 	return older || !is.Applied.Covers(was.Applied) || !is.Stored.Covers(was.Stored)
 }
 
-// handleDatabaseChange updates the tracker when the writer's state changes from was to is. If the database has lost
-// entries, or may have, the region begins a new round, which also makes its peers discard its earlier reports.
+// handleDatabaseChange reacts to a rollback or a new epoch between the earlier database state was and the current state
+// is. If the database may have lost entries, the region asks its peers for fresh status reports and catches up again.
+// That request also makes the peers discard this region's earlier reports.
 func (t *Tracker) handleDatabaseChange(was, is *Local) {
 	if !is.Stored.Covers(was.Stored) || was.Log == recovery.Verified && is.Log != recovery.Verified || was.Log.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
@@ -57,7 +60,8 @@ func (t *Tracker) handleDatabaseChange(was, is *Local) {
 		p.acknowledgedSeq = 0
 	}
 	if t.data.Replay.Before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Log.RollbackDetected() {
-		// The log ended without a rollback, so the stream has none of its entries that the database lacks.
+		// The new epoch was not caused by a rollback, so the database has the whole previous log. The region's stream
+		// need not be replayed again.
 		t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: is.Origin, Complete: t.data.Replay.Complete}})
 	}
 }
@@ -69,7 +73,7 @@ func (t *Tracker) Heartbeat() {
 	t.recordHeartbeat()
 }
 
-// SetFailure records why the writer has no database.
+// SetFailure records the error that keeps the writer from using its database.
 func (t *Tracker) SetFailure(err error) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -86,8 +90,9 @@ func (t *Tracker) SetFloors(floors crdt.Vector) {
 	t.floors = floors
 }
 
-// SetReplayed records that the entries of logs before own were replayed from the region's stream. If complete is false,
-// the remaining entries are unavailable for now, and the region may serve without them.
+// SetReplayed records that the entries of earlier epochs were copied back from the region's stream into its database.
+// own is the region's current log. If complete is false, some entries are unavailable for now, and the region may serve
+// without them.
 func (t *Tracker) SetReplayed(own crdt.Origin, complete bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -113,7 +118,8 @@ func (t *Tracker) BeginDelivery() (done func()) {
 	}
 }
 
-// CommitInDoubt records that a commit of peers' entries has an unknown outcome. The next Advance resolves it.
+// CommitInDoubt records that a commit of peers' entries has an unknown outcome. The mark is cleared when the writer
+// next passes the database's state to the tracker.
 func (t *Tracker) CommitInDoubt() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()

@@ -10,14 +10,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// membership tracks the region's topology.yaml across changes (I10). Regions with different files could assign one
-// handle to two owners, or to an owner that lacks the decisions of its predecessor.
+// membership tracks changes of the region's topology.yaml, so that each handle (unique name) has one owner (I10).
+// Regions with different files could assign a handle to two owners, or to an owner that lacks the claims granted by its
+// predecessor.
 type membership struct {
 	world            region.World // the membership in this region's topology.yaml
 	changedAt        time.Time
 	previous         region.World // the membership before the last change, or zero if there was none
-	mayLackDecisions bool         // whether decisions about handles from another membership may be missing here
-	target           crdt.Vector  // the positions that cover those decisions, or nil until enough peers have reported
+	mayLackDecisions bool         // whether handle claims or releases made under another topology.yaml may be missing here
+	target           crdt.Vector  // log positions to apply to get the missing handle claims; nil until enough peers have reported
 }
 
 // World returns the membership in this region's topology.yaml.
@@ -25,8 +26,9 @@ func (v View) World() region.World {
 	return v.membership.world
 }
 
-// reportedWorld returns the membership to put in reports. Peers take over handles once they see a new membership, so
-// the previous one is reported until the writer has committed all decisions that it made under that one.
+// reportedWorld returns the membership to announce in this region's status reports. After a change it returns the
+// previous membership until the writer's next heartbeat. Peers take over handles as soon as they see the new
+// membership, so claims in progress must be committed first.
 func (v View) reportedWorld() region.World {
 	if a := v.membership; a.previous.Digest != "" && !v.heartbeat.After(a.changedAt) {
 		return a.previous
@@ -79,14 +81,19 @@ func (v View) inContact(p *peer) bool {
 // It adds the report interval and the network delay to ReportTimeout.
 const isolationTimeout = ReportTimeout + reportInterval + 500*time.Millisecond
 
-// peersWithUnknownDecisions returns the peers that may store decisions about handles which are missing here.
+// peersWithUnknownDecisions returns the peers that may store claims or releases of handles that this region has not
+// seen.
 //
-// Each decision is stored by two regions, so one of several peers may be ignored, provided that no other region was
-// lost, and that the peer has been isolated long enough to have stopped leading. A sole peer is never ignored, because
-// it may have run as a world of one region.
+// Each claim or release is stored by two regions, so a single unreachable peer is left out if all of these hold:
+//
+//   - No other region was lost.
+//   - The peer has been isolated long enough to have stopped granting handles.
+//   - It is not the only peer. An only peer may have been reconfigured to run alone.
 func (v View) peersWithUnknownDecisions() []string {
 	gone, missing := len(v.local.World.RemovedIn(v.membership.world)), []*peer(nil)
-	if v.local.World.Digest != v.membership.world.Digest { // The database may have missed a membership that lasted under a second.
+	// The membership is stored only once a second, so the database may have missed the previous one. Count the regions
+	// removed since that membership too.
+	if v.local.World.Digest != v.membership.world.Digest {
 		gone = max(gone, len(v.membership.previous.RemovedIn(v.membership.world)))
 	}
 	for _, p := range v.peers {
@@ -104,7 +111,8 @@ func (v View) peersWithUnknownDecisions() []string {
 	return peerNames(missing)
 }
 
-// whyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
+// whyNotLeading returns why this region must not grant or release the handles (unique names) that topology.yaml assigns
+// to it, or "" if it may. It applies only when leaders are not elected.
 func (v View) whyNotLeading() string {
 	switch disagreement := v.TopologyMismatch(); {
 	case v.local == nil:
@@ -123,18 +131,21 @@ func (v View) whyNotLeading() string {
 	return ""
 }
 
-// mayBeReplaced reports whether this region is isolated from two or more peers. They could have taken over its handles,
-// because a decision needs only an owner and one confirming peer.
+// mayBeReplaced reports whether other regions may have taken over this region's handles (unique names). That is
+// possible if it is cut off from two or more peers, because granting a handle takes only an owner and one confirming
+// peer.
 func (v View) mayBeReplaced() bool { return len(v.peers) > 1 && v.Isolated() }
 
-// Isolated reports whether the region has registered peers, but none that could confirm a decision now.
+// Isolated reports whether the region has registered peers, but none of them is both reporting and using the same
+// topology.yaml. No peer could then replicate a claim of a handle.
 func (v View) Isolated() bool {
 	registered := v.registered()
 	return len(registered) > 0 && !slices.ContainsFunc(registered, func(p *peer) bool { return v.isReporting(p) && v.sameTopology(p) })
 }
 
-// SettledWorld returns the membership that the database should record: the current one or, if the region is leaving,
-// the one that continues without it. It is zero while decisions from another membership may be missing.
+// SettledWorld returns the membership that the writer should store in the database. Normally that is the current
+// membership. For a region that is being removed, it is the membership of the remaining regions. The result is zero, so
+// that nothing is stored, while handle claims made under another topology.yaml may be missing here.
 func (v View) SettledWorld() region.World {
 	if !v.leavingSince.IsZero() {
 		return v.remainingWorld

@@ -11,15 +11,17 @@ import (
 // section 8). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
 type peerClock struct {
 	reading time.Time // the estimated reading of the peer's clock
-	at      time.Time // the local time of that reading, or zero if there is no estimate
+	at      time.Time // the local time at which the peer's clock was estimated, or zero if there is no estimate
 	rtt     time.Duration
 }
 
-// bestSampleTTL is how long the exchange with the shortest round trip is preferred to later, slower ones.
+// bestSampleTTL is how long the clock sample with the shortest round trip is preferred to newer samples with longer
+// round trips.
 const bestSampleTTL = time.Minute
 
-// observe updates the estimate from report r, which arrived at received by this region's clock. A slower exchange
-// replaces a faster one if the two are incompatible, because the peer's clock must then have stepped.
+// observe updates the clock estimate from the peer's status report r. received is the report's arrival time on this
+// region's clock. Samples with shorter round trips are preferred. But a sample that contradicts the estimate replaces
+// it, because the peer's clock must have jumped.
 func (c *peerClock) observe(r region.Report, self string, received time.Time) {
 	echo, ok := r.Echoes[self]
 	if !ok || echo.SentAt.IsZero() {
@@ -34,8 +36,8 @@ func (c *peerClock) observe(r region.Report, self string, received time.Time) {
 	c.reading, c.at, c.rtt = theirs, time.Now(), rtt
 }
 
-// offsetFrom returns how far the peer's clock is ahead of a clock that read now at the monotonic time at. It returns 0
-// if there is no estimate.
+// offsetFrom returns how far the peer's clock is ahead of another clock, or 0 if there is no estimate. The parameter
+// now is a reading of the other clock, and at is the monotonic time of that reading.
 func (c *peerClock) offsetFrom(now, at time.Time) time.Duration {
 	if c.at.IsZero() {
 		return 0
@@ -69,9 +71,10 @@ func (v View) ClockLead() time.Duration {
 // estimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.
 const estimateError = 50 * time.Millisecond
 
-// WorldClock returns the time by which records expire, which is the median of all regions' clocks. If this region's
-// clock is within estimateError of the median, it is used instead. Otherwise the error of the estimate alone could let
-// a write just after an expiry extend the old record.
+// WorldClock returns the median of all regions' clocks, which determines when records expire.
+//
+// If the local clock is within estimateError of the median, it returns the local time. This keeps measurement error
+// from making a record that has just expired look live to the next write.
 func (v View) WorldClock() time.Time {
 	if lead := v.ClockLead(); lead.Abs() > estimateError {
 		return v.clock.Add(-lead)

@@ -8,10 +8,11 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// writtenUntil returns a time such that r, the report of a ready peer, covers all of that peer's writes with earlier
-// stamps. A write in progress was stamped after the writer's last heartbeat, which is at most ReportTimeout old. The
-// result has passed on the clocks of both regions, so one fast clock cannot raise it. It is zero if r echoes no report
-// of self.
+// writtenUntil returns a cutoff time: the log head in r, a ready peer's status report, includes all of that peer's
+// writes with earlier timestamps. It returns zero if the peer has received no report from the region self.
+//
+// A write in progress got its timestamp after the last heartbeat of the peer's writer, which is at most ReportTimeout
+// old. The cutoff has passed on the clocks of both regions, so one fast clock cannot raise it.
 func writtenUntil(r region.Report, self string) time.Time {
 	asked := r.Echoes[self].SentAt
 	if asked.IsZero() {
@@ -20,15 +21,17 @@ func writtenUntil(r region.Report, self string) time.Time {
 	return earlier(asked, r.SentAt.Add(-ReportTimeout-readinessTTL))
 }
 
-// begunBefore returns a time on this region's monotonic clock such that the last report of the ready peer p covers
-// every write that p began earlier. Unlike writtenUntil it uses only differences of the peer's clock, which may be set
-// wrongly. It is zero if p has echoed no report of this region.
+// begunBefore returns a cutoff time on this region's monotonic clock: the last status report of the ready peer p
+// includes every write that the peer began earlier. It returns zero if the peer has received no report from this
+// region.
+//
+// The result is correct even if the peer's clock is set wrongly, because only intervals on that clock are used.
 func (v View) begunBefore(p *peer) time.Time {
 	r, echo := &p.report, p.report.Echoes[v.self]
 	if p.reportMadeAfter.IsZero() || echo.SentAt.IsZero() {
 		return time.Time{}
 	}
-	sinceBeat := ReportTimeout + readinessTTL // This upper bound applies to builds that do not report their heartbeat.
+	sinceBeat := ReportTimeout + readinessTTL // Older builds do not report their writer's last heartbeat, so assume its maximum age.
 	if !r.Heartbeat.IsZero() {
 		sinceBeat = r.SentAt.Sub(r.Heartbeat)
 	}
@@ -44,7 +47,7 @@ func earlier(a, b time.Time) time.Time {
 }
 
 // Completeness returns, for each region, the time up to which its writes are applied here. The times advance with every
-// report, even if the peer writes nothing. Local must not be nil.
+// status report, even if the peer writes nothing. It must not be called before the database is open.
 func (v View) Completeness() region.Completeness {
 	c := region.Completeness{Applied: v.local.Applied, Until: map[string]time.Time{v.self: v.ownWritesCompleteUntil()}}
 	for _, p := range v.peers {
@@ -67,5 +70,5 @@ func (v View) ownWritesCompleteUntil() time.Time {
 		!l.Applied.Covers(v.ownEndedLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}
-	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // Stamps have this precision.
+	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // Write timestamps have millisecond precision.
 }

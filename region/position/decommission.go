@@ -5,10 +5,12 @@ import (
 	"slices"
 )
 
-// A region that is removed from topology.yaml may continue to run, and its log is read until its link is closed. Until
-// then it may still commit a batch for which handles are reserved (I15).
+// A region that is removed from topology.yaml may continue to run, and its peers read its log until they close their
+// connections to it. Until then it may still commit an atomic batch, so its reservations of handles must not be aborted
+// (I15).
 
-// linkOpen is the value in facts.decommissioning while the link to a removed region is open.
+// linkOpen stands in for the count of deliveries at which the connection to a removed region was closed, while that
+// connection is still open.
 const linkOpen = math.MaxUint64
 
 // LinkClosed records that the log of the named removed region is no longer read.
@@ -20,7 +22,8 @@ func (t *Tracker) LinkClosed(name string) {
 	}
 }
 
-// decommissioningRegions returns the removed regions from which this region may still store entries directly.
+// decommissioningRegions returns the regions that were removed from topology.yaml, but whose connection is still open
+// or whose received entries are still being stored.
 func (v View) decommissioningRegions() (names []string) {
 	for name, received := range v.decommissioning {
 		if received == linkOpen || !v.deliveries.ended(received) {

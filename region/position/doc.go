@@ -1,11 +1,11 @@
 // Package position tracks which log entries each region has stored and applied.
 //
-//	writer ── Advance ──▶ ┌─────────┐ ── View ──▶ View ──▶ writer, election, relay, retention, status
+//	writer ── commits ──▶ ┌─────────┐ ── View ──▶ View ──▶ writer, election, relay, retention, status
 //	                      │ Tracker │ ── Wait… ──▶ api, handles
-//	peers ─── Observe ──▶ └─────────┘ ── Report ─▶ peers
+//	peers ─── reports ──▶ └─────────┘ ── reports ─▶ peers
 //
-// A Tracker records facts under a lock. A View is an immutable copy of them, on which all queries are evaluated. A View
-// has no access to its Tracker.
+// A Tracker records state under a lock. A View is an immutable copy of that state, on which all queries are evaluated.
+// A View has no access to its Tracker.
 //
 // Readiness, SnapshotNeed, MayNeedSnapshot and WhyNotLeading are methods of Tracker, because they advance a state
 // machine. The rules of the first three are in package recovery.
@@ -18,7 +18,7 @@
 //     peer's report, has shown it. A peer acknowledges what it has stored.
 //   - I13: Ready is false until the region has applied what its reachable peers reported when
 //     it started, and again after its writer was blocked.
-//   - Stable, by which tombstones are deleted, never includes what a peer might not have.
+//   - The stable vector, which governs the deletion of tombstones, never includes an event that a peer might lack.
 //   - I6: LastRecoverable treats an entry as lost only after all regions have reported for 10 s that
 //     they do not have it. A database copy that is restored later may still contain it.
 //

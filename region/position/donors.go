@@ -11,10 +11,13 @@ import (
 
 func (v View) snapshotPostponed() bool { return v.at.Before(v.data.GapSince) }
 
-// mayStopServing reports whether the region may stop serving in order to install a snapshot. Another region must be
-// serving, and must not be about to stop too: if several need a snapshot, they go in the order of their names, after a
-// delay in which each learns of the others. If all reachable peers are leaving, the region does not wait, because they
-// in turn wait for it to install the snapshot.
+// mayStopServing reports whether the region may stop serving clients in order to install a snapshot. Another region
+// must be serving, and must not be about to stop too.
+//
+// Regions that need a snapshot at the same time go in name order, after a delay in which each learns of the others.
+//
+// If all reachable peers are being decommissioned, none of them needs to serve. They are waiting for this region to
+// take their data, so waiting for them would deadlock.
 func (v View) mayStopServing() bool {
 	reachable := v.peersWhere(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.report.Leaving })
@@ -48,8 +51,9 @@ func (v View) findGap() recovery.Gap {
 	return recovery.Gap{}
 }
 
-// donors returns the reachable peers whose snapshots would close the gap: ready ones first, and then the nearest. A
-// peer that needs a snapshot itself qualifies, because two regions may each lack the other's log.
+// donors returns the reachable peers whose snapshots contain the entries that this region lacks. Ready peers come
+// first, and then the nearest. A peer that needs a snapshot itself qualifies, because two regions may each lack the
+// other's log.
 func (v View) donors() []string {
 	eligible := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.closesGap(p) })
 	slices.SortStableFunc(eligible, func(a, b *peer) int {

@@ -24,8 +24,8 @@ func (v View) EscrowAccounts() region.EscrowAccounts {
 	return t
 }
 
-// StockReleaser returns the only region that may release frozen stock. If two could, both might put the same units on
-// sale.
+// StockReleaser returns the only region that may put frozen stock (the units in abandoned escrow accounts) back on
+// sale. If two regions could, both might sell the same units.
 func (v View) StockReleaser() string {
 	if len(v.peers) == 0 {
 		return v.self
@@ -33,8 +33,8 @@ func (v View) StockReleaser() string {
 	return min(v.self, v.peers[0].name)
 }
 
-// WhyNotReleasing returns why the region must not release frozen stock now, or "" if it may. It needs all regions,
-// because any of them may store sales or a release that this region lacks.
+// WhyNotReleasing returns why the region must not put frozen stock back on sale now, or "" if it may. All regions must
+// be available, because any of them may store a sale or release of those units that this region lacks.
 func (v View) WhyNotReleasing() string {
 	if away := v.UnavailablePeers(); len(away) > 0 {
 		return fmt.Sprintf("a release of stock waits until %s is back, or removed from topology.yaml", strings.Join(away, " and "))

@@ -30,9 +30,11 @@ func (v View) knowsRegion(name string) bool {
 // permanentlyGone reports whether the named region is not expected back, so that its logs have ended: it was removed
 // from topology.yaml or de-registered, and no region receives its reports.
 //
-// All registered peers must be reachable, and at least one must confirm the absence, because a region that has
-// de-registered all others may itself be the isolated one. A region that this topology.yaml does not list may be new,
-// so every reporting peer must then have the same file, and must never have received a report from it.
+// A region that has de-registered all others may itself be the isolated one. So all registered peers must be reachable,
+// and at least one peer must confirm the absence.
+//
+// A region that the local topology.yaml does not list may be new rather than removed. It counts as gone only if every
+// reporting peer has the same file and has never received a report from it.
 func (v View) permanentlyGone(name string) bool {
 	p := v.peer(name)
 	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registered || v.reachable(p)) {
@@ -52,7 +54,9 @@ func (v View) LogEnded(log crdt.Origin) bool {
 		return false
 	}
 	now := v.currentLog(log.Region).Epoch
-	if log.Epoch > now && now > 0 && v.allReadyLongEnough() { // The region began this epoch while isolated, and then lost its database.
+	// The log's epoch is higher than the one that its region now reports. The region must have begun that epoch while
+	// isolated, and then lost its database.
+	if log.Epoch > now && now > 0 && v.allReadyLongEnough() {
 		return true
 	}
 	return log.Epoch < now || v.permanentlyGone(log.Region)
@@ -69,8 +73,11 @@ func (v View) currentLog(name string) crdt.Origin {
 	return crdt.Origin{}
 }
 
-// WithoutLost returns vec with each ended log lowered to the last entry that any region stores. It returns vec
-// unchanged unless all registered peers have passed the barrier and no region is replaying its stream.
+// WithoutLost returns the version vector vec without the entries that are lost: each log that has ended is capped at
+// the last entry that any region stores.
+//
+// It returns vec unchanged while such entries could still turn up: until all registered peers have exchanged fresh
+// status reports, and while a region is recovering entries from its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
 	if v.replayPending() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Replaying }) {
@@ -89,9 +96,12 @@ func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 // then the entry may still be in transit.
 const lostAfter = 2 * ReportTimeout
 
-// LastRecoverable lowers seq to the last entry of log that is not permanently lost. An entry is lost if its log has
-// ended, no region still reads that log, and no region stores the entry although all regions, including de-registered
-// ones, have been ready for lostAfter. since is when the caller learned of the entry.
+// LastRecoverable caps seq at the last entry of log that is not permanently lost. since is when the caller learned of
+// entry seq. An entry is lost if all of these hold:
+//
+//   - Its log has ended, and no region still reads that log.
+//   - All regions, including de-registered ones, have been ready for lostAfter.
+//   - No region stores the entry.
 func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
 	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.allReadyLongEnough() || v.mayNameNewEpoch(crdt.Vector{log: seq}, since) {
 		return seq
@@ -99,8 +109,9 @@ func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint
 	return min(seq, max(v.local.Stored[log], v.storedByPeers()[log]))
 }
 
-// mayNameNewEpoch reports whether vec names an epoch that a peer may have begun after its last report. Only a report
-// made after since, when vec was received, shows that such an epoch was lost.
+// mayNameNewEpoch reports whether the vector vec refers to an epoch that a peer may have begun after its last status
+// report. The parameter since is when vec was received. The epoch must not be treated as lost until a newer report also
+// lacks it.
 func (v View) mayNameNewEpoch(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return v.isReporting(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.reportMadeAfter.Before(since)

@@ -8,15 +8,18 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// RelayRequest names a log whose next entry no stream will deliver, and the reachable peers that store that entry.
-// Holders begins with the peer that stores most of the log.
+// RelayRequest names a log that must be fetched from a third region, because the region that wrote it will not deliver
+// the next entry. It lists the reachable peers that store that entry, most advanced first.
 type RelayRequest struct {
 	Origin  crdt.Origin
 	Holders []string
 }
 
-// LogsToRelay returns the logs that must be read from a third region: earlier epochs, logs whose origin no longer
-// retains the next entry and, unless relayAfter is zero, logs whose origin has not reported for that long.
+// LogsToRelay returns the logs that must be fetched from a third region instead of the region that wrote them:
+//
+//   - logs of earlier epochs
+//   - logs whose origin has already deleted the next entry
+//   - logs whose origin has not reported for relayAfter, unless relayAfter is zero
 func (v View) LogsToRelay(relayAfter time.Duration) []RelayRequest {
 	if v.local == nil {
 		return nil
@@ -45,8 +48,8 @@ func (v View) storedByPeers() crdt.Vector {
 	return known
 }
 
-// storedOnlyByPeers returns the members of storedByPeers that exceed this region's positions. It is usually nil, and
-// then allocates nothing.
+// storedOnlyByPeers returns the logs of which a reachable peer stores more than this region, each with the highest such
+// position. The result is usually nil, and then nothing is allocated.
 func (v View) storedOnlyByPeers() (vec crdt.Vector) {
 	for _, p := range v.peers {
 		if !v.reachable(p) {
@@ -81,7 +84,8 @@ func (v View) lowerToAvailable(target crdt.Vector) crdt.Vector {
 	return VectorMin(target, can)
 }
 
-// needsRelay reports whether the origin's stream will not deliver entry next of log.
+// needsRelay reports whether the entry of log with sequence number next must be fetched from a third region, because
+// the region that wrote it will not deliver it.
 func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
 	p := v.peer(log.Region)
 	switch {
@@ -96,8 +100,8 @@ func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration)
 	}
 }
 
-// holders lists the reachable peers that can serve an entry, without the log's own origin. A peer may have
-// dropped the entry since its last report.
+// holders returns the reachable peers that retain entry seq of log, except the peer that is writing that log. A peer
+// may have deleted the entry since its last status report.
 func (v View) holders(log crdt.Origin, seq uint64) []string {
 	holders := v.peersWhere(func(p *peer) bool { return p.report.Origin != log && v.canServe(p, log, seq) })
 	slices.SortStableFunc(holders, func(a, b *peer) int { return cmp.Compare(b.report.Stored[log], a.report.Stored[log]) })

@@ -6,12 +6,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// initialSync tracks whether the region has caught up with other regions since its database was opened. A restored
-// database may lack deletions and removed characters whose tombstones all other regions have garbage-collected.
+// initialSync tracks whether the region has caught up with other regions since its database was opened. This matters
+// after a restore from a backup: the database may still hold data that the other regions have deleted, and whose
+// tombstones they have already garbage-collected.
 type initialSync struct {
-	// withReady is the catch-up with any ready peer. Until it is done, the region must not edit a text (package text).
+	// withReady tracks catching up with any peer that serves clients. Until that is done, the region must not edit
+	// collaborative texts (package text).
 	withReady catchUp
-	// withSynced is the catch-up with a peer that is ready and has caught up itself, or with all peers together.
+	// withSynced tracks catching up with a serving peer that has finished its own initial sync. Catching up with all
+	// peers also counts.
 	withSynced catchUp
 }
 
@@ -22,13 +25,14 @@ func (m initialSync) clone() initialSync {
 
 // catchUp tracks whether the region has reached the positions of at least one of several peers.
 type catchUp struct {
-	// targets has the positions that each peer first reported. They stay fixed, so that they can be reached under load,
-	// unless the peer itself loses entries.
+	// targets holds the log positions that each peer first reported. Later reports do not raise them, because a moving
+	// target might never be reached under load. A target is replaced only if its peer loses entries.
 	targets map[string]crdt.Vector
 	done    bool
 }
 
-// update records the positions theirs of a peer, and marks e as done if this region's positions ours cover the target.
+// update marks the catch-up as done once this region has reached the positions that peer first reported. theirs and
+// ours are the current applied positions of the peer and of this region.
 func (e *catchUp) update(peer string, theirs, ours crdt.Vector) {
 	if e.done {
 		return
@@ -45,13 +49,15 @@ func (e *catchUp) update(peer string, theirs, ours crdt.Vector) {
 }
 
 // Synced reports whether the region has applied every deletion whose tombstone its peers may have garbage-collected.
-// Until then it writes to an unsynced epoch.
+// Until then it writes under an epoch marked as unsynced, so that deletions that it has not seen do not discard its
+// writes.
 func (v View) Synced() bool { return v.CaughtUp() || v.local != nil && v.local.Synced }
 
 // CaughtUpWithReadyPeer reports whether the region has reached the positions of a ready peer since its database was
 // opened. It is always true in a world of one region.
 func (v View) CaughtUpWithReadyPeer() bool { return v.CaughtUp() || v.initialSync.withReady.done }
 
-// CaughtUp is like Synced, but ignores the flag in the database, which is wrong after an undetected restore. Reports
-// carry this value, so that such an error does not spread to a peer that catches up with this region.
+// CaughtUp reports whether the region has finished an initial sync with its peers since its database was opened. It
+// ignores the synced flag stored in the database, because that flag is wrong after an undetected restore. Status
+// reports carry this value, so that a wrong flag cannot mislead peers.
 func (v View) CaughtUp() bool { return len(v.peers) == 0 || v.initialSync.withSynced.done }

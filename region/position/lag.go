@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// headHistory records when a log was known to have reached each position, which gives the age of a missing entry. Views
-// share the points, so they are never overwritten.
+// headHistory records when a log was known to have reached each position. It is used to compute the age of the oldest
+// unapplied entry. Samples are never overwritten, because immutable Views share the slice.
 type headHistory struct{ points []headSample }
 
 type headSample struct {
@@ -33,7 +33,7 @@ func (m *headHistory) add(origin crdt.Origin, seq uint64, at time.Time) {
 	m.points = append(m.points, headSample{origin, seq, at})
 }
 
-// after returns the history without the leading samples that are not beyond entry seq of origin.
+// after returns the history from the first sample at which the log origin had grown past entry seq.
 func (m headHistory) after(origin crdt.Origin, seq uint64) headHistory {
 	for len(m.points) > 0 && (m.points[0].origin != origin || m.points[0].seq <= seq) {
 		m.points = m.points[1:]
@@ -49,9 +49,9 @@ func (m headHistory) firstBeyond(origin crdt.Origin, seq uint64) time.Time {
 	return time.Time{}
 }
 
-// Lag returns how far this region is behind each log of the other regions. The head of an unreachable peer's log is
-// taken from the peers that still receive it. If there are none, that peer may have written anything, and the age is
-// the time since the last contact.
+// Lag returns how far this region is behind each log of the other regions. For an unreachable peer, the end of its log
+// is taken from other peers that still reach it. If no region reaches that peer, its writes are unknown, and the lag's
+// age is the time since the last contact.
 func (v View) Lag() map[crdt.Origin]region.Lag {
 	lags := map[crdt.Origin]region.Lag{}
 	for o, head := range v.remoteHeads() {
@@ -148,7 +148,8 @@ func (v View) remoteHeads() map[crdt.Origin]region.Head {
 	return heads
 }
 
-// timeLeft returns a phrase that estimates the time to apply that many entries of log o, or "" if the rate is unknown.
+// timeLeft returns a message suffix such as ", about 3s left", which estimates the time to apply the given number of
+// entries of log o. It returns "" if the apply rate is unknown.
 func (v View) timeLeft(o crdt.Origin, entries uint64) string {
 	lag, f, now := v.unapplied(o, v.remoteHeads()[o]), v.rates[o], v.at
 	if lag.Entries == 0 {

@@ -11,25 +11,25 @@ import (
 
 // Local is the state of this region's database after the writer's last commit. It is immutable.
 //
-// Invariant: Stored covers Applied, and both have Head.Seq for Origin.
+// Invariant: every applied entry is stored, and the region's current log is both stored and applied up to Head.Seq.
 type Local struct {
 	Origin        crdt.Origin // the log to which the region appends
 	EscrowAccount crdt.Origin // the escrow account from which the region sells stock (I18)
 	Head          region.Head
 	Stored        crdt.Vector // the last entry of each log that is in the database
 	Applied       crdt.Vector
-	Ordinals      crdt.Vector                     // the same positions as Applied, counted in events
-	Checksums     map[crdt.Origin]region.Checksum // the checksum of each other log up to Stored
+	Ordinals      crdt.Vector                     // the number of events applied from each log; an entry may contain many events
+	Checksums     map[crdt.Origin]region.Checksum // for each log but the region's current one, the running checksum at its last stored entry
 	Waiting       map[crdt.Origin]Waiting
 	MissingDeps   crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
-	Causes        map[string]Cause // by region, an applied entry of its latest log, for View.Shorten
+	Causes        map[string]Cause // for each region, one applied entry and its dependencies; used to shorten version vectors
 
-	Quiet     bool             // whether the report of this commit may be delayed, because no peer waits for it
-	Awaited   region.Position  // the last entry of the own log that peers must acknowledge without delay
-	World     region.World     // the membership under which this database last led handles
-	Format    format.Version   // the newest format that an applied event needs, or 0 if that precedes format.Deletion
+	Quiet     bool             // whether peers may be notified of this commit later, because none waits for an acknowledgement
+	Awaited   region.Position  // the last entry written here for which a client waits for a peer's acknowledgement
+	World     region.World     // the membership last stored in the database, used to detect a change of topology.yaml
+	Format    format.Version   // the newest encoding version among the applied events; 0 if older than format.Deletion
 	DiskFull  bool             // whether the database refuses writes because its disk is full
-	Log       recovery.State   // the recovery state of the own log (I14)
+	Log       recovery.State   // how far this region's own log has been checked for a rollback (I14)
 	Synced    bool             // whether the database has caught up once, and has shown no sign of a restore since
 	Suspicion region.Suspicion // the reason, if any, to suspect that the database lacks writes of this region
 }

@@ -51,8 +51,9 @@ func (t *Tracker) addPeer(name string) {
 	delete(t.decommissioning, name)
 }
 
-// removePeer discards all state of a peer except its last log, which version vectors may still name. The remaining
-// peers must report again, because they may have been storing entries of the removed peer.
+// removePeer discards all state of a peer except its highest epoch, to which version vectors may still refer. It asks
+// the remaining peers for fresh status reports, because they may have stored more of the removed peer's entries since
+// they last reported.
 func (t *Tracker) removePeer(name string) {
 	t.removed[name], t.decommissioning[name] = lastLog(name, t.peer(name).stored), linkOpen
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
@@ -62,8 +63,8 @@ func (t *Tracker) removePeer(name string) {
 	}
 }
 
-// RestorePeer adds what the database has recorded of a peer. Of a region that is no longer in
-// topology.yaml only the last log is kept.
+// RestorePeer loads a peer's saved state from the database into the tracker. If the peer is no longer in topology.yaml,
+// only its highest epoch is kept.
 func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, stored, applied crdt.Vector) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -75,15 +76,15 @@ func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, 
 	p.registered = registered || t.registrationOutdated
 	p.stored = vectorMax(p.stored, lastLog(name, stored))
 	p.epochBeforeRestart = max(p.epochBeforeRestart, lastEpoch(name, stored))
-	if p.lastSeen.IsZero() { // Otherwise a report has arrived, which is newer than the database's record.
+	if p.lastSeen.IsZero() { // Use the saved progress only if the peer has not reported yet, because a report is newer.
 		p.lastReported = reported
 		p.stored, p.applied = vectorMax(p.stored, stored), vectorMax(p.applied, applied)
 	}
 	t.broadcast()
 }
 
-// RegisterAll registers every peer, regardless of the database. It is called after a rollback, because a peer that the
-// restored database lists as de-registered may have been registered again since (I10).
+// RegisterAll makes the region retain log entries for every peer, even for those that the database lists as
+// de-registered. It is called after a rollback, because the restored list may be outdated (I10).
 func (t *Tracker) RegisterAll() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -105,7 +106,8 @@ func (t *Tracker) SetRegistered(name string, registered bool) {
 	t.broadcast()
 }
 
-// WhyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
+// WhyNotLeading returns why this region must not grant or release the handles (unique names) that topology.yaml assigns
+// to it, or "" if it may. It applies only when leaders are not elected.
 func (t *Tracker) WhyNotLeading() string {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -114,9 +116,9 @@ func (t *Tracker) WhyNotLeading() string {
 	return v.whyNotLeading()
 }
 
-// Leave makes the region refuse writes, because topology.yaml no longer lists it. The writer then stores remaining, the
-// membership that continues. If the region is added again, that record shows that others have led its handles
-// meanwhile.
+// Leave makes the region refuse writes, because topology.yaml no longer lists it. remaining is the membership without
+// this region. The writer stores that membership, so that a region that is added again later knows that other regions
+// have owned its handles meanwhile.
 func (t *Tracker) Leave(remaining region.World) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -124,12 +126,14 @@ func (t *Tracker) Leave(remaining region.World) {
 	t.broadcast()
 }
 
-// WaitLeft seals the region, and waits until the registered peers in stay store every entry that this region stores,
-// since it may have the only copy of some. If ctx ends first, WaitLeft unseals the region and returns the error: a
-// change of membership may need the region to store more entries before the next attempt.
+// WaitLeft waits until a decommissioned region can exit without losing data. The region stops storing new entries, and
+// waits until the registered peers named in stay have every entry that it has.
+//
+// If ctx ends first, WaitLeft returns ctx's error and the region resumes storing entries, because another membership
+// change may depend on that.
 func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 	err := t.waitProbing(ctx, func() bool {
-		t.sharedFacts.Store(nil) // Unlike the conditions of other waits, this one changes the tracker's facts.
+		t.sharedFacts.Store(nil) // This callback modifies the tracker's state, so discard the copy cached for Views.
 		switch {
 		case t.local == nil:
 			return false
@@ -139,7 +143,8 @@ func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 		case t.sealedAt.IsZero():
 			t.sealedAt = time.Now()
 		}
-		if !t.heartbeat.After(t.sealedAt) || t.local.World.Digest != t.remainingWorld.Digest { // The writer may not have noticed the seal yet.
+		// Wait until the writer has noticed that it must store no more entries, and has saved the new membership.
+		if !t.heartbeat.After(t.sealedAt) || t.local.World.Digest != t.remainingWorld.Digest {
 			return false
 		}
 		successors := t.peersWhere(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })

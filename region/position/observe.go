@@ -76,8 +76,9 @@ func reportedBallots(r *region.Report) (named [3]region.Ballot) {
 	return named
 }
 
-// acknowledgedSeq returns the entry up to which r acknowledges the own log, or 0 if its checksum shows that the peer
-// stores a different history. The first release sends no checksum, so its sequence number is trusted.
+// acknowledgedSeq returns how much of this region's log the peer stores according to its status report r. It returns 0
+// if the reported checksum shows a different history. Peers that run the first release send no checksum, and are
+// trusted.
 func (t *Tracker) acknowledgedSeq(r region.Report) uint64 {
 	own := t.local.Origin
 	seq := r.Stored[own]
@@ -87,7 +88,8 @@ func (t *Tracker) acknowledgedSeq(r region.Report) uint64 {
 	}
 	entry := t.recent.entries[seq%recentLength]
 	same := entry.Checksum == sum
-	// The checksum is no longer cached. Such an old entry can differ only after a rollback.
+	// The entry is too old for the checksum cache. Assume that the peer's copy matches, unless this database was rolled
+	// back.
 	if entry.Seq != seq {
 		same = seq < t.local.Head.Seq && !t.local.Log.RollbackDetected()
 	}

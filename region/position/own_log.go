@@ -6,8 +6,9 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Survey returns what the peers have reported about this region's own logs (I14). If an entry stored here depends on
-// an entry of this region that is missing here, the result also has a record under this region's name.
+// Survey returns what the peers have reported about this region's own logs, for rollback detection (I14). The local
+// database can reveal a rollback too, if it stores an entry that depends on a missing entry of this region. The result
+// then includes this region as if it were a peer.
 func (v View) Survey() (s recovery.Survey) {
 	if v.local == nil {
 		return s
@@ -26,9 +27,9 @@ func (v View) Survey() (s recovery.Survey) {
 	return s
 }
 
-// epochMayBeReused reports whether this database is new, and p knew of its epoch before this process started. A lost
-// database may then have written entries under that epoch, which a client may have seen, so their numbers must not be
-// used again.
+// epochMayBeReused reports whether this database is new, and peer p already knew the current epoch number before this
+// process started. If so, a lost database of this region may have written entries under that epoch. Clients may have
+// seen their sequence numbers, so the numbers must not be used again.
 func (v View) epochMayBeReused(p *peer) bool {
 	return v.local.Suspicion == region.SuspectEmpty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
 }
@@ -43,8 +44,8 @@ func (v View) peerRecord(p *peer) recovery.PeerRecord {
 	return c
 }
 
-// ownEndedLogs returns the members of vec for logs of this region to which it can no longer append: earlier epochs, and
-// the current one if vec goes beyond the database.
+// ownEndedLogs filters the vector vec down to this region's logs that accept no more entries. These are the logs of
+// other epochs, and also the current log if vec is ahead of the database, which indicates a rollback.
 func (v View) ownEndedLogs(vec crdt.Vector) crdt.Vector {
 	out := crdt.Vector{}
 	for log, seq := range vec {
@@ -55,7 +56,8 @@ func (v View) ownEndedLogs(vec crdt.Vector) crdt.Vector {
 	return out
 }
 
-// databaseEmpty reports whether the database has no entries other than those of its own verified log.
+// databaseEmpty reports whether the database is new: it stores no entries of other logs, and its current log is empty
+// or known not to come from a backup.
 func (v View) databaseEmpty() bool {
 	if v.local.Head.Seq > 0 && v.local.Log != recovery.Verified {
 		return false // The database may be a restored copy.
@@ -68,7 +70,8 @@ func (v View) databaseEmpty() bool {
 	return true
 }
 
-// replayPending reports whether the region's stream may have entries that no database stores.
+// replayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
+// stream.
 func (v View) replayPending() bool { return v.data.ReplayPending(v.local.Origin, v.local.Suspicion) }
 
 // HasOwnDecisions reports whether the database contains every claim and release of a handle that this region has made.
@@ -77,9 +80,12 @@ func (v View) HasOwnDecisions() bool {
 	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Suspicion == region.NoSuspicion || v.HasOwnWrites())
 }
 
-// HasOwnWrites reports whether the region has applied all entries of its earlier logs that its stream or a peer stores.
-// If the database is new or was rolled back, every registered peer must have acknowledged this process. After any other
-// restart one peer is enough, because only a restore of the whole machine goes undetected.
+// HasOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs, whether
+// they survive in its stream or at a peer.
+//
+// If the database is new or was rolled back, that takes a fresh status report from every registered peer. After an
+// ordinary restart one peer's report is enough, because the region detects any restore itself, except a restore of the
+// whole machine.
 func (v View) HasOwnWrites() bool {
 	if v.local == nil || v.replayPending() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
 		return false

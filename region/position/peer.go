@@ -13,29 +13,32 @@ type peer struct {
 	name string
 	// registered is true if log entries are retained until the peer has applied them (I4).
 	registered bool
-	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. It is
-	// echoed, so that a peer with a new database does not reuse an epoch.
+	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. This
+	// region sends it back to the peer, so that a peer that has lost its database does not reuse an epoch.
 	epochBeforeRestart uint32
-	// deliveriesBefore is the number of deliveries that had begun when the peer's current round was first seen. The
-	// round is acknowledged only after all of them have ended.
+	// deliveriesBefore is the number of batches of entries that this region had received when the peer last asked for
+	// fresh status reports. The request is acknowledged only after all of those batches are stored or refused.
 	deliveriesBefore uint64
-	// acknowledgedRound is the peer's last round that a report of this region has acknowledged.
+	// acknowledgedRound identifies the peer's last request for fresh status reports that this region has acknowledged.
 	acknowledgedRound roundID
-	// echoedProbe is the peer's last probe that a report of this region has echoed.
+	// echoedProbe is the number of the peer's last probe (ping) to which this region has responded.
 	echoedProbe uint64
-	// promised is the highest ballot that the peer has ever reported as promised. It is echoed if the peer loses its
-	// vote.
+	// promised is the highest Paxos ballot that the peer has ever reported as promised. If the peer later reports a
+	// lower promise or none, as after a database restore, this region sends the ballot back so that the peer can keep
+	// its promise.
 	promised region.Ballot
 	// acknowledgedSeq is the last entry of this region's current log that the peer stores with a matching checksum.
 	acknowledgedSeq uint64
 	addedAt         time.Time
 	// lastSeen is when the peer's last report arrived, or zero if this process has received none.
 	lastSeen time.Time
-	// lastReported is like lastSeen, but is restored from the database after a restart.
+	// lastReported is when the peer's last status report arrived. It is saved in the database, so it survives a restart
+	// of this region.
 	lastReported time.Time
 	// report is the peer's last report.
 	report region.Report
-	// reportMadeAfter is when this region sent the report that the peer's last report echoes.
+	// reportMadeAfter is a lower bound, on the local clock, of when the peer created its last status report. It is the
+	// send time of this region's latest report that the peer had received by then.
 	reportMadeAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
 	// no harm. They are reset when the peer restarts or loses entries.
@@ -108,7 +111,7 @@ type PeerState struct {
 	Applied     crdt.Vector
 }
 
-// Peers lists the states of all peers by name.
+// Peers returns the states of all peers, sorted by name.
 func (v View) Peers() []PeerState {
 	var states []PeerState
 	for _, p := range v.peers {
@@ -127,7 +130,8 @@ func (v View) NumRegistered() int {
 	return len(v.registered())
 }
 
-// PeerHead is the end of a peer's current log by its last report; zero if it never reported.
+// PeerHead returns the end of the named peer's current log according to its last status report, or zero if it has never
+// reported.
 func (v View) PeerHead(name string) region.Position {
 	p := v.peer(name)
 	if p == nil {
@@ -140,7 +144,7 @@ func (v View) PeerHead(name string) region.Position {
 type VoterReport struct {
 	region.Report
 	SinceReport  time.Duration // the time since the report arrived or, if none has, since this process started
-	Acknowledged bool          // whether the report acknowledges this process
+	Acknowledged bool          // whether the sender had received this process's latest request for status reports
 }
 
 // Voters returns the last report of each peer and of the witness.

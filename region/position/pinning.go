@@ -7,37 +7,44 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pinState is the region's knowledge of pins (I11). The region honours each pin that its topology.yaml ever listed or
-// that a peer has reported, until the file lists the pin under unpin and the pin's home region has ended it. Views
-// share the maps, so they are replaced and never modified.
+// pinState is the region's knowledge of pins. A pin confines the keys with a given prefix to one home region (I11).
+//
+// The region enforces every pin that its topology.yaml ever listed or that a peer has reported. A pin ends only when
+// the file's unpin section lists it and its home region has dropped it.
+//
+// Views share the maps, so the maps are replaced and never modified.
 type pinState struct {
-	known    region.Pins // all pins that the region honours; if two conflict, the one learned first
-	unlisted region.Pins // the known pins that topology.yaml does not cover
-	own      region.Pins // the pins under which this region's database may have records
-	unpin    region.Pins // the pins that topology.yaml lists under unpin
+	known    region.Pins // all key-prefix pins that the region enforces; of two conflicting pins, the earlier wins
+	unlisted region.Pins // the key-prefix pins that are still enforced although topology.yaml does not list them
+	own      region.Pins // the key prefixes pinned to this region, under which its database may have records
+	unpin    region.Pins // the key-prefix pins that the unpin section of topology.yaml asks to remove
 }
 
-// maxReportedPins bounds the pins of one report. If there are more, each report has a random part of them.
+// maxReportedPins limits the pinned key prefixes in one status report. If there are more, each report carries a random
+// subset.
 const maxReportedPins = 1000
 
-// Pins returns all pins that this region honours.
+// Pins returns all pins (key prefixes confined to one region) that this region enforces.
 func (v View) Pins() region.Pins { return v.pins.known }
 
-// UnlistedPins returns the honoured pins that this region's topology.yaml does not list.
+// UnlistedPins returns the pins (key prefixes confined to one region) that this region enforces although its
+// topology.yaml does not list them.
 func (v View) UnlistedPins() region.Pins { return v.pins.unlisted }
 
-// Unpins reports whether topology.yaml lists the pin of prefix to home under unpin.
+// Unpins reports whether the unpin section of topology.yaml asks to stop confining the keys with prefix to the region
+// home.
 func (v View) Unpins(prefix, home string) bool { return v.pins.unpin[prefix] == home }
 
-// SetUnpin records the pins that topology.yaml lists under unpin. It takes effect with the next SetMembership.
+// SetUnpin records the key-prefix pins that the unpin section of topology.yaml asks to remove. It takes effect with the
+// next SetMembership.
 func (t *Tracker) SetUnpin(pins region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.pins.unpin = pins
 }
 
-// RestorePins loads pins from the database: own are those under which it may have records, and remembered are those
-// that the region has learned before.
+// RestorePins loads the key-prefix pins saved in the database. own holds the prefixes pinned to this region. remembered
+// holds all pins that the region had learned, to any region.
 func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -45,8 +52,8 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.setPins(remembered.Adopt(t.pins.known).With(own))
 }
 
-// learnPins adds the pins reported by the peer from, and drops the pins that have ended. A pin that is listed under
-// unpin is accepted only from its home region.
+// learnPins adds the key-prefix pins that a peer has reported, and drops the pins that have ended. from is the peer's
+// name. A pin that topology.yaml asks to remove is accepted only from the region to which it is pinned.
 func (t *Tracker) learnPins(reported region.Pins, from string) {
 	v, added, ends := t.lockedView(), region.Pins{}, false
 	for prefix, home := range reported {
@@ -62,7 +69,8 @@ func (t *Tracker) learnPins(reported region.Pins, from string) {
 	}
 }
 
-// setPins makes the region honour the pins of topology.yaml, and those in pins that have not ended.
+// setPins sets the key-prefix pins that the region enforces: the given pins that have not ended, plus those in
+// topology.yaml.
 func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.membership.world.Pins
 	pins = maps.Clone(pins)
@@ -72,7 +80,8 @@ func (t *Tracker) setPins(pins region.Pins) {
 	t.pins.unlisted = pins
 }
 
-// pinEnded reports whether topology.yaml lists a pin under unpin, and its home region has ended it or was removed.
+// pinEnded reports whether the keys with prefix are no longer confined to the region home. The unpin section of
+// topology.yaml must list the pin, and that region must have dropped the pin or been removed.
 func (v View) pinEnded(prefix, home string) bool {
 	switch p := v.peer(home); {
 	case !v.Unpins(prefix, home):
@@ -84,8 +93,8 @@ func (v View) pinEnded(prefix, home string) bool {
 	}
 }
 
-// reportedPins returns the pins to put in a report. It omits those of topology.yaml while all reachable peers have the
-// same file.
+// reportedPins returns the key-prefix pins to announce in a status report. Pins listed in topology.yaml are omitted
+// while all reachable peers have the same file, because the peers know them already.
 func (v View) reportedPins() region.Pins {
 	pins, some := v.pins.unlisted, region.Pins{}
 	if v.reportedWorld().Digest != v.World().Digest || v.TopologyMismatch() != "" {
@@ -99,8 +108,9 @@ func (v View) reportedPins() region.Pins {
 	return some
 }
 
-// WhyUnpinnable returns why a prefix cannot be pinned yet, or "" if it can. Every peer must have the same
-// topology.yaml, so that it accepts no more keys under the prefix, and its earlier writes must be applied here.
+// WhyUnpinnable returns why no key prefix can be pinned to this region yet, or "" if one can. Every peer must have the
+// same topology.yaml, so that the peer refuses new keys with the prefix. The peers' earlier writes must also be applied
+// here.
 func (v View) WhyUnpinnable() string {
 	if v.local == nil || v.reportedWorld().Digest != v.membership.world.Digest {
 		return "topology.yaml is being applied"

@@ -14,7 +14,7 @@ const (
 	rateResetAfter = 2 * time.Second
 	// unknownDuration marks an unknown estimate. GET /status shows it as -1 seconds.
 	unknownDuration = -time.Second
-	// maxEstimate is the longest duration that is predicted.
+	// maxEstimate is the longest catch-up time that is reported. A longer estimate is reported as unknown.
 	maxEstimate = 24 * time.Hour
 )
 
@@ -61,7 +61,7 @@ func (f *logRates) observe(head, applied uint64, now time.Time) {
 		f.head.observe(head, now)
 	}
 	switch {
-	case applied == f.applied.count && !f.applied.at.IsZero(): // Without progress, keep the time of the last progress.
+	case applied == f.applied.count && !f.applied.at.IsZero(): // Nothing new was applied. Skip the sample, so that the idle time keeps counting.
 	case now.Sub(f.applied.at) > rateResetAfter:
 		f.applied = movingRate{count: applied, at: now}
 	default:
@@ -77,8 +77,9 @@ func (f *logRates) applyRate(now time.Time) float64 {
 	return f.applied.perSecond(now)
 }
 
-// timeToCatchUp estimates how long it takes until no events are missing. It subtracts the log's growth from the apply
-// rate, except for a backlog of under two seconds, which reporting delays alone can cause.
+// timeToCatchUp estimates how long this region needs to apply a backlog of missing events while the log keeps growing.
+// The growth is ignored for a backlog of under two seconds, because delayed status reports alone can cause such a
+// backlog.
 func (f *logRates) timeToCatchUp(missing uint64, now time.Time) time.Duration {
 	applying := f.applyRate(now)
 	if float64(missing) > 2*applying {

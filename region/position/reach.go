@@ -33,8 +33,8 @@ func (v View) sinceReport(p *peer) time.Duration {
 	return max(0, v.at.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
 }
 
-// isReporting reports whether p has sent a report within ReportTimeout. Unlike reachable, it grants no grace period
-// after a start.
+// isReporting reports whether peer p has sent a status report within ReportTimeout. Unlike View.reachable, it is false
+// for a peer that has not reported yet just after this process started.
 func (v View) isReporting(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
 
 // AllRegisteredAcknowledge reports whether every registered peer is reachable and has acknowledged this process.
@@ -47,22 +47,23 @@ func (v View) registeredPeerMissing() bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.isReporting(p) })
 }
 
-// acknowledgedBy reports whether the last report of p echoes this process and its current round. Only such a report is
-// known to be current: old reports may have queued up while this process was paused, and another process may be using
-// this region's name.
+// acknowledgedBy reports whether the last status report of peer p responds to this process's latest request for
+// reports. Only such a report is known to be fresh. Any other may have been queued while this process was paused, or
+// may respond to another process that uses this region's name.
 func (v View) acknowledgedBy(p *peer) bool {
 	echo := p.report.Echoes[v.self]
 	return echo.Instance == v.instance && echo.Round >= v.data.Round
 }
 
-// unacknowledgedPeers returns the registered peers that have not acknowledged the current round. If no peer is
-// registered, all peers count, because this region was probably the isolated one.
+// unacknowledgedPeers returns the registered peers that have not responded to this region's latest request for status
+// reports. If all peers are de-registered, it considers them all, because this region was probably the isolated one.
 func (v View) unacknowledgedPeers() []string {
 	none := len(v.registered()) == 0
 	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.acknowledgedBy(p) }))
 }
 
-// surveyFinished reports whether every registered peer has acknowledged the current round, or the round has timed out.
+// surveyFinished reports whether every registered peer has responded to this region's latest request for status
+// reports, or the request has timed out.
 func (v View) surveyFinished() bool { return !v.data.AwaitsPeers(v.unacknowledgedPeers(), v.at) }
 
 // RoutesTo returns the regions through which a request can reach the named region, best first: that region itself

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Readiness describes whether the region serves clients. GET /readyz returns it.
+// Readiness describes whether the region serves clients and, if not, why.
 type Readiness struct {
 	Ready       bool
 	Log, Data   recovery.State
@@ -19,8 +19,8 @@ type Readiness struct {
 	at time.Time
 }
 
-// AllowStale lets the region serve before it has caught up, which gives up I13. The region still does not serve a
-// database that was rolled back (I14).
+// AllowStale lets the region serve clients before it has caught up with its peers, so reads may be stale (I13 no longer
+// holds). The region still does not serve a database that was rolled back (I14).
 func (t *Tracker) AllowStale() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -34,9 +34,10 @@ func (t *Tracker) Readiness() Readiness {
 	return t.checkReadiness(t.lockedView())
 }
 
-// checkReadiness steps the recovery state machine with the facts of v, and caches the result for Ready.
+// checkReadiness runs the recovery state machine on the view v to determine whether the region may serve. It caches the
+// result for Tracker.Ready.
 func (t *Tracker) checkReadiness(v View) Readiness {
-	stalled := t.updateWithdrawal(v) // This may begin a new round, so it precedes the other facts.
+	stalled := t.updateWithdrawal(v) // This may mark the region as stale, so it must run before the input is collected.
 	in := v.dataInput(recovery.CheckReadiness)
 	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.backlog
 	t.data = t.data.Step(in)
@@ -52,7 +53,8 @@ func (t *Tracker) checkReadiness(v View) Readiness {
 	return *r
 }
 
-// stepRecovery passes an event that needs no facts of a view to the recovery state machine.
+// stepRecovery passes an event to the recovery state machine. It is only for events that do not depend on the state of
+// the database or the peers.
 func (t *Tracker) stepRecovery(in recovery.DataInput) {
 	in.Now = time.Now()
 	t.data = t.data.Step(in)

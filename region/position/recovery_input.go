@@ -29,9 +29,9 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 	return in
 }
 
-// catchUpTarget returns the positions that the region must apply before it serves: all that reachable peers have
-// applied, and all that they or this region store of this region's earlier logs. A reachable peer counts even if it is
-// de-registered or does not receive this region's reports.
+// catchUpTarget returns the log positions that the region must apply before it serves clients. They include everything
+// that reachable peers have applied. They also include this region's own entries from earlier epochs, whether stored
+// here or at a reachable peer. Even de-registered peers count, and peers whose link works in only one direction.
 func (v View) catchUpTarget() crdt.Vector {
 	target := v.ownEndedLogs(v.local.Stored)
 	for _, p := range v.peersWhere(v.reachable) {

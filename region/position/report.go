@@ -20,7 +20,8 @@ const (
 	reportInterval = time.Second
 	// unreadyReportInterval is the interval between reports while the region is not ready (I13).
 	unreadyReportInterval = 200 * time.Millisecond
-	// reportDelay is how long after the last change a report is sent if no peer waits for it.
+	// reportDelay is how long log positions must stay unchanged before they are reported early. It applies when no peer
+	// is waiting for the status report.
 	reportDelay = 100 * time.Millisecond
 	// minReportInterval is the minimum time between two reports. It may delay an acknowledgement by that long.
 	minReportInterval = 10 * time.Millisecond
@@ -72,8 +73,8 @@ func minInterval(l *Local) time.Duration {
 	return minReportInterval * time.Duration(1+len(l.Applied)/maxVectorLogs)
 }
 
-// progressed reports whether from and to differ in the positions of other regions' logs, or in their missing
-// dependencies.
+// progressed reports whether replication from other regions has advanced between two local states: entries were stored
+// or applied, or the missing dependencies have changed.
 func progressed(from, to *Local) bool {
 	if !maps.Equal(from.MissingDeps, to.MissingDeps) {
 		return true
@@ -110,15 +111,17 @@ func (t *Tracker) buildReport() region.Report {
 	for log, sum := range l.Checksums {
 		p := t.peer(log.Region)
 		if p != nil && log.Epoch >= p.report.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
-			// A leaving region waits for this checksum too, although this process may never have known it as a peer.
+			// Logs of regions that are not peers are included too. A region that is being decommissioned exits only
+			// after it has seen this checksum, even if this process started after its removal.
 			r.Checksums[log] = sum
 		}
 	}
 	return r
 }
 
-// echo returns the echo of the last report of p. It acknowledges the peer's process and round only if mayAcknowledge
-// allows that.
+// echo builds the part of this region's status report that confirms receipt of the last report from peer p. The peer's
+// process ID and round number serve as an acknowledgement, so they are left out while earlier received entries are
+// still being stored.
 func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
 	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, Probe: p.report.Probe}
 	p.echoedProbe = e.Probe

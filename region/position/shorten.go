@@ -6,13 +6,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxVectorLogs is how many logs a vector may name before Shorten shortens it. A hundred fit in 2 KiB, and most servers
-// accept 8 KiB of headers.
+// maxVectorLogs is the number of logs above which a version vector is shortened for HTTP headers. A hundred logs fit in
+// 2 KiB, and most servers accept 8 KiB of headers.
 const maxVectorLogs = 100
 
-// Shorten returns a vector that is equivalent to vec and fits in an HTTP header. Each restart during a partition may
-// add a log to vectors. If vec has more than maxVectorLogs, Shorten omits the ended logs on which another entry in vec
-// depends, because a region that has applied that entry has applied those logs too (I6).
+// Shorten returns a version vector that is equivalent to vec and fits in an HTTP header. Vectors grow because each
+// restart during a partition may add a log.
+//
+// If vec has more than maxVectorLogs logs, a log of an earlier epoch is omitted when another entry in vec depends on
+// it. A region that has applied that entry has also applied the omitted log (I6).
 func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	local := v.local
 	if len(vec) <= maxVectorLogs || local == nil {
@@ -40,7 +42,8 @@ func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	return brief
 }
 
-// Lengthen returns a copy of vec with the logs that Shorten may have omitted, as far as this region knows them.
+// Lengthen returns a copy of the version vector vec with the logs restored that were omitted to shorten it, as far as
+// this region knows them.
 func (v View) Lengthen(vec crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return vec

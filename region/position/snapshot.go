@@ -4,8 +4,9 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// SnapshotNeed returns why the region needs a snapshot, or "" if it does not, and the peers that can provide one, best
-// first. While the region serves, donors is empty until the region may stop serving for the installation.
+// SnapshotNeed returns why the region needs a snapshot, or "" if it does not. donors lists the peers that can provide
+// one, best first. Installing a snapshot interrupts service, so a region that is serving clients gets no donors until
+// it may stop serving.
 func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -17,8 +18,8 @@ func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 	return why, v.donors()
 }
 
-// MayNeedSnapshot reports whether the database is empty and may need a snapshot. The writer merges nothing while it
-// does.
+// MayNeedSnapshot reports whether the database is empty and may have to be bootstrapped from a peer's snapshot. While
+// that is so, the writer accepts no log entries from peers.
 func (t *Tracker) MayNeedSnapshot() bool {
 	t.lockForUpdate()
 	defer t.mu.Unlock()

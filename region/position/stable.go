@@ -15,16 +15,19 @@ import (
 // A report therefore stays pending until this region has applied the peer's logs up to the head in that report. Reports
 // of a peer that is not ready, or is replaying its stream, are ignored.
 type stability struct {
-	pending     crdt.Vector     // the applied positions in the pending report, or nil if none is pending
-	pendingHead region.Position // the head of the peer's log in the pending report
-	settled     crdt.Vector     // the applied positions in the last report that is no longer pending
+	pending     crdt.Vector     // the positions that the peer reported as applied, and that are not stable yet; nil if none
+	pendingHead region.Position // the entry of the peer's log that must be applied here before the reported positions are stable
+	settled     crdt.Vector     // the positions that the peer has applied, and with which none of its writes in transit is concurrent
 
-	pendingBegun, settledBegun time.Time // the result of begunBefore for each of the two reports
-	pendingUntil, settledUntil time.Time // the result of writtenUntil for each of the two reports
+	// The peer's pending and stable status reports include every write that it began before these times, on the local
+	// monotonic clock.
+	pendingBegun, settledBegun time.Time
+	// The peer's pending and stable status reports include all of its writes with timestamps before these times.
+	pendingUntil, settledUntil time.Time
 }
 
-// observe makes r the pending report unless one is pending already. Replacing that one would keep reports from ever
-// settling under load.
+// observe makes the peer's status report r the next candidate for causal stability, unless there already is a
+// candidate. If each new report replaced the candidate, none would ever become stable under load.
 func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 	if s.pending == nil && r.Ready && !r.Replaying {
 		s.pending, s.pendingHead = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
@@ -32,9 +35,9 @@ func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 	}
 }
 
-// reportsConclusive reports whether the peers' reports account for every entry that may still arrive: each entry that
-// any region stores is applied here, or is covered by the head that its origin reports. A region whose database was
-// lost or restored may report a lower head than others store.
+// reportsConclusive reports whether the peers' status reports account for every log entry that may still arrive. Each
+// entry that a peer stores must be applied here, or lie within the log that its author reports. That can fail after the
+// author's database was lost or restored, because other regions may then store more of its log than it does.
 func (v View) reportsConclusive() bool {
 	if !v.fullMeshSeen() || !v.passedBarrier(v.peers) || v.replayPending() {
 		return false
@@ -53,8 +56,8 @@ func (v View) Stable() crdt.Vector {
 	return v.minimumWith(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
 }
 
-// AllReporting reports whether every peer has reported within ReportTimeout. A peer that has not may have been restored
-// since, and may lack events that Stable covers.
+// AllReporting reports whether every peer has sent a status report within ReportTimeout. An unreachable peer may have
+// been restored from a backup meanwhile, and may then lack events that count as stable.
 func (v View) AllReporting() bool { return len(v.peersWhere(v.isReporting)) == len(v.peers) }
 
 // CompleteUntil returns a time on WorldClock such that every write that a peer began earlier is applied here or has
@@ -70,8 +73,8 @@ func (v View) CompleteUntil() time.Time {
 	return v.WorldClock().Add(-age)
 }
 
-// PeerDelaying returns the peer that keeps vec from being stable, or "" if vec is stable. Of several it returns the one
-// whose last report is oldest.
+// PeerDelaying returns the peer that keeps the events in vec from being causally stable, or "" if they are stable. If
+// several peers do, it returns the peer whose last status report is oldest.
 func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 	longest := time.Duration(-1)
 	for _, p := range v.peers {
@@ -88,7 +91,7 @@ func (v View) AppliedByAll() crdt.Vector {
 	return v.minimumWith(v.registered(), func(p *peer) crdt.Vector { return p.applied })
 }
 
-// StoredByAll is the last entry of the own log that every registered peer has stored.
+// StoredByAll returns the last entry of this region's current log that every registered peer has stored.
 func (v View) StoredByAll() uint64 {
 	if v.local == nil {
 		return 0

@@ -7,12 +7,12 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxRetryInterval bounds the time between two attempts of a merge. If no attempt follows, no peer offers the entries
-// any more.
+// maxRetryInterval is the longest expected time between two attempts at a failing merge. After that long without
+// another failure the stall counts as over, because no peer is sending those entries any more.
 const maxRetryInterval = time.Minute
 
-// mergeStall describes a series of failed merges. It ends when the region has stored and applied the entries of the
-// first failure. The success of another merge does not end it, because other logs may proceed.
+// mergeStall describes a period in which merging peers' log entries keeps failing. The stall ends when the entries that
+// failed first are stored and applied. Other successful merges do not end it, because they may concern other logs.
 type mergeStall struct {
 	first, last     time.Time // the times of the first and the last failure
 	err             string    // the error of the last failure
@@ -49,9 +49,11 @@ func (v View) WhyStalled() string {
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.at.Sub(v.stall.first).Round(time.Second), v.stall.err)
 }
 
-// healthyPeersSuffice reports whether most reporting peers are ready, are merging, and have the entries that fail here.
-// One such peer is not enough: the origin of an entry always has it, so a bad entry would send all clients to that one
-// region.
+// healthyPeersSuffice reports whether a majority of the reporting peers could take over this region's clients: they are
+// ready, are not stalled, and have merged the entries that fail here.
+//
+// One such peer is not enough. An entry that fails everywhere is still present in the region that wrote it, and all
+// clients would move to that one region.
 func (v View) healthyPeersSuffice() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
 		return v.isReporting(p) && p.report.Ready && !p.report.Stalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
@@ -59,8 +61,9 @@ func (v View) healthyPeersSuffice() bool {
 	return 2*len(healthy) > len(v.peersWhere(v.isReporting))
 }
 
-// updateWithdrawal returns why failing merges keep the region from serving, or "" if they do not. It marks the region
-// as stale when they resume. A region with a full disk still serves reads.
+// updateWithdrawal takes the region out of service while its merges keep failing and most peers are healthy. It returns
+// the reason, or "" if the region may serve. When merges succeed again, the region must catch up before it serves. A
+// full disk does not take the region out of service, because reads still work.
 func (t *Tracker) updateWithdrawal(v View) string {
 	why := v.WhyStalled()
 	if why == "" && t.stall.withdrawn {

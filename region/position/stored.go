@@ -19,8 +19,8 @@ func (v View) peerStores(p *peer, vec crdt.Vector) bool {
 	return true
 }
 
-// reportedAtOnce reports whether peers acknowledge vec as soon as they store it. They do so if its last entry, or a
-// later one, contains a write whose client waits for an acknowledgement.
+// reportedAtOnce reports whether peers will acknowledge the entries in vec immediately, so that they need not be
+// polled. They do if a client waits for a peer's acknowledgement of the last of those entries, or of a later entry.
 func (v View) reportedAtOnce(vec crdt.Vector) bool {
 	if v.local == nil || len(vec) != 1 {
 		return false
@@ -29,12 +29,13 @@ func (v View) reportedAtOnce(vec crdt.Vector) bool {
 	return own && seq <= v.local.Awaited.Seq
 }
 
-// recentLength is how many checksums of the own log are cached. At 200 commits a second they cover 40 s, which is
-// longer than any request waits for an acknowledgement.
+// recentLength is how many checksums of this region's log are cached. At 200 commits a second they cover 40 s, which is
+// longer than any request waits for a peer's acknowledgement.
 const recentLength = 8192
 
-// recentEntries has the checksums of the last entries of the own log. A peer acknowledges an entry, not
-// only its number: another copy of this region may have used the number for another entry (I14).
+// recentEntries caches the checksums of the latest entries of this region's log, to validate peers' acknowledgements. A
+// sequence number alone is not enough, because another copy of this region's database may have used it for a different
+// entry (I14).
 type recentEntries struct {
 	log     crdt.Origin
 	entries [recentLength]region.Head // a ring buffer, indexed by Seq modulo recentLength

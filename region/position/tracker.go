@@ -22,12 +22,12 @@ type Tracker struct {
 	reportNow            bool          // whether a change must be reported without delay
 	registrationOutdated bool          // whether the database's list of registered peers is outdated by a rollback
 
-	sharedFacts atomic.Pointer[facts]     // the copy of the facts that views share, or nil after a change
+	sharedFacts atomic.Pointer[facts]     // the immutable copy of the state that Views share, or nil after a change
 	ready       atomic.Pointer[Readiness] // the last result of Readiness, or nil after a change
 }
 
-// New returns a tracker for the region self. No other process may ever have the same
-// instance. now is the region's clock, including a skew that was set for an experiment.
+// New returns a tracker for the region named self. instance is a globally unique ID of this process. now reads the
+// region's clock, including any skew that was set for an experiment.
 func New(self, instance string, now func() time.Time) *Tracker {
 	t := &Tracker{now: now, lastProbe: Probe{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
 	t.facts = facts{
@@ -45,7 +45,7 @@ func (t *Tracker) View() View {
 	return View{t.currentFacts(), at, clock}
 }
 
-// currentFacts returns an immutable copy of the facts.
+// currentFacts returns an immutable copy of the tracker's state.
 func (t *Tracker) currentFacts() *facts {
 	if f := t.sharedFacts.Load(); f != nil {
 		return f
@@ -58,13 +58,15 @@ func (t *Tracker) currentFacts() *facts {
 	return t.sharedFacts.Load()
 }
 
-// lockForUpdate locks t and discards the shared copy of its facts. View blocks until t is unlocked.
+// lockForUpdate locks the tracker and discards the copy of its state that is cached for Views. Tracker.View then blocks
+// until the tracker is unlocked.
 func (t *Tracker) lockForUpdate() {
 	t.mu.Lock()
 	t.sharedFacts.Store(nil)
 }
 
-// lockedView returns a view that shares its facts with t. It is valid only while t is locked.
+// lockedView returns a View of the tracker's live state, without copying it. The View is valid only while the tracker
+// is locked.
 func (t *Tracker) lockedView() View { return View{&t.facts, time.Now(), t.now()} }
 
 func (t *Tracker) broadcast() {
@@ -80,11 +82,12 @@ func (t *Tracker) broadcastStatus() {
 	t.broadcast()
 }
 
-// Local is the last committed state; nil before the writer has opened the database.
+// Local returns the state of the local database after the last commit, or nil before the writer has opened the
+// database.
 func (t *Tracker) Local() *Local { return t.currentFacts().local }
 
-// Vector returns the region's applied positions, for the X-Version-Vector of a response. Callers must call it before
-// they read the row, and must not modify the result.
+// Vector returns the region's applied positions, for the X-Version-Vector header of a response. Call it before reading
+// the requested data, so that the data is at least as new as the vector. The result must not be modified.
 func (t *Tracker) Vector() crdt.Vector {
 	if l := t.Local(); l != nil {
 		return l.Applied

@@ -27,8 +27,9 @@ func (t *Tracker) updateAllReady(v View) {
 	}
 }
 
-// updateHandover checks whether the region has applied all decisions about handles from the previous membership. Each
-// decision was stored by its owner and by one peer, so the positions of the peers in contact cover them all.
+// updateHandover checks, after a change of topology.yaml, whether the region has applied all earlier claims and
+// releases of handles. Each of those was stored by two regions, so it suffices to catch up with the peers that are in
+// contact.
 func (t *Tracker) updateHandover(v View) {
 	a := &t.membership
 	if !a.mayLackDecisions || t.local == nil {
@@ -49,7 +50,8 @@ func (t *Tracker) updateHandover(v View) {
 	}
 }
 
-// updateStability settles each pending report whose log head is now applied here.
+// updateStability marks the positions in a peer's status report as causally stable, once this region has applied
+// everything that the peer had written before that report.
 func (t *Tracker) updateStability(v View) {
 	if t.local == nil || !v.reportsConclusive() {
 		return
@@ -76,8 +78,9 @@ func (t *Tracker) updateRates(v View) {
 	}
 }
 
-// updateInitialSync compares this region's positions with those of each peer, and with their union. The union is needed
-// when all regions start together, because none of them is synced then.
+// updateInitialSync records whether this region has caught up with its peers since the database was opened. It must
+// reach either one peer that has caught up itself, or all peers. The second way is needed when all regions start
+// together, because none has caught up then.
 func (t *Tracker) updateInitialSync(v View) {
 	m := &t.initialSync
 	if m.withReady.done && m.withSynced.done || t.local == nil {

@@ -13,7 +13,7 @@ func vectorMax(a, b crdt.Vector) crdt.Vector {
 	return a
 }
 
-// VectorMin returns the elementwise minimum of v and to, restricted to the logs in v.
+// VectorMin returns the elementwise minimum of two vectors. The result has only the logs of the first vector.
 func VectorMin(v, to crdt.Vector) crdt.Vector {
 	low := make(crdt.Vector, len(v))
 	for log, seq := range v {
@@ -22,7 +22,7 @@ func VectorMin(v, to crdt.Vector) crdt.Vector {
 	return low
 }
 
-// lastEpoch is the highest epoch of a region in v; 0 if v has none of its logs.
+// lastEpoch returns the named region's highest epoch in the vector v, or 0 if the vector has no log of that region.
 func lastEpoch(name string, v crdt.Vector) (epoch uint32) {
 	for log := range v {
 		if log.Region == name {
@@ -41,7 +41,7 @@ func lastLog(name string, v crdt.Vector) crdt.Vector {
 	return crdt.Vector{}
 }
 
-// mentions reports whether one of the vectors has a log of a region.
+// mentions reports whether any of the vectors contains a log of the named region.
 func mentions(name string, vectors ...crdt.Vector) bool {
 	return slices.ContainsFunc(vectors, func(v crdt.Vector) bool { return lastEpoch(name, v) > 0 })
 }

@@ -22,19 +22,21 @@ type View struct {
 // modified.
 type facts struct {
 	self     string
-	instance string // the ID of this process, which peers echo
+	instance string // the unique ID of this process, which peers send back to acknowledge its status reports
 
-	local           *Local
-	replacements    uint64                 // how often the database was replaced by a copy that lacks data
-	peers           []*peer                // the other regions, sorted by name
-	witness         *peer                  // the voter that stores no data, or nil if there is none
-	removed         map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	decommissioning map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
+	local        *Local
+	replacements uint64                 // how often the database was replaced by a copy that lacks data
+	peers        []*peer                // the other regions, sorted by name
+	witness      *peer                  // the voter that stores no data, or nil if there is none
+	removed      map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
+	// decommissioning holds, for each removed region, the number of batches of entries received by the time that its
+	// connection was closed. The value is linkOpen while the connection is open.
+	decommissioning map[string]uint64
 	rates           map[crdt.Origin]logRates
-	relayEarly      crdt.Vector // the positions last passed to Tracker.RelayEarly
+	relayEarly      crdt.Vector // entries that a new leader needs, and that are fetched from third regions after a shorter timeout
 
 	heartbeat   time.Time // when the writer last showed that it is alive
-	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
+	writerError string    // the writer's database error as a message suffix (": ..."), or "" if there is none
 
 	data        recovery.Data
 	deliveries  deliveries
@@ -43,7 +45,7 @@ type facts struct {
 	pins        pinState
 	stall       mergeStall
 
-	leavingSince   time.Time    // when the region began to leave the world, or zero
+	leavingSince   time.Time    // when this region's decommissioning began, or zero
 	remainingWorld region.World // the membership that continues after the region has left
 	sealedAt       time.Time    // when the region stopped storing the entries of others, or zero
 	allReadySince  time.Time    // since when all regions have been reachable and ready, or zero
@@ -67,7 +69,8 @@ func (f *facts) clone() *facts {
 	return &c
 }
 
-// Local is the last committed state; nil before the writer has opened the database.
+// Local returns the state of the local database after the last commit, or nil before the writer has opened the
+// database.
 func (v View) Local() *Local { return v.local }
 
 // Replacements returns how often the database was replaced by a copy that lacks data.

@@ -17,16 +17,18 @@ type ElectionState struct {
 	Resigned     map[string]uint64
 }
 
-// Probe is a request that peers echo at once. An echo shows that the peer's report was made after Sent.
+// Probe is a ping carried in a status report. Peers respond at once with a report that repeats the probe's number,
+// which shows that their report is newer than the probe.
 type Probe struct {
 	N    uint64    // a random process ID in the upper 32 bits, and a sequence number in the lower
 	Sent time.Time // a lower bound of the time at which the probe was sent
 }
 
-// EchoedBy reports whether a peer that echoes probe number n has received q or a later probe of the same process.
+// EchoedBy reports whether a peer's response with probe number n acknowledges this probe. It does if n belongs to this
+// probe or to a later probe of the same process.
 func (q Probe) EchoedBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
 
-// SetElectionState reports s to the peers at once, unless it is unchanged.
+// SetElectionState records this region's election state and, if it has changed, sends it to the peers at once.
 func (t *Tracker) SetElectionState(s ElectionState) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -62,7 +64,8 @@ func (t *Tracker) RequestReports() {
 	}
 }
 
-// RelayEarly requests that entries up to v are relayed as soon as their origin has not reported for FailoverTimeout.
+// RelayEarly marks the entries up to the vector v as urgent. If the region that wrote them has not reported for
+// FailoverTimeout, they are fetched from a third region without the usual delay.
 func (t *Tracker) RelayEarly(v crdt.Vector) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()

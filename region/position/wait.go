@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// WaitApplied returns once the region has applied v, or ctx's error. It does not wait
-// for entries that were lost with the region that wrote them.
+// WaitApplied waits until the region has applied the version vector v. It returns ctx's error if ctx ends first. It
+// does not wait for entries that were lost with the region that wrote them.
 func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	since, wait := time.Now(), t.wait
 	if t.View().mayNameNewEpoch(v, since) {
@@ -25,18 +25,21 @@ func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	})
 }
 
-// WaitLogEnded waits until the region has begun another log than log. It returns ctx's error if ctx ends first.
+// WaitLogEnded waits until the region has started a new epoch, and so no longer appends to the given log. It returns
+// ctx's error if ctx ends first.
 func (t *Tracker) WaitLogEnded(ctx context.Context, log crdt.Origin) error {
 	return t.waitOn(ctx, &t.statusChanged, func() bool { return t.local != nil && t.local.Origin != log })
 }
 
-// WaitStored waits until one registered peer has v in its database or, if all is true, until every one has. If the
-// region has peers but none is registered, it waits for one. It returns ctx's error if ctx ends first.
+// WaitStored waits until one registered peer stores the entries up to the vector v. If all is true, it waits for every
+// registered peer. If all peers are de-registered, it keeps waiting until one is registered again. It returns ctx's
+// error if ctx ends first.
 func (t *Tracker) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return t.waitStored(ctx, v, all, func(View, *peer) bool { return true })
 }
 
-// WaitConfirmed is like WaitStored, but ignores peers with another topology.yaml. Decisions about handles use it.
+// WaitConfirmed is like WaitStored, but does not count peers with a different topology.yaml. It is used for claims and
+// releases of handles, because such peers may disagree about a handle's owner.
 func (t *Tracker) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
 	return t.waitStored(ctx, v, all, View.sameTopology)
 }
@@ -60,8 +63,9 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 	})
 }
 
-// WaitStoredByQuorum waits until enough accepts the set of regions that store v. A peer belongs to the set only if
-// counts accepts its last report. It returns ctx's error if ctx ends first.
+// WaitStoredByQuorum waits until a quorum of regions stores the entries up to the vector v. The callback enough defines
+// the quorum. The callback counts selects, by their last status reports, the peers that may be part of it. It returns
+// ctx's error if ctx ends first.
 func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
 	return t.wait(ctx, func() bool {
 		return t.local != nil && enough(func(name string) bool {

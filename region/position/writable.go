@@ -19,11 +19,11 @@ func (v View) CanCommit() bool {
 	return v.local != nil && !v.local.DiskFull && v.writerError == "" && v.at.Sub(v.heartbeat) < heartbeatTimeout
 }
 
-// CanSettle reports whether the writer could now commit or abort a reservation of handles for a batch of this region
-// (I15).
+// CanSettle reports whether this region can now coordinate a two-phase commit: its writer must be able to commit or
+// abort the handle reservations of an atomic batch (I15).
 func (v View) CanSettle() bool { return v.CanCommit() && v.WhyLeaving() == "" && v.HasOwnDecisions() }
 
-// WhyLeaving returns why the region accepts no more writes if it is leaving the world, and "" otherwise.
+// WhyLeaving returns the reason for refusing writes if the region is being decommissioned, and "" otherwise.
 func (v View) WhyLeaving() string {
 	if v.leavingSince.IsZero() {
 		return ""
@@ -31,8 +31,8 @@ func (v View) WhyLeaving() string {
 	return "topology.yaml does not have this region any more"
 }
 
-// Sealed reports whether the leaving region has stopped storing the entries of others, so that it acknowledges no more
-// writes.
+// Sealed reports whether this region, which is being decommissioned, has stopped storing its peers' entries. From then
+// on no new write relies on it for durability.
 func (v View) Sealed() bool {
 	return !v.sealedAt.IsZero()
 }
@@ -63,8 +63,9 @@ func (v View) AllReadFormat(version format.Version) bool {
 	})
 }
 
-// WhyFormatUnavailable returns why the region must not write events of a version yet, or "" if it may. version must be
-// format.Deletion or later, and what names such events in the message.
+// WhyFormatUnavailable returns why the region must not write events in the given encoding version yet, or "" if it may.
+// version must be format.Deletion or later. The parameter what describes the events in the message, for example
+// "erasures".
 func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 	switch older := v.PeersWithout(region.ReadsFormat(version)); {
 	case len(older) > 0:
@@ -78,9 +79,9 @@ func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 	return ""
 }
 
-// WhyUnwritable returns why the region must not write to class now, or "" if it may.
+// WhyUnwritable returns why the region must not write records of the given class (data type) now, or "" if it may.
 func (v View) WhyUnwritable(class region.Class) string {
-	if class.Format() == format.Initial { // Every build supports this class.
+	if class.Format() == format.Initial { // Every build supports the data types of the initial format.
 		return ""
 	}
 	older := v.PeersWithout(region.ReadsFormat(class.Format()))

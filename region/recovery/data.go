@@ -15,37 +15,40 @@ const Timeout = 5 * time.Second
 // snapshotBackoff is how long a region that could not get a snapshot lets other regions install theirs first.
 const snapshotBackoff = 30 * time.Second
 
-// Data is the part of the machine that keeps a region from serving stale data (I13). Its first event must be
+// Data is the recovery state machine that keeps a region from serving stale data (I13). Its first event must be
 // BecameStale.
 //
 // A stale region begins a round: it waits for a current report from each registered peer, fixes their positions as its
 // target, and applies entries up to the target. It then stays ready however far it lags, because a region must serve
 // during a partition.
 type Data struct {
-	// State and Reason are the result of the last CheckReadiness. Reason is "" exactly if State is Ready.
+	// These fields are the result of the last CheckReadiness event. The reason is "" if and only if State is Ready.
 	State  State
 	Reason string
-	// AllowStale skips the rounds, for experiments. The region still does not serve a database that was rolled back.
+	// AllowStale lets the region serve without catching up with its peers first, for experiments. The region still does
+	// not serve a database that was rolled back.
 	AllowStale bool
 
-	// Round numbers the region's requests for reports. Peers echo it, which distinguishes current reports from those
-	// that were queued while the process was paused. A timestamp would not, because the clock may be set back.
+	// Round numbers the region's requests for status reports. Peers repeat the number in their reports, which
+	// distinguishes fresh reports from those queued while this process was paused. A timestamp could not do that,
+	// because the clock may be set back.
 	Round      uint64
 	RoundBegan time.Time
 
-	// Gap is the reason why the region needs a snapshot. GapSince is when the gap was found, or a time in the future
-	// while the region lets others install first.
+	// Gap describes the missing entries for which the region needs a snapshot. GapSince is when the gap was found.
+	// After a failed attempt, GapSince is set to a future time, until which other regions may install their snapshots
+	// first.
 	Gap      Gap
 	GapSince time.Time
 	Replay   Replay
 
 	staleReason string
-	target      crdt.Vector // nil until the peers have reported; fixed from then on, so that catching up ends under load
-	caughtUp    bool        // whether the target of the current round was reached
+	target      crdt.Vector // positions to apply before serving; set once from the peers' reports, so that new writes cannot move it
+	caughtUp    bool        // whether the region has caught up with its peers since it last became stale
 	donor       string      // the peer whose snapshot is being installed, or ""
 }
 
-// Step returns the state that follows in.
+// Step returns the next state of the machine for the given input.
 func (d Data) Step(in DataInput) Data {
 	switch in.Event {
 	case CheckReadiness:
@@ -54,7 +57,7 @@ func (d Data) Step(in DataInput) Data {
 		d.updateGap(in)
 	case BecameStale:
 		d.beginRound(in.Now, in.Reason)
-	case PeerRemoved: // Earlier reports may omit entries of the removed peer that were still being stored.
+	case PeerRemoved: // Ask for fresh status reports: peers may have stored more of the removed region's entries since.
 		d.Round++
 	case InstallBegun:
 		d.donor = in.Donor
@@ -76,7 +79,8 @@ func (d *Data) beginRound(now time.Time, reason string) {
 	d.Round, d.RoundBegan, d.staleReason, d.target, d.caughtUp = d.Round+1, now, reason, nil, false
 }
 
-// checkReadiness returns the first state whose condition holds, and a description of that condition.
+// checkReadiness returns Ready, or else the highest-priority state that keeps the region from serving, with an
+// explanation.
 func (d *Data) checkReadiness(in DataInput) (State, string) {
 	switch {
 	case in.Closed != "":
@@ -106,7 +110,8 @@ func (d *Data) checkReadiness(in DataInput) (State, string) {
 	return d.catchUp(in)
 }
 
-// catchUp advances the current round.
+// catchUp returns how far a stale region has caught up. The region first waits for its peers' status reports, then
+// applies entries up to the reported positions, and is then ready.
 func (d *Data) catchUp(in DataInput) (State, string) {
 	if d.target == nil {
 		if d.AwaitsPeers(in.Unacknowledged, in.Now) {
@@ -139,7 +144,8 @@ func (d *Data) updateGap(in DataInput) {
 	d.Gap = in.Gap
 }
 
-// AwaitsPeers reports whether the region still waits for the peers that have not acknowledged the current round.
+// AwaitsPeers reports whether the region should keep waiting for fresh status reports. unacknowledged lists the peers
+// that have not sent one. The wait ends after a timeout.
 func (d Data) AwaitsPeers(unacknowledged []string, now time.Time) bool {
 	return len(unacknowledged) > 0 && now.Sub(d.RoundBegan) < Timeout
 }
@@ -148,7 +154,8 @@ func (d Data) AwaitsPeers(unacknowledged []string, now time.Time) bool {
 // before and its database is not empty, because the missing entries are then no worse than a partition.
 func (d Data) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
 
-// ReplayPending reports whether the region's stream may have entries of logs before current that no database stores.
+// ReplayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
+// stream. current is the region's current log.
 func (d Data) ReplayPending(current crdt.Origin, suspicion region.Suspicion) bool {
 	return suspicion == region.SuspectRollback && d.Replay != Replay{current, true}
 }

@@ -7,20 +7,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// DataEvent is the occasion of a call to [Data.Step].
+// DataEvent is the kind of event that is passed to [DataMachine.Step].
 type DataEvent uint8
 
-// These are the events of [Data].
+// These are the events of [DataMachine], which determines whether the region may serve clients.
 const (
-	CheckReadiness   DataEvent = iota + 1 // A caller needs the current state.
+	CheckReadiness   DataEvent = iota + 1 // A caller asks whether the region may serve clients now.
 	CheckSnapshot                         // A caller needs to know whether a snapshot is required.
-	BecameStale                           // The region may have missed any number of entries, for the given Reason.
+	BecameStale                           // The region may have missed any number of log entries, and must catch up again.
 	PeerRemoved                           // A peer was removed from topology.yaml.
-	InstallBegun                          // The installation of the snapshot of Donor has begun.
-	InstallFailed                         // The installation has failed, or its outcome is unknown.
+	InstallBegun                          // The installation of a peer's snapshot has begun.
+	InstallFailed                         // The installation of a snapshot has failed, or its outcome is unknown.
 	Installed                             // The snapshot was committed.
 	InstallPostponed                      // No donor could provide a snapshot.
-	Replayed                              // The replay of the region's stream has reached Replay.
+	Replayed                              // The recovery of lost entries from the region's stream has finished, or is blocked.
 )
 
 // DataInput is an event, and the facts that the tracker knows when it occurs.
@@ -28,37 +28,38 @@ type DataInput struct {
 	Event DataEvent
 	Now   time.Time
 
-	Reason string // set with BecameStale
-	Donor  string // set with InstallBegun
-	Replay Replay // set with Replayed
+	Reason string // why the region may have missed entries; set only for the event BecameStale
+	Donor  string // the peer that sends the snapshot; set only for the event InstallBegun
+	Replay Replay // the result of recovering entries from the region's stream; set only for the event StreamReplayed
 
-	// CheckSnapshot and CheckReadiness read the following facts.
+	// The following fields are used by the events CheckSnapshot and CheckReadiness.
 	Log            State
 	Origin         crdt.Origin // the region's current log
 	Suspicion      region.Suspicion
-	Empty          bool     // The database has no entries, apart from those of a log that began in it.
+	Empty          bool     // whether the database is new: it has no entries from peers or from earlier epochs
 	PeerMissing    bool     // A registered peer is unreachable, or has not reported yet.
-	Unacknowledged []string // the peers that have yet to acknowledge the current round
+	Unacknowledged []string // the peers that have not responded to the latest request for status reports
 	Gap            Gap
 
-	// Only CheckReadiness reads the following facts. Each string describes the condition of the state of the same
-	// name, and is empty if that condition does not hold.
+	// Each of these strings explains one condition that keeps the region from serving, and is empty if the condition
+	// does not hold. Only the event CheckReadiness uses them and the functions below.
 	Closed, Blocked, Leaving, Outdated, Unlisted, Stalled string
-	// Target returns the positions that reachable peers have applied. Backlog describes the entries up to target that
-	// are available but not applied, or returns "". Both must be pure; they are functions because a ready region does
-	// not need their results.
+	// Target returns the log positions that reachable peers have applied. DescribeBacklog describes the entries up to
+	// target that are available but not applied, or returns "". Both must be pure. They are functions so that a region
+	// that is already ready does not compute them.
 	Target  func() crdt.Vector
 	Backlog func(target crdt.Vector) string
 }
 
 // Gap describes entries that the region lacks and cannot get from any log.
 type Gap struct {
-	Reason string          // "" if there is no gap
+	Reason string          // a description of the missing entries, or "" if none are missing
 	First  region.Position // the first missing entry, or zero if the whole database was lost
 }
 
-// Replay records how far the earlier logs in the region's own stream have been stored in the database.
+// Replay records the progress of copying entries that were lost in a rollback from the region's stream back into its
+// database.
 type Replay struct {
-	Before   crdt.Origin // the log that was current during the replay
+	Before   crdt.Origin // the region's current log during the replay; the logs before it were replayed
 	Complete bool        // false if the stream has more entries that cannot be read or stored for now
 }

@@ -3,9 +3,9 @@
 //
 // The machine has two parts that advance concurrently:
 //
-//   - [Log] tracks whether the database is the newest copy of the region's own log. The writer steps it, because its
+//   - [LogMachine] tracks whether the database is the newest copy of the region's own log. The writer steps it, because its
 //     actions are transactions.
-//   - [Data] tracks whether the region has applied enough of all logs to serve. position.Tracker steps it, because
+//   - [DataMachine] tracks whether the region has applied enough of all logs to serve. position.Tracker steps it, because
 //     readiness must be known while the writer is blocked.
 //
 // Both Step functions are pure: they perform no I/O, take no lock and read no clock. Callers collect the input and

@@ -8,48 +8,51 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// LogEvent is the occasion of a call to [Log.Step].
+// LogEvent is the kind of event that is passed to [LogMachine.Step].
 type LogEvent uint8
 
-// These are the events of [Log].
+// These are the events of [LogMachine], which determines whether the region may append to its log.
 const (
 	SessionOpened    LogEvent = iota + 1 // The writer has locked the database.
 	SessionClosed                        // The writer has lost or closed its connection.
-	Tick                                 // The periodic check is due.
-	WriteWaiting                         // A write or a conflict needs a number in a log that is not verified.
+	Tick                                 // The periodic check for a database rollback is due.
+	WriteWaiting                         // A write or a conflict record is blocked because the log has not passed the rollback check.
 	Appending                            // The writer is about to append to a verified log.
-	EpochBegun                           // The writer has committed the epoch that Actions asked for.
+	EpochBegun                           // The writer has committed the start of the new epoch that an earlier step requested.
 	WriterPaused                         // The writer was paused so long that another process may have taken over.
 	RollbackHinted                       // Merged data refers to writes of this region that the database lacks.
-	OwnWritesApplied                     // All that peers and the stream store of the region's earlier logs is applied.
+	OwnWritesApplied                     // The region has applied all surviving entries that it wrote in earlier epochs.
 	Removed                              // The writer is about to record a membership that lacks this region.
 )
 
 // LogInput is an event, and the facts that the writer knows when it occurs.
 type LogInput struct {
 	Event  LogEvent
-	Stored Flags // the flags as the database has them
+	Stored Flags // the recovery flags that are currently stored in the database
 
 	Session, LastWriter uuid.UUID // the current database session, and the session that last committed before it
 	Progress            Progress
-	UnsyncedEpoch       bool // whether the current epoch is marked as unsynced
+	UnsyncedEpoch       bool // whether the current epoch is marked as begun before the region had caught up with its peers
 
 	Leaving    bool // whether topology.yaml no longer lists the region
 	WasRemoved bool // whether the membership recorded in the database lacks the region
 	CaughtUp   bool // whether the region has caught up with a synced peer, or with all peers, since the database was opened
 	DiskFull   bool
 
-	// Rollback is a sign that the database is not the newest copy. With SessionOpened it comes from the database's
-	// identity, and with Tick and WriteWaiting from any other source.
+	// Rollback is a sign, if there is one, that the database was rolled back. For the event SessionOpened, the sign is
+	// a changed database identity. For Tick and WriteWaiting, it comes from the peers or from another component.
 	Rollback Rollback
-	// Stream is required with Tick and WriteWaiting while the stream is unchecked.
+	// Stream is the result of comparing the region's stream with the database. It must be set for the events Tick and
+	// WriteWaiting while State.StreamUnchecked is true.
 	Stream StreamCheck
-	// Peers is required with Tick and WriteWaiting.
+	// Peers is what the peers have reported about this region's logs. It must be set for the events Tick and
+	// WriteWaiting.
 	Peers Survey
 }
 
-// Rejoined reports whether the region was removed and added again, and has not opened a new escrow account since. An
-// operator may have released the units of the old account in the meantime.
+// Rejoined reports whether the region was removed from topology.yaml and added again, and still has its old escrow
+// account. It must not sell from that account, because an operator may have redistributed the account's stock
+// meanwhile.
 func (in LogInput) Rejoined() bool { return in.WasRemoved && !in.Leaving && !in.Stored.EscrowVerified }
 
 // Flags is the part of the recovery state that is stored in the database, so that it survives a restart.
@@ -70,26 +73,27 @@ type Progress struct {
 	Commits int64
 }
 
-// Rollback is the result of comparing the database with another record of the region's log.
+// Rollback is the result of checking for a database rollback against an outside copy of the region's log, such as its
+// stream or a peer.
 type Rollback struct {
-	Epoch  uint32 // the region's highest epoch in that record, or 0 if it has none
-	Reason string // why the database cannot be the newest copy, or "" if it can be
+	Epoch  uint32 // the region's highest epoch known outside the database, or 0 if none is known
+	Reason string // what shows that the database was rolled back, or "" if nothing does
 }
 
 // StreamCheck is the result of comparing the database with the stream that the previous process left.
 type StreamCheck struct {
 	Rollback
-	Confirms     bool // The stream is intact, has the current log, and has no more of it than the database.
-	EarlierEpoch bool // The stream has an earlier log, because the previous process ended right after it began an epoch.
+	Confirms     bool // whether the stream is intact, holds the current log, and is not ahead of the database
+	EarlierEpoch bool // whether the stream still holds an earlier epoch, as after a crash right after an epoch change
 }
 
 // Survey summarizes what the peers have reported about the region's own logs.
 type Survey struct {
 	Records []PeerRecord
-	// Complete is true if no region can store more than Records show: every peer has acknowledged this process, has
-	// the same topology.yaml, and is not replaying its stream.
+	// Complete is true if Records accounts for every entry of this region that any peer stores. Every peer must have
+	// sent a fresh status report, have the same topology.yaml, and not be recovering entries from its stream.
 	Complete bool
-	// Finished is true once every registered peer has acknowledged this process, or Timeout has passed.
+	// Finished is true once every registered peer has sent a fresh status report, or the wait for them has timed out.
 	Finished bool
 }
 
@@ -98,14 +102,15 @@ type PeerRecord struct {
 	Peer         string
 	Epoch        uint32          // the highest epoch of this region that the peer knows
 	Stored       uint64          // how many entries of the current log the peer stores
-	Referenced   uint64          // the last entry of the current log on which an entry stored at the peer depends
-	Checksum     region.Checksum // the checksum of the current log up to Stored
+	Referenced   uint64          // the last entry of this region's current log that the peer lacks but needs as a dependency
+	Checksum     region.Checksum // the peer's running checksum of this region's current log, at the last entry that it stores
 	HasChecksum  bool
-	Acknowledged bool // The peer's report acknowledges this process.
+	Acknowledged bool // whether the peer's report responds to this process's latest request, and so is fresh
 	EpochReused  bool // The database is new, and the peer knew of the current epoch before this process started.
 }
 
-// Exceeds describes how r goes beyond a database whose log ends at head. It returns "" if r does not.
+// Exceeds describes how the peer knows more of this region's log than the local database, whose log ends at head. That
+// indicates a rollback. It returns "" if the peer is not ahead.
 func (r PeerRecord) Exceeds(head region.Position) string {
 	switch {
 	case r.Epoch > head.Origin.Epoch:
@@ -118,15 +123,17 @@ func (r PeerRecord) Exceeds(head region.Position) string {
 	return ""
 }
 
-// Actions is the work that a step leaves to the writer, in the order of the fields.
+// Actions lists what the writer must do after a step of the recovery state machine. The writer performs the actions in
+// the order of the fields.
 type Actions struct {
-	// StoreSuspicion asks for Flags.Suspicion to be stored even if it is unchanged, because storing a rollback also
-	// deletes the region's vote. Otherwise the suspicion is stored with the next epoch.
+	// StoreSuspicion makes the writer store the rollback suspicion now, instead of with the next epoch. The writer does
+	// so even if the value is unchanged, because storing a rollback also deletes the region's outdated election vote.
 	StoreSuspicion bool
-	// Flags has the values that the database must have before any other goroutine learns of the new state.
+	// Flags holds the recovery flags to store in the database before any other goroutine learns of the new state.
 	Flags Flags
 	// NewEpoch is the reason to end the log and begin a new epoch, or "" if the log continues.
 	NewEpoch string
-	// Unsynced marks the new epoch as unsynced, so that deletions which the region has not seen spare its writes.
+	// Unsynced marks the new epoch as begun before the region had caught up with its peers. Writes in such an epoch
+	// survive deletions that the region had not seen.
 	Unsynced bool
 }

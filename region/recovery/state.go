@@ -5,22 +5,23 @@ import "errors"
 // ErrInvariant reports a state that a correct program cannot reach with an intact database.
 var ErrInvariant = errors.New("the region has stopped to protect its data; keep its log output and see docs/runbook.md#broken-invariant")
 
-// State is the state of one part of the machine. Its values appear in GET /status.
+// State is a state of either recovery state machine, [LogMachine] or [DataMachine]. Its values appear in GET /status.
 type State string
 
-// These are the states of [Log].
+// These are the states of [LogMachine]. They say how far the region's own log has been checked for a rollback.
 const (
 	Unchecked  State = "unchecked"   // The database has not been compared with the region's stream yet.
-	Restored   State = "restored"    // The stream is unchecked too, but the database itself shows that it was restored.
+	Restored   State = "restored"    // The database itself shows that it was restored. It has not been compared with the stream yet.
 	Verifying  State = "verifying"   // No rollback was detected, but not every peer has confirmed the log's head.
 	Verified   State = "verified"    // No other copy of the database can have used the log's next sequence number.
 	RolledBack State = "rolled-back" // The database may lack entries of its own log, so a new epoch must begin.
 )
 
-// These are the states of [Data]. If the conditions of several hold, the first one applies.
+// These are the states of [DataMachine]. All but Ready are reasons not to serve clients. If several hold, the first
+// applies.
 const (
 	Closed        State = "closed"         // The writer has not opened the database yet.
-	Blocked       State = "blocked"        // The writer has sent no heartbeat for Timeout.
+	Blocked       State = "blocked"        // The writer has sent no heartbeat for 5 s.
 	Leaving       State = "leaving"        // The region was removed from its own topology.yaml.
 	Installing    State = "installing"     // A peer's snapshot is being installed.
 	Outdated      State = "outdated"       // The database was rolled back, and the new epoch has not begun yet.
@@ -33,7 +34,7 @@ const (
 	Ready         State = "ready"          // The region serves clients.
 )
 
-// Permission is a set of operations.
+// Permission is a bit set of the operations that a recovery state allows the region to perform.
 type Permission uint8
 
 // These are the operations that recovery restricts.
@@ -42,13 +43,13 @@ const (
 	Append                        // Add an entry to the region's own log.
 	Serve                         // Accept requests of clients.
 	Sell                          // Sell from the region's escrow account, and ask peers for transfers to it.
-	Lead                          // Be eligible to lead handles. position.View.HasOwnDecisions must hold as well.
+	Lead                          // Be eligible as a leader for handles (unique names), if the database also has all its own claims.
 )
 
-// Permissions returns the operations that s permits. An unknown state permits none.
+// Permissions returns the operations that the region may perform in this state. An unknown state permits none.
 //
-// A log that is not verified still permits Serve: reads need no log, and the first write begins a new epoch. A region
-// that is not ready may still append, so that it completes the writes that it has already accepted.
+// A region may serve clients before its log is verified: reads need no log, and the first write begins a new epoch. A
+// region that is not ready may still append, so that it completes the writes that it has already accepted.
 func (s State) Permissions() Permission {
 	switch s {
 	case Verified, Ready:
@@ -64,7 +65,7 @@ func (s State) Permissions() Permission {
 	case RolledBack, Blocked, Leaving, Installing:
 		return Ship
 	}
-	return 0 // Restored and Closed permit nothing.
+	return 0 // The remaining states, Restored and DatabaseClosed, permit nothing.
 }
 
 // Permits reports whether s permits all operations in p.

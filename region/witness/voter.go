@@ -90,7 +90,9 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 	g.Go(func() error { return v.election.Run(ctx) })
 	g.Go(func() error { return v.tracker.Report(ctx, to) })
 	g.Go(func() error {
-		beat := time.Tick(time.Second) // in a region, the writer provides this heartbeat
+		// The tracker expects regular heartbeats from the database writer, and reports a stall without them. A witness
+		// has no writer, so this loop sends them.
+		beat := time.Tick(time.Second)
 		for {
 			select {
 			case <-ctx.Done():

@@ -20,7 +20,7 @@ import (
 
 // Config describes a witness.
 type Config struct {
-	Topology *topology.Topology // must define a witness
+	Topology *topology.Topology // the parsed topology.yaml, which must have a witness section
 	Reloads  *topology.Reloads  // delivers reloaded versions of topology.yaml. Defaults to no reloads
 	Dir      string             // directory in which the vote is stored
 	Logger   *slog.Logger       // defaults to discarding the log
@@ -31,7 +31,7 @@ type Witness struct {
 	cfg      Config
 	trust    *trust.Trust
 	voter    *Voter
-	server   *stream.Server // publishes the witness's reports
+	server   *stream.Server // the embedded NATS server on which the witness publishes its status reports
 	listener net.Listener
 }
 
@@ -54,7 +54,7 @@ func New(cfg Config) (_ *Witness, err error) {
 		}
 	}()
 	here := cfg.Topology.Witness.WithListenAddresses()
-	const reportsOnly = 2 << 20 // the witness has no log, so a minimal stream suffices
+	const reportsOnly = 2 << 20 // stream size in bytes; minimal, because the witness publishes no log entries
 	w.server, err = stream.Serve(stream.Config{
 		Region: region.Witness, Listen: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Trust: w.trust, Logger: cfg.Logger,
 	})

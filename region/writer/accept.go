@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// request holds the writes of one caller. They are committed in order, in one group or in several.
+// request holds the writes of one caller. They are committed in order, in one group commit or in several.
 type request struct {
 	writes          []region.Write
 	results         []region.Result
@@ -19,11 +19,11 @@ type request struct {
 	trace           *trace.Request
 	done            chan struct{} // closed when every write has a result
 	queuedAt        time.Time
-	groupsAtEnqueue uint64 // the value of Writer.groupCount when the request was queued
+	groupsAtEnqueue uint64 // the writer's count of group commits when the request was queued
 
 	mu        sync.Mutex
-	taken     int  // the number of writes that are in a group or were refused
-	abandoned bool // whether the caller has stopped waiting, so that no more writes are taken
+	taken     int  // the number of writes that were added to a group commit or refused
+	abandoned bool // whether the caller has stopped waiting, so that its remaining writes are skipped
 	completed int
 }
 
@@ -35,8 +35,8 @@ func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, err
 	return results[0], errs[0]
 }
 
-// DoAll makes several writes, in order. Each has its own result; they may be
-// committed in several groups.
+// DoAll performs several writes in order, and returns a result and an error for each. They are not atomic: they may be
+// spread over several transactions.
 func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
 	r := &request{writes: ws, trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
@@ -80,8 +80,8 @@ func (w *Writer) accept(r *request) error {
 
 var errQueueFull = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
 
-// A request is shed only after it has waited for both maxWait and maxGroups, because one slow commit is not an
-// overload.
+// A queued request is refused as overload only after it has waited both this long and for this many group commits. Time
+// alone is not enough, because one slow commit is not an overload.
 const maxWait, maxGroups = 3 * time.Second, 4
 
 // shouldShed reports whether r has waited so long that it is refused in favour of the requests behind it. Otherwise
@@ -93,7 +93,8 @@ func (w *Writer) shouldShed(r *request) bool {
 	return r.taken == 0 && len(w.requests) > 0 && w.groupCount.Load()-r.groupsAtEnqueue > maxGroups && time.Since(r.queuedAt) > maxWait
 }
 
-// takeNext returns the index of the next write, if fits accepts that write. more is false once no write is left.
+// takeNext removes the request's next write and returns its index, provided that the callback fits accepts the write.
+// ok says whether a write was removed. more is false if none was left.
 func (r *request) takeNext(fits func(*region.Write) bool) (i int, ok, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -116,7 +117,7 @@ func (r *request) setResult(i int, result region.Result, err error) {
 	}
 }
 
-// refuse fails every write of r that is not in a group with err.
+// refuse fails, with err, each write of the request that has not been added to a group commit.
 func (r *request) refuse(err error) {
 	all := func(*region.Write) bool { return true }
 	for i, ok, _ := r.takeNext(all); ok; i, ok, _ = r.takeNext(all) {
@@ -124,8 +125,9 @@ func (r *request) refuse(err error) {
 	}
 }
 
-// abandon returns the results so far. A write without a result has an unknown outcome if it is in a group, and had no
-// effect otherwise.
+// abandon is called when the caller stops waiting, and returns the results so far. An unfinished write that is already
+// part of a group commit gets region.ErrUnknownOutcome. The later writes are never performed, and get
+// region.ErrUnavailable.
 func (r *request) abandon(cause error) ([]region.Result, []error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -15,8 +15,9 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// appendWrites appends a group of accepted writes to the own log, if recovery permits that (I14). If merges is true,
-// the same transaction also merges delivered entries. It returns the number of writes in the group.
+// appendWrites commits queued client writes as one entry of this region's log, provided that the log has passed the
+// rollback check (I14). If merges is true, the same transaction also merges entries received from peers. It returns the
+// number of writes in the group commit.
 func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err error) {
 	if !w.mayAppend() {
 		if err := w.stepRecovery(ctx, recovery.WriteWaiting); err != nil {
@@ -41,14 +42,15 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 	return len(g.members), w.appendGroup(ctx, g)
 }
 
-// appendGroup commits g and reports the results to its callers. An error ends the session.
+// appendGroup commits the group of writes g, and sends the results to their callers. A returned error makes the writer
+// reconnect to the database.
 func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
 		g.fail(errDiskFull)
 		return nil
 	}
-	if !w.mayAppend() { // A merge between two attempts of the group has revoked the verification.
+	if !w.mayAppend() { // On a retry, entries merged since the first attempt may have revealed a rollback.
 		g.fail(region.ErrUnavailable)
 		return nil
 	}
@@ -78,8 +80,8 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	return nil
 }
 
-// handleGroupError handles the error err from planning g or from committing c. If the outcome is unknown, the next
-// session resolves it. If the database refused a statement, the writes are retried one by one.
+// handleGroupError handles a failure to plan or commit a group of writes. If the commit's outcome is unknown, the
+// writer looks it up after reconnecting. If the database rejected the data, the writes are retried one by one.
 func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit, err error) error {
 	switch {
 	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
@@ -102,8 +104,9 @@ func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit
 	return nil
 }
 
-// retrySeparately retries the local writes and the merged entries of g in separate transactions, after an error that
-// either may have caused. The merge is not retried after a lock timeout or on a full disk.
+// retrySeparately handles a failed transaction that combined local writes with peers' entries. Either part may have
+// caused the error, so each is retried in its own transaction. The peers' entries are not retried after a lock timeout
+// or on a full disk.
 func (w *Writer) retrySeparately(ctx context.Context, g *group, err error) error {
 	with := g.merged
 	g.merged = mergeBatch{}
@@ -129,8 +132,8 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 	return nil
 }
 
-// planCommit applies the merged entries of g and then its writes to the affected rows in memory, and builds a log entry
-// from the writes' events. It returns nil if there is nothing to commit.
+// planCommit prepares a group commit in memory. It applies the peers' entries and then the local writes to the affected
+// rows, and builds a log entry from the writes. It returns nil if there is nothing to commit.
 func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error) {
 	view := w.tracker.View()
 	now := view.WorldClock()
@@ -162,8 +165,8 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 	return c, nil
 }
 
-// readRows reads the rows that g touches. A record that has expired needs a second read, because it is deleted before
-// it is written.
+// readRows reads the rows that the group commit g touches. A write to an expired record deletes that record first, so a
+// second query reads the rows for such deletions.
 func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
 	rows, again := w.readSet(g.merged), false
 	for i := range g.members {
@@ -181,7 +184,8 @@ func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.
 	return rows, w.session.Fill(ctx, rows)
 }
 
-// appliedWith returns the positions that the region will have applied once the progress in moved is committed.
+// appliedWith returns the region's applied vector as it will be after the current transaction. moved holds the logs
+// that the transaction advances.
 func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector {
 	if len(moved) == 0 {
 		return w.applied
@@ -193,8 +197,8 @@ func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector 
 	return applied
 }
 
-// planWrite adds the write of m to p. It checks again that the write is permitted, because that may have changed since
-// it was accepted.
+// planWrite adds one client write to the transaction plan p. It checks again that the write is permitted, because that
+// may have changed while the write was queued.
 func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
 	if m.err = w.checkPermitted(view, m.write); m.err != nil {
 		return

@@ -14,8 +14,9 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// commit writes c, which applies the entries in merged, in one transaction. Only afterwards does it notify the tracker,
-// the feed and the shipper, so that no client or peer learns of an entry that is not durable (I1).
+// commit writes the changes c in one database transaction. merged lists the peers' entries that the changes apply. The
+// tracker, the change feed and the shipper are notified only afterwards, so that no client or peer learns of an entry
+// that is not durable (I1).
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
 	if c.Entry != nil && !w.mayAppend() {
 		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLog.State, recovery.ErrInvariant)
@@ -44,10 +45,10 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	}
 	w.publishState(c.Inbox...)
 	w.cfg.Publish(w.applied, merged)
-	// The entry is shipped after the tracker has it. Otherwise a peer could report the entry first, which would look
-	// like a rollback.
+	// Send the entry to peers only after the tracker has recorded it. Otherwise a peer could acknowledge an entry that
+	// the tracker does not know, and that would look like a rollback of this database.
 	if e := c.Entry; e != nil {
-		if !e.Traced { // The group logs a traced entry itself.
+		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogStage(w.cfg.Logger, false, region.Committed, e.Origin, e.Seq)
 		}
 		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited, Traced: e.Traced})
@@ -66,9 +67,11 @@ func (w *Writer) readApplied() {
 	}
 }
 
-// publishState passes the committed state to the tracker. stores lists the entries of peers that the last commit
-// stored; the report to the peers is delayed only if all of them are quiet. If a stored entry depends on more of the
-// own log than the database has, the log loses its verification (I14).
+// publishState passes the committed state of the database to the tracker. stores lists the peers' entries that the last
+// commit stored. If no client waits for any of them, their acknowledgement may be delayed.
+//
+// If a stored entry depends on an entry of this region that the database lacks, the database must be checked for a
+// rollback again (I14).
 func (w *Writer) publishState(stores ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
@@ -93,8 +96,8 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	})
 }
 
-// recordCauses records the first applied entry of each region's latest log. That entry depends on the region's earlier
-// logs, which lets position.View.Shorten omit them.
+// recordCauses records the dependencies of the first applied entry of each region's latest log. That entry implies the
+// region's earlier logs, so those logs can be omitted when a version vector is shortened.
 func (w *Writer) recordCauses(applied ...*region.Entry) {
 	for _, e := range applied {
 		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].At.Origin.Epoch {
@@ -109,8 +112,8 @@ func (w *Writer) recordCauses(applied ...*region.Entry) {
 	}
 }
 
-// loadCauses rebuilds w.causes from the last applied entry of each region. It ignores errors, which only make version
-// vectors longer.
+// loadCauses reads the dependencies of each region's last applied entry, which are used to shorten version vectors. It
+// ignores errors, because their only effect is longer vectors.
 func (w *Writer) loadCauses(ctx context.Context) {
 	w.causes = map[string]position.Cause{}
 	last := map[string]crdt.Origin{}
@@ -135,8 +138,9 @@ func (w *Writer) ship(r region.EncodedEntry) {
 	}
 }
 
-// resolveInDoubt reports the outcome of a commit that was in doubt when the previous session ended (I1). The result is
-// final, because the new session holds the lock, and everything that it has read is durable.
+// resolveInDoubt looks up whether a commit that was interrupted by a broken database connection took effect, and
+// notifies the waiting callers (I1). The result is final, because the new session holds the writer's lock, and
+// everything that it has read is durable.
 func (w *Writer) resolveInDoubt() {
 	g := w.inDoubt
 	if g == nil {

@@ -27,31 +27,33 @@ type Config struct {
 	// write may wait during a catch-up: 2,000 events take about 30 ms. Larger merges write a hot key less often.
 	// Defaults to 2000.
 	MaxRun int
-	// MaxDropped bounds the rows of deleted prefs and texts that one transaction drops. Defaults to state.MaxDropped.
+	// MaxDropped limits how many rows one transaction removes when it deletes multi-row records (preferences and
+	// texts). Defaults to state.MaxDropped.
 	MaxDropped int
-	// MaxQueue bounds the requests that wait for a group; more are refused with
+	// MaxQueue limits the write requests that wait to be committed. Further requests are refused with
 	// region.ErrUnavailable. Defaults to 4096.
 	MaxQueue int
-	// MaxWaitingBytes bounds the memory, in bytes of payload by origin, for entries that wait for
-	// their dependencies. More stay in the inbox. Defaults to 8 MiB.
+	// MaxWaitingBytes limits, for each log, the bytes of entries kept in memory while they wait for their dependencies.
+	// Further entries are read back from the inbox table later. Defaults to 8 MiB.
 	MaxWaitingBytes int
-	// LockTimeout is how long a new session waits for the region's lock. Defaults to 15s.
+	// LockTimeout is how long a new database session waits for the lock that makes it the only writer. Defaults to 15s.
 	LockTimeout time.Duration
-	// Now is the physical clock, including a skew. Defaults to time.Now.
+	// Now reads the region's physical clock, including any skew set for an experiment. Defaults to time.Now.
 	Now func() time.Time
-	// Clock is where stamps come from. Defaults to state.HLC.
+	// Clock selects the kind of clock that timestamps writes. Defaults to state.HLC, a hybrid logical clock.
 	Clock state.ClockMode
-	// CheckStream compares the region's stream with a database whose log origin ends at head. It is called once for
-	// each database that is opened. By default the database counts as confirmed.
+	// CheckStream detects a database rollback by comparing the region's replication stream with the database. origin is
+	// the database's current log, and head is the end of that log. It is called once for each database that is opened.
+	// The default finds no rollback.
 	CheckStream func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
-	// IgnoreDeps disables causal ordering (I6): a remote entry waits only for the additions of the tags that it removes
-	// or replaces.
+	// IgnoreDeps disables causal ordering (I6). A peer's entry then waits only for the entries that added the values
+	// which it removes or replaces.
 	IgnoreDeps bool
-	// Publish is called after each commit is visible to readers, with the applied entries in order, and without entries
-	// whenever the positions are reloaded. It must not block, and may be nil.
+	// Publish is called with the applied entries, in order, after each commit is visible to readers. It is also called,
+	// without entries, when the writer reloads its state from the database. It must not block, and may be nil.
 	Publish func(applied crdt.Vector, entries []*region.Entry)
-	// OnCommit is called with the rows of each commit before the tracker learns of it, and with nil whenever the
-	// positions are reloaded. It must not block, and may be nil.
+	// OnCommit is called with the rows of each commit, before the tracker learns of the commit. It is also called, with
+	// nil, when the writer reloads its state from the database. It must not block, and may be nil.
 	OnCommit func(rows *state.Rows)
 	// Background runs during each database session, and must return when ctx is cancelled. It may be nil.
 	Background func(ctx context.Context)

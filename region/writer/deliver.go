@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// delivery is a run of consecutive entries of one log.
+// delivery is a batch of consecutive entries of one log, received from a peer and waiting to be stored.
 type delivery struct {
 	entries []*region.Entry
 	done    chan error // buffered, because the caller may have stopped waiting
@@ -32,8 +32,8 @@ func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 // BeginDelivery records that entries were received and may be passed to Deliver, until done is called.
 func (w *Writer) BeginDelivery() (done func()) { return w.tracker.BeginDelivery() }
 
-// WaitAccepting waits until the writer accepts deliveries, or returns ctx's error. It accepts none while the database
-// is unavailable, or may need a snapshot first.
+// WaitAccepting waits until the writer accepts log entries from peers, or returns ctx's error. The writer accepts none
+// while the database is unavailable or may need a snapshot first.
 func (w *Writer) WaitAccepting(ctx context.Context) error {
 	w.mu.Lock()
 	merging := w.merging
@@ -59,10 +59,12 @@ func (w *Writer) setMerging(merges bool) {
 	}
 }
 
-// Deliver stores one or more consecutive entries of a log, which must continue the position that Stored returns. It
-// drops duplicates, and returns once all entries are in the database (I5), so that the caller may acknowledge them.
-// Each is applied after its dependencies (I6). After an error, any prefix of entries may be stored. The error wraps
-// ErrGap, or region.ErrFork if a different history is stored (I14).
+// Deliver stores one or more consecutive entries of a log, which must continue the entries already stored. It drops
+// duplicates. It returns once all entries are in the database (I5), so that the caller may acknowledge them. Each entry
+// is applied after its dependencies (I6).
+//
+// After an error, any prefix of entries may be stored. The error wraps ErrGap if earlier entries are missing, and
+// region.ErrFork if a different history is stored (I14).
 func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	w.preloadTexts(ctx, func(yield func(string) bool) {
 		for _, e := range entries {
@@ -88,8 +90,9 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	}
 }
 
-// refuseDeliveries fails all pending deliveries, whose callers will read the entries again. While they were pending,
-// this region could not acknowledge a restart of their origin (position.Tracker.BeginDelivery).
+// refuseDeliveries fails all queued batches of peers' entries. Their senders will fetch them again. Leaving them queued
+// would block a restarted peer, because this region acknowledges the restart only after all received entries are stored
+// or refused.
 func (w *Writer) refuseDeliveries() {
 	w.pollQueues()
 	for _, d := range w.pendingDeliveries {

@@ -22,7 +22,8 @@
 //   - I1: a write is acknowledged after its commit.
 //   - I5: an entry is stored, applied and counted in the position in one transaction, exactly once and in order.
 //   - I6: an entry is applied after its dependencies. Until then it waits in the inbox.
-//   - I11: a key is pinned once no other region can have it, and no peer acknowledges a write to it (pins.go).
+//   - I11: a key prefix is pinned to this region only once no other region can have such keys. No peer acknowledges a
+//     write to a pinned key (pins.go).
 //   - I14, I18: the writer appends only when package recovery permits it, and performs that package's actions
 //     (recover.go).
 //   - I12: every transaction increments the commit count in log_head, and fails if another process has changed it.

@@ -11,14 +11,15 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// reportedRollback is a sign of a rollback that was found outside the periodic verification.
+// reportedRollback is a sign of a database rollback that was passed to Writer.ReportRollback.
 type reportedRollback struct {
 	recovery.Rollback
-	log crdt.Origin // the log that was current at the time
+	log crdt.Origin // the region's current log when the rollback was noticed
 }
 
-// ReportRollback makes the writer end log at its next tick, for the given reason. epoch is the highest epoch known outside
-// the database. The report is ignored if log has already ended and the current epoch is at least as high.
+// ReportRollback notifies the writer that the database was rolled back while log was current. The writer starts a new
+// epoch at its next tick. epoch is the region's highest epoch known outside the database. The call has no effect if the
+// writer has already moved on from log to at least that epoch.
 func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -27,7 +28,8 @@ func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
 	}
 }
 
-// findRollback returns a reported rollback, or else the first difference between the database and the peers' records.
+// findRollback looks for a sign that the database was rolled back. It returns the sign passed to ReportRollback, or
+// else the first conflict between the database and what peers know of this region's log.
 func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord) (recovery.Rollback, error) {
 	w.mu.Lock()
 	reported, head := w.reportedRollback, w.session.Head()
@@ -43,7 +45,8 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 	return recovery.Rollback{}, nil
 }
 
-// compareRecord describes how a peer's record of the own log differs from the database. It returns "" if they agree.
+// compareRecord describes how a peer's knowledge of this region's log conflicts with the database. It returns "" if
+// they agree.
 func (w *Writer) compareRecord(ctx context.Context, r recovery.PeerRecord) (string, error) {
 	head := w.session.Head()
 	if reason := r.Exceeds(region.Position{Origin: head.Origin, Seq: head.Seq}); reason != "" || !r.HasChecksum || r.Stored == 0 {
@@ -68,7 +71,8 @@ func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (s
 	return sum, known, err
 }
 
-// beginEpoch ends the own log, and begins one whose epoch exceeds every epoch that the region is known to have used.
+// beginEpoch ends this region's current log and starts a new log, with an epoch higher than any that the region is
+// known to have used.
 func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recovery.Survey) error {
 	if err := w.ownLog.CheckNewEpoch(storedFlags(w.session)); err != nil {
 		return err
@@ -96,9 +100,10 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	return w.reload(ctx)
 }
 
-// nextEpoch returns an epoch above last that is marked as unsynced exactly if unsynced is true. Unless all peers have
-// reported, a higher epoch may exist, and another copy of the database may be choosing one too, so a random step is
-// added.
+// nextEpoch returns an epoch number above last. The number itself encodes the flag unsynced (see crdt.Origin.Unsynced).
+//
+// all says whether every peer has reported. If not, a higher epoch may exist, or another copy of the database may be
+// choosing one too. A random amount is then added to make a collision unlikely.
 func nextEpoch(last uint32, all, unsynced bool) uint32 {
 	next := crdt.Origin{Epoch: last + 1}
 	if unsynced {

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// loadErasures reads the subjects of the erasures that are in the deleting stage.
+// loadErasures reads the erasures (requests to delete a subject's data everywhere) that are currently deleting data,
+// and indexes them by subject.
 func (w *Writer) loadErasures(ctx context.Context) error {
 	w.erasing = region.ErasureIndex{}
 	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
@@ -23,7 +24,8 @@ func (w *Writer) loadErasures(ctx context.Context) error {
 	return nil
 }
 
-// noteErasures updates w.erasing from the erasures that the commit c has changed.
+// noteErasures updates the in-memory index of data erasures in progress, for those that the commit c has moved into or
+// out of the deleting stage.
 func (w *Writer) noteErasures(c *store.Commit) {
 	if c.Account.DropConflicts {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")

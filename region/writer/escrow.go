@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// noteAccountInUse records the current escrow account as in use once the region is ready or has written to a stock.
-// Before that, the account cannot have received units. written is the entry that was just committed, or nil.
+// noteAccountInUse marks the current escrow account as in use once the region serves clients or has written to a stock.
+// Units found in the account before then must come from a lost database, and reveal a rollback. written is the entry
+// that was just committed, or nil.
 func (w *Writer) noteAccountInUse(written *region.Entry) {
 	account := w.session.EscrowAccount().Name
 	if account == w.accountInUse {
@@ -22,9 +23,11 @@ func (w *Writer) noteAccountInUse(written *region.Entry) {
 	}
 }
 
-// detectLostAccounts reports a rollback if rows have units in an escrow account that a lost database of this region
-// opened (I18). If that account has the name of the current one, the region would sell its units again. If it has a
-// later epoch, peers would never treat its units as frozen.
+// detectLostAccounts reports a rollback if rows show stock in an escrow account that an earlier, lost database of this
+// region opened (I18). Two cases matter:
+//
+//   - The account has the same name as the current account. The region would sell its units a second time.
+//   - The account has a later epoch than the region. Peers would never recognize it as abandoned.
 func (w *Writer) detectLostAccounts(rows *state.Rows) {
 	own, present := w.session.Head().Origin, w.session.EscrowAccount().Name
 	for _, cell := range rows.Stock {

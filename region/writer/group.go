@@ -8,21 +8,21 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// group holds the accepted writes that are committed together as one entry of the own log.
+// group holds the client writes of one group commit. They become one entry of this region's log.
 type group struct {
 	members  []groupedWrite
 	bytes    int
 	logCount int        // the number of logs in the region's version vector
-	mayHide  bool       // whether all regions read the format in which a deletion may hide rows instead of dropping them
+	mayHide  bool       // whether all regions support lazy deletion, which hides a record's rows and removes them later
 	merged   mergeBatch // entries of peers, merged in the same transaction
 
-	// entry and the log's head before it are set if the commit is in doubt, so that the next session can find its
-	// outcome.
+	// If the commit's outcome is unknown, these fields hold its log entry and the end of the log before that entry. The
+	// writer uses them to look up the outcome after it reconnects.
 	entry *region.Entry
 	head  store.Head
 }
 
-// groupedWrite is one write of a group, and the request that receives its result.
+// groupedWrite is one write in a group commit, with the request that receives its result.
 type groupedWrite struct {
 	write   *region.Write
 	request *request
@@ -31,7 +31,7 @@ type groupedWrite struct {
 	err     error
 }
 
-// formGroup takes accepted writes, in order, until the group is full.
+// formGroup collects queued writes, in order, for the next group commit, until the size limit is reached.
 func (w *Writer) formGroup() *group {
 	g := &group{logCount: len(w.applied), mayHide: w.basis().GenerationsEnabled}
 	w.groupCount.Add(1)
@@ -55,8 +55,8 @@ func (w *Writer) formGroup() *group {
 	return g
 }
 
-// fits reports whether w may join the group. The first write always fits, so an atomic batch with a high size estimate
-// forms its own group, whose exact size is checked during planning.
+// fits reports whether the write w stays within the size limit of the group commit. The first write always fits. An
+// atomic batch whose estimate exceeds the limit is therefore committed alone, and its exact size is checked later.
 func (g *group) fits(w *region.Write) bool {
 	return len(g.members) == 0 || g.bytes+g.estimateSize(w) <= state.MaxEventBytes
 }
@@ -66,21 +66,21 @@ func (g *group) noneAwaited() bool {
 	return !slices.ContainsFunc(g.members, func(m groupedWrite) bool { return m.write.Awaited || m.write.HasHandles() })
 }
 
-// estimateSize returns an upper bound of the bytes that w adds to an entry. The estimate is inflated for writes that
-// may be slow to plan.
+// estimateSize returns an upper bound of the bytes that the write w adds to a log entry. Writes that may be slow to
+// process get an inflated estimate, so that fewer of them share a transaction.
 func (g *group) estimateSize(w *region.Write) int {
-	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // Planning this batch may take as long as a full group.
+	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
 		return state.MaxEventBytes
 	}
 	if w.Op.Deletes() && !g.mayHide && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // The deletion may drop any number of rows.
 		return state.MaxEventBytes / 4
 	}
-	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
+	const perEvent = 64 // bytes for an event's kind, lengths, timestamps and a few event IDs
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
 	switch w.Class() {
-	case region.Counter: // The deletion of a counter lists the share of each log.
+	case region.Counter: // An event that deletes a counter lists the subtotal that each log has contributed.
 		n += 24 * max(0, g.logCount-4)
-	case region.Handle: // The event may include the current claimant.
+	case region.Handle: // The event may also name the handle's current holder.
 		n += 256 + len(w.Handle.ReserveFor)
 	case region.Stock: // The event has a total for each escrow account.
 		n += 128 * (8 + g.logCount)
@@ -97,8 +97,8 @@ func (g *group) estimateSize(w *region.Write) int {
 	return n
 }
 
-// setVectors sets the version vector of the whole group in its results, and in the results that are stored under
-// idempotency keys. It reports whether any idempotency key is new.
+// setVectors puts the version vector of the group commit into each write's result, including the results saved for
+// idempotent retries. It reports whether any new idempotency key must be saved.
 func (g *group) setVectors(p *state.Plan) (remembered bool) {
 	vector := p.Vector()
 	for i := range g.members {

@@ -37,7 +37,8 @@ func (w *Writer) InstallSnapshot(ctx context.Context, s *snapshot.Reader) error 
 	return <-j.done
 }
 
-// runInstall installs one snapshot on the writer's goroutine. An error ends the session.
+// runInstall installs one snapshot on the writer's goroutine. A returned error makes the writer reconnect to the
+// database.
 func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -48,7 +49,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	if err != nil {
 		broken := w.session.Ping(alive)
 		if errors.Is(err, store.ErrUnknownOutcome) {
-			broken = err // The next session reads the outcome.
+			broken = err // Reconnect, and find out from the database whether the snapshot was committed.
 		}
 		if broken != nil {
 			w.tracker.CommitInDoubt()
@@ -56,7 +57,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 		j.done <- err
 		return broken
 	}
-	err = w.reload(alive) // The caller must see the new positions when it resumes.
+	err = w.reload(alive) // Reload before responding, so that the caller of InstallSnapshot sees the new positions.
 	j.done <- err
 	return err
 }
@@ -113,8 +114,9 @@ func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.Snapshot
 	return logs, nil
 }
 
-// checkSameHistory verifies the donor's checksum of a log of which this region stores more (I14). installWaitingEntries
-// verifies the logs of which the donor stores more.
+// checkSameHistory returns region.ErrFork if a snapshot's copy of log is not a prefix of the local copy (I14). It
+// checks only logs in which this region is ahead of the snapshot. installWaitingEntries checks those in which the
+// snapshot is ahead.
 func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.Progress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
 		return nil
@@ -126,8 +128,9 @@ func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, th
 	return fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, theirs.Stored, sum, theirs.Checksum)
 }
 
-// installWaitingEntries stores the entries that the donor has not applied and this region has not stored. For each log
-// they must form one checksum chain from this region's position to the donor's (I14).
+// installWaitingEntries stores the log entries that a snapshot carries unapplied, unless this region has them already.
+// For each log, their checksums must form a chain from the end of the local copy to the end of the snapshot's copy
+// (I14).
 func (w *Writer) installWaitingEntries(ctx context.Context, tx Install, theirs *snapshot.Reader) error {
 	var (
 		last  = map[crdt.Origin]*region.Entry{}

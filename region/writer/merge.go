@@ -14,15 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// merge stores the delivered entries, and applies the stored entries whose dependencies are applied, in one
-// transaction. An error ends the session.
+// merge stores the entries received from peers, and applies the stored entries whose dependencies are satisfied, in one
+// transaction. A returned error makes the writer reconnect to the database.
 func (w *Writer) merge(ctx context.Context) error {
 	a := w.takeDeliveries()
 	return w.finishMerge(ctx, a, w.commitMerge(ctx, a))
 }
 
-// finishMerge reports err, the outcome of a merge, to its callers, and pauses merging if the database refused it. It
-// returns an error if the session must end.
+// finishMerge passes err, the outcome of a merge, to the callers of Deliver. It pauses merging if the database refused
+// the transaction. It returns an error only if the writer must reconnect.
 func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error {
 	w.finishDeliveries(a, err)
 	switch {
@@ -31,8 +31,8 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 	case store.IsLockTimeout(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
 	case store.IsStatementError(err):
-		// The origin's database accepted the entry, so this one has other constraints or a fault. Local writes must
-		// continue, and the entry must not be skipped (I5).
+		// The database of the region that wrote the entry accepted it, so the local database has different constraints
+		// or a fault. Pause only the merging: local writes must continue, and the entry must not be skipped (I5).
 		w.pauseMerging("merging is paused: the database refuses an entry of a peer", err)
 	default:
 		return err
@@ -40,7 +40,8 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 	return w.reload(ctx) // The entries queued in memory were not stored, and must be discarded.
 }
 
-// commitMerge chooses the next entries to apply, and commits them together with the deliveries in a.
+// commitMerge stores the batch's newly received entries, and applies the next entries whose dependencies are satisfied,
+// in one transaction.
 func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	defer func() { w.noteMergeError(a, err) }()
 	start := time.Now()
@@ -53,8 +54,8 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	}
 	tx, c, err := w.readAndApply(ctx, a)
 	if err == nil && len(tx.Ledger.Conflicts) > 0 && !w.mayAppend() {
-		// Conflict IDs belong to the current epoch, so they need a verified log too: another copy of this region may
-		// have used them.
+		// This merge records conflicts, whose IDs are numbered within the current epoch. Another copy of this database
+		// may have used the same IDs, so the merge needs the same rollback check as a local write.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
 			w.mayApplyMore, w.mergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may begin an epoch.
 			a.toApply = nil
@@ -71,14 +72,14 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	return nil
 }
 
-// noteMergeError notifies the tracker if the merge of a has failed.
+// noteMergeError notifies the tracker if a non-empty batch of peers' entries has failed to merge.
 func (w *Writer) noteMergeError(a mergeBatch, err error) {
 	if err != nil && !a.empty() {
 		w.tracker.MergeFailed(lastPositions(a.toStore), lastPositions(a.toApply), err)
 	}
 }
 
-// lastPositions returns the position of the last of entries in each log.
+// lastPositions returns, for each log, the highest sequence number among the given entries, which must be in order.
 func lastPositions(entries []*region.Entry) crdt.Vector {
 	last := crdt.Vector{}
 	for _, e := range entries {
@@ -95,7 +96,7 @@ func (w *Writer) basis() state.TxContext {
 	}
 }
 
-// readSet returns the rows that applying a touches. They have not been read yet.
+// readSet returns the set of rows that must be read to apply the batch's entries. It does not read them.
 func (w *Writer) readSet(a mergeBatch) *state.Rows {
 	rows := state.NewRows()
 	rows.Context = w.basis()
@@ -114,7 +115,8 @@ func (w *Writer) readAndApply(ctx context.Context, a mergeBatch) (*state.Tx, *st
 	return tx, c, nil
 }
 
-// apply applies the entries of a to rows, which must have been read, and returns the transaction and its commit.
+// apply applies the batch's entries in memory to rows, which must already be loaded. It returns the in-memory
+// transaction and the changes to write to the database.
 func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
 	moved := maps.Clone(a.progress)
 	tx := state.NewTx(w.cfg.Region, rows)
@@ -128,7 +130,7 @@ func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit
 	return tx, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &tx.Ledger}
 }
 
-// noteMerged logs and measures the committed merge a, and schedules the next one.
+// noteMerged logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.
 func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.toApply {

@@ -29,7 +29,8 @@ func countEvents(entries []*region.Entry) (n int) {
 	return n
 }
 
-// takeDeliveries moves the pending deliveries into a batch. It refuses a delivery that does not continue its log.
+// takeDeliveries moves the queued entries from peers into a batch for the next transaction. It refuses entries that do
+// not continue the stored part of their log.
 func (w *Writer) takeDeliveries() mergeBatch {
 	a := mergeBatch{progress: map[crdt.Origin]region.Progress{}}
 	for _, d := range w.pendingDeliveries {
@@ -54,8 +55,8 @@ func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 	}
 }
 
-// checkDelivery returns those of entries that are not stored yet, and records the log's new end in moved. It fails
-// unless they continue the stored log without a gap (I5).
+// checkDelivery returns the received entries that are not stored yet, and records the log's new end in the map moved.
+// It fails unless the entries continue the stored log without a gap (I5).
 func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.Progress) ([]*region.Entry, error) {
 	log := entries[0].Origin
 	if log == w.session.Head().Origin {
@@ -100,7 +101,7 @@ func forkError(e *region.Entry, p region.Progress) error {
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
 
-// progress returns the progress of log, including the uncommitted progress in moved.
+// progress returns how far log is stored and applied, including the uncommitted changes in the map moved.
 func (w *Writer) progress(log crdt.Origin, moved map[crdt.Origin]region.Progress) region.Progress {
 	if p, ok := moved[log]; ok {
 		return p

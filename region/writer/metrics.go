@@ -65,7 +65,8 @@ func (c txMetrics) observe(size int, took time.Duration) {
 	c.size.Observe(float64(size))
 }
 
-// countApplied counts an entry of another region, whose clock is ahead by offset.
+// countApplied updates the metrics for an applied entry of another region. offset is how far that region's clock is
+// ahead of the local clock.
 func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Duration) {
 	m.entries.WithLabelValues(e.Origin.Region).Inc()
 	m.events.WithLabelValues(e.Origin.Region).Add(float64(len(e.Events)))
@@ -78,7 +79,7 @@ func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Durat
 	}
 }
 
-// countLedger adds the ledger delta of a committed transaction to the counters.
+// countLedger adds a transaction's numbers of committed and discarded events to the Prometheus counters.
 func (m *metrics) countLedger(a *state.LedgerDelta) {
 	for key, t := range a.Tallies {
 		class := key.Class.String()

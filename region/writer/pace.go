@@ -2,28 +2,29 @@ package writer
 
 import "time"
 
-// maxCPUPerEvent bounds the processor time that one event takes in a transaction. Any further time was spent waiting,
-// mostly for the disk.
+// maxCPUPerEvent is the most processor time that one event is assumed to take in a transaction. Any further elapsed
+// time counts as waiting, mostly for the disk.
 const maxCPUPerEvent = 100 * time.Microsecond
 
-// cpuTime estimates the processor time of a transaction with that many events, which ran from start to end.
+// cpuTime estimates the processor time of a transaction from its start, its end and its number of events.
 func cpuTime(start, end time.Time, events int) time.Duration {
 	return min(end.Sub(start), time.Duration(events)*maxCPUPerEvent)
 }
 
-// nextGroupAt returns the earliest start of the next group, after a group of that many writes ran from start to end.
-// The processor is left idle for as long as the group used it, so that on a busy machine groups become fewer and
-// larger.
+// nextGroupAt returns the earliest start of the next group commit, given the start, end and number of writes of the
+// last one. The writer pauses for as long as the last commit used the processor, so that on a busy machine commits
+// become fewer and larger.
 func nextGroupAt(start, end time.Time, pace time.Duration, writes int) time.Time {
 	return start.Add(max(pace, end.Sub(start)+cpuTime(start, end, writes)))
 }
 
-// nextMergeAt returns the earliest start of the next merge, after a merge of that many events ran from start to end.
-// Merges are less urgent than writes, so they leave the processor idle for up to twice as long as they used it.
+// nextMergeAt returns the earliest start of the next merge of peers' entries, given the start, end and number of events
+// of the last one. Merges are less urgent than client writes, so the pause is up to twice the processor time of the
+// last merge.
 //
-// Waiting cannot enlarge a full merge, so during a catch-up merges take all of the time, or two thirds if a local write
-// waits. Two thirds is the share of two peers' writes; with less, the lag would grow under a load that the region can
-// sustain.
+// full means that the last merge hit its size limit, so the region is catching up. The next merge then starts at once,
+// unless a local write is waiting. In that case merges get two thirds of the time, because among three equally loaded
+// regions two thirds of all writes come from peers.
 func nextMergeAt(start, end time.Time, pace time.Duration, events int, full, writeWaits bool) time.Time {
 	took, busy := end.Sub(start), cpuTime(start, end, events)
 	switch {

@@ -9,7 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// checkPermitted returns an error if the region must not perform write now, or any line of it if it is a batch.
+// checkPermitted returns an error if the region must not perform the write now. For an atomic batch, it checks each
+// write in the batch.
 func (w *Writer) checkPermitted(view position.View, write *region.Write) error {
 	if write.Op == region.Atomic {
 		for i := range write.Lines {
@@ -51,7 +52,9 @@ func (w *Writer) whyPremature(view position.View, write *region.Write) string {
 	return cmp.Or(view.WhyFormatUnavailable(format.Deletion, "deletions and expiries"), view.WhyUnwritable(write.Class()))
 }
 
-// whyUnavailable returns why the region must refuse write because it is leaving or must not lead handles (I10), or "".
+// whyUnavailable returns why the region must refuse the write, or "" if it need not. A region that is being
+// decommissioned refuses all writes. A write to a handle (unique name) is also refused while the region cannot safely
+// act as its owner (I10).
 func (w *Writer) whyUnavailable(view position.View, write *region.Write) string {
 	why := view.WhyLeaving()
 	switch {

@@ -14,13 +14,17 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// checkPin returns an error if the key of write is pinned to another region, if its pin is not in effect yet, or if the
-// write asks a peer to acknowledge a pinned key (I11).
+// checkPin enforces pins, which confine the keys with a given prefix to one region (I11). It returns an error in these
+// cases:
+//
+//   - The key is pinned to another region.
+//   - The key is to be pinned to this region, but the pin is not in effect yet.
+//   - The write asks for a peer's acknowledgement, although pinned keys are not replicated.
 func (w *Writer) checkPin(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
 	pinned := w.session.Pins().IsPinned(write.Class(), write.Key)
 	switch {
-	case !write.Class().Pinnable() || write.ErasureID != "": // An erasure deletes the region's records regardless of pins.
+	case !write.Class().Pinnable() || write.ErasureID != "": // A data erasure must delete local records wherever their keys are pinned.
 		return nil
 	case home != "" && home != w.cfg.Region:
 		return &region.PinnedError{Prefix: prefix, Home: home}
@@ -32,11 +36,12 @@ func (w *Writer) checkPin(pins region.Pins, write *region.Write) error {
 	return nil
 }
 
-// maxPinsPerTx bounds the prefixes that one transaction pins.
+// maxPinsPerTx limits how many key prefixes one transaction pins to this region.
 const maxPinsPerTx = 100
 
-// pinNextPrefixes puts some of the pins that topology.yaml assigns to this region into effect, once no other region can
-// have keys under them. It takes at most a third of the writer's time. An error ends the session.
+// pinNextPrefixes pins (confines) to this region the next batch of the key prefixes that topology.yaml assigns to it. A
+// prefix is pinned only once no other region can have keys with it. Pinning takes at most a third of the writer's time.
+// A returned error makes the writer reconnect to the database.
 func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	begun := time.Now()
 	if len(w.pendingPins) == 0 {
@@ -46,7 +51,8 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 		w.pendingPins = w.prefixesToPin()
 	}
 	some := w.pendingPins[:min(len(w.pendingPins), maxPinsPerTx)]
-	w.pendingPins, w.pinAt = w.pendingPins[len(some):], begun.Add(w.tickInterval()/2) // With half the interval, pinning is due at every tick.
+	// Schedule the next attempt in half a tick interval, so that it is certain to be due at the next tick.
+	w.pendingPins, w.pinAt = w.pendingPins[len(some):], begun.Add(w.tickInterval()/2)
 	if len(some) == 0 {
 		return nil
 	}
@@ -60,8 +66,8 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	return err
 }
 
-// savePins stores the pins that the region honours, and ends those of its own pins that topology.yaml lists under
-// unpin.
+// savePins saves all key-prefix pins that the region enforces in the database. It also removes the pins to this region
+// that the unpin section of topology.yaml lists.
 func (w *Writer) savePins(ctx context.Context) error {
 	view := w.tracker.View()
 	if w.savedPins == nil || !maps.Equal(view.Pins(), w.savedPins) {
@@ -88,7 +94,8 @@ func (w *Writer) savePins(ctx context.Context) error {
 	return err
 }
 
-// assignedHere reports whether topology.yaml pins prefix to this region, and no earlier pin gives it another home.
+// assignedHere reports whether topology.yaml pins the key prefix to this region, and no earlier pin confines it to
+// another region.
 func (w *Writer) assignedHere(view position.View, prefix string) bool {
 	_, home := view.Pins().Find(prefix)
 	return home == w.cfg.Region && view.World().Pins[prefix] == home
@@ -116,7 +123,8 @@ func (w *Writer) prefixesToPin() (wanted []string) {
 	return wanted
 }
 
-// pin pins those of prefixes under which no key exists. It checks them again, because topology.yaml may have changed.
+// pin confines the given key prefixes to this region, except those that already have keys. It first checks again that
+// topology.yaml assigns them here, because the file may have changed.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	view := w.tracker.View()
 	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.assignedHere(view, prefix) })
@@ -144,8 +152,8 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	return nil
 }
 
-// withoutPinned filters out the donor's rows whose keys are pinned to this region. Those are separate records, which
-// must not be merged with the pinned ones.
+// withoutPinned removes from a peer's snapshot the rows whose keys are pinned (confined) to this region. Pinned records
+// are never replicated, so the peer's rows are unrelated records and must not be merged with them.
 func (w *Writer) withoutPinned(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	pins := w.session.Pins()
 	return func(yield func(state.Row, error) bool) {

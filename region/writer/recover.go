@@ -28,8 +28,8 @@ func storedFlags(s Session) recovery.Flags {
 	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().Verified, Synced: s.Synced()}
 }
 
-// noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
-// actions, which the caller performs once the session is usable.
+// noteEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
+// Only the caller that passes SessionOpened needs to perform them.
 func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
 	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.View()))
 	return a
@@ -58,8 +58,9 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	return w.beginEpoch(ctx, actions, view.Survey())
 }
 
-// enterState stores the flags of a, and then adopts next and publishes it to the tracker. In this order no permission
-// is used that a crash could take back. A detected rollback is adopted first, so that it outlasts a failed statement.
+// enterState moves the recovery state machine to the state next. It stores the recovery flags first, so that the region
+// never acts on a state that a crash could undo. The exception is a detected rollback: it takes effect in memory first,
+// so that a failed database write cannot hide it.
 func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
 	if a.StoreSuspicion {
 		w.ownLog = next
@@ -86,8 +87,9 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 	return nil
 }
 
-// storeFlag calls set if the value differs from the stored one. A flag that stays false is safe, so a full disk is no
-// error when setting one: the region continues to serve reads, and the next tick tries again.
+// storeFlag calls set to store a recovery flag if value differs from the stored value. It ignores a full disk when it
+// sets a flag to true, because false is the safe value. The region then continues to serve reads, and the next tick
+// tries again.
 func storeFlag(ctx context.Context, set func(context.Context, bool) error, stored, value bool) error {
 	if stored == value {
 		return nil
@@ -98,10 +100,12 @@ func storeFlag(ctx context.Context, set func(context.Context, bool) error, store
 	return nil
 }
 
-// mayAppend reports whether this process may add an entry to the own log (I14).
+// mayAppend reports whether this process may append to the region's log, that is, whether the next sequence number is
+// known to be unused (I14).
 func (w *Writer) mayAppend() bool { return w.ownLog.State.Permits(recovery.Append) }
 
-// detectPause revokes the verification if the writer was paused for long, because another process may have taken over.
+// detectPause makes the writer check its log against the peers again after a long pause of this process. Another
+// process may have taken over the region and appended to the log meanwhile.
 func (w *Writer) detectPause() {
 	now := time.Now()
 	if now.Sub(w.lastStepAt) > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {

@@ -74,7 +74,8 @@ func (w *Writer) canPiggyback() bool {
 	return n <= maxPiggybacked
 }
 
-// paceMerges sets the earliest start of the next merge, after one that began at start and stored or applied some events.
+// paceMerges schedules the next merge of peers' entries, given the size in events and the start time of the merge that
+// has just finished.
 func (w *Writer) paceMerges(events int, start time.Time) {
 	w.pollQueues() // A write that arrived during the merge must count as waiting.
 	if at := nextMergeAt(start, time.Now(), w.cfg.MergePace, events, w.lastMergeFull, w.currentRequest != nil); at.After(w.mergeAt) {
@@ -82,8 +83,8 @@ func (w *Writer) paceMerges(events int, start time.Time) {
 	}
 }
 
-// requestQueue returns the channel of requests, or nil while a request is being processed. The other requests then stay
-// in the channel, whose capacity bounds them.
+// requestQueue returns the channel of write requests. While a request is being processed it returns nil, which disables
+// the select case. Further requests thus stay in the channel, whose capacity limits the queue.
 func (w *Writer) requestQueue() <-chan *request {
 	if w.currentRequest != nil {
 		return nil

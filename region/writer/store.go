@@ -16,7 +16,7 @@ import (
 // Store is the region's database. Package store documents its methods, and those of the types that they return.
 type Store interface {
 	Acquire(ctx context.Context, timeout time.Duration) (Session, error)
-	// Snapshot calls use with the region's state at one moment.
+	// Snapshot calls the function use with a consistent snapshot of the region's database.
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
 	LoadTexts(ctx context.Context, keys ...string) (size int, err error)

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// loadTimeout bounds the preloading of texts. It is enough for a text of the maximum size.
+// loadTimeout limits the time for loading text documents into the cache before a write. It is enough for a document of
+// the maximum size.
 const loadTimeout = 10 * time.Second
 
 // preloadTexts reads texts into the cache on the caller's goroutine, so that a long text does not block the writer. If

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// diskProbeInterval is the time between two attempts to write to a full disk without a client's write.
+// diskProbeInterval is the time between two empty test commits that check whether a full disk has space again.
 const diskProbeInterval = 10 * time.Second
 
 // tickInterval returns the time between two ticks, which is shorter while the region recovers.
@@ -42,7 +42,9 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeStableUnsynced(ctx); err != nil {
 		return err
 	}
-	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
+	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
+	// them.
+	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0
 	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
@@ -57,8 +59,9 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// storeWorld stores the current membership. If that lacks this region, the escrow account first loses its verification,
-// because an operator may then release its units (I18).
+// storeWorld stores the current membership in the database. If this region was removed, its escrow account is first
+// marked as unverified. An operator may redistribute a removed region's stock, so the region must not sell from that
+// account if it returns (I18).
 func (w *Writer) storeWorld(ctx context.Context) error {
 	world := w.tracker.View().SettledWorld()
 	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
@@ -76,9 +79,12 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 	return nil
 }
 
-// storeStableUnsynced stores the stable positions of the unsynced logs. After a start the tracker knows no stable
-// positions until all regions have reported. Without the stored ones, each deletion would have to allow for unsynced
-// writes, and drop all rows of its record at once (state.TxContext).
+// storeStableUnsynced stores the causally stable positions of unsynced logs, which are logs that a region wrote before
+// it had caught up with its peers.
+//
+// This keeps deletions cheap after a restart, when the tracker knows no stable positions until all regions have
+// reported. While an unsynced write may be unstable, a deletion must remove all rows of its record at once instead of
+// lazily (state.TxContext).
 func (w *Writer) storeStableUnsynced(ctx context.Context) error {
 	stored := w.session.StableUnsynced()
 	stable := w.tracker.View().Stable().Clone()

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// traces returns the traces of the logged requests that have a write in e, the group's entry.
+// traces returns the traces of the requests that have trace logging enabled and contributed a write to the log entry e.
 func (g *group) traces(e *region.Entry) (all []*trace.Request) {
 	for i := range g.members {
 		m := &g.members[i]
@@ -22,18 +22,20 @@ func positionOf(e *region.Entry) region.Position {
 	return region.Position{Origin: e.Origin, Seq: e.Seq}
 }
 
-// markTraced marks the entry e of g if it has a traced write. This precedes the commit, after which the shipper may
-// read e from the outbox.
+// markTraced marks the log entry e if it contains a write of a traced request. It must run before the commit, because
+// the shipper may read the entry from the database immediately afterwards.
 func (w *Writer) markTraced(g *group, e *region.Entry) {
 	if e.Traced = g.traces(e) != nil; e.Traced {
 		w.traced.Add(positionOf(e))
 	}
 }
 
-// Traced reports whether a recent entry of the own log has a write of a logged request.
+// Traced reports whether the entry at position p of this region's log contains a write of a traced request. Only recent
+// entries are remembered.
 func (w *Writer) Traced(p region.Position) bool { return w.traced.Has(p) }
 
-// logCommitted logs the position of the committed entry e for each traced request of g. e may be nil.
+// logCommitted logs the position of the committed entry e for each traced request in the group commit. The entry may be
+// nil.
 func (g *group) logCommitted(e *region.Entry) {
 	if e != nil && e.Traced {
 		for _, t := range g.traces(e) {

@@ -15,10 +15,12 @@ type task struct {
 	done chan error // buffered, so that the writer never blocks on it
 }
 
-// Transact changes rows without a log entry, and returns how long that occupied the writer. It reads rows, calls
-// change, and commits if change returns true. floor is the highest stamp of a tombstone that change has dropped.
-// Clients wait meanwhile, so the caller must bound the rows and pause between calls. Only Config.Background may call
-// Transact.
+// Transact changes rows locally without writing a log entry, for garbage collection. It loads rows, calls the function
+// change, and commits if that returns true. change also returns floor, the highest timestamp of the tombstones that it
+// has removed.
+//
+// Transact returns how long it occupied the writer. Client writes wait meanwhile, so the caller must keep rows small
+// and pause between calls. Only Config.Background may call Transact.
 func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
 	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
 		if err := w.session.Fill(ctx, rows); err != nil {
@@ -40,8 +42,8 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 	return time.Since(begun), err
 }
 
-// runTask runs t, and returns an error if the session must end. A failed statement fails only the task, so that clients
-// can write while garbage collection is stalled.
+// runTask runs a background task, and returns an error only if the writer must reconnect to the database. A failed SQL
+// statement fails only the task, so that clients can write while garbage collection is stalled.
 func (w *Writer) runTask(ctx context.Context, t *task) error {
 	if !w.disk.fullSince.IsZero() {
 		t.done <- errDiskFull

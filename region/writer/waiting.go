@@ -18,7 +18,7 @@ type waitingLog struct {
 	bytes        int
 	lastAddedAt  time.Time // when the last entry was added
 	blockedSince time.Time // when entries[0] was first found blocked
-	stopped      bool      // whether the inbox has an entry that cannot be read
+	stopped      bool      // whether applying this log has stopped because a stored entry cannot be read
 }
 
 func (w *Writer) waitingLogOf(o crdt.Origin) *waitingLog {
@@ -33,7 +33,8 @@ func (l *waitingLog) add(e *region.Entry) {
 	l.bytes += len(e.Payload)
 }
 
-// queueWaiting keeps e in memory if it is the next of its log and there is room. Otherwise only the inbox has it.
+// queueWaiting keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
+// memory limit allows. Otherwise the entry is read back from the inbox table later.
 func (w *Writer) queueWaiting(e *region.Entry, p region.Progress) {
 	log := w.waitingLogOf(e.Origin)
 	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.bytes < w.cfg.MaxWaitingBytes || len(log.entries) == 0) {
@@ -41,7 +42,7 @@ func (w *Writer) queueWaiting(e *region.Entry, p region.Progress) {
 	}
 }
 
-// refillWaiting reads waiting entries from the inbox, for logs that have none in memory.
+// refillWaiting reads stored but unapplied entries from the inbox table, for each log whose queue in memory is empty.
 func (w *Writer) refillWaiting(ctx context.Context) error {
 	for origin, p := range w.session.Positions() {
 		log := w.waitingLogOf(origin)
@@ -105,8 +106,9 @@ func (w *Writer) selectApplicable(limit int) []*region.Entry {
 	return run
 }
 
-// dependencies returns the positions that must be applied before e: all that its origin had applied (I6). With
-// IgnoreDeps it returns only those that convergence requires (I7).
+// dependencies returns the log positions that must be applied before the entry e. Normally that is everything that the
+// writing region had applied when it wrote the entry (I6). With Config.IgnoreDeps it is only what replicas need to
+// converge (I7).
 func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 	if w.cfg.IgnoreDeps {
 		return e.RequiredDeps()
@@ -114,8 +116,8 @@ func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 	return e.Deps
 }
 
-// dependenciesApplied reports whether applied covers needs, ignoring entries that are permanently lost. since is when
-// this region learned of needs.
+// dependenciesApplied reports whether the vector applied includes all dependencies in the vector needs, except those
+// that are permanently lost. The parameter since is when this region learned of the dependencies.
 func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time) bool {
 	var lost region.Position
 	for log, seq := range needs {
@@ -161,7 +163,7 @@ func (w *Writer) pruneWaiting() map[crdt.Origin]position.Waiting {
 	return waiting
 }
 
-// firstMissing returns the first position of needs that applied does not cover, if there is one.
+// firstMissing returns the first dependency in the vector needs that is not applied yet, and whether there is one.
 func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 	for _, origin := range needs.Origins() {
 		if applied[origin] < needs[origin] {
@@ -171,8 +173,8 @@ func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 	return region.Position{}, false
 }
 
-// missingDeps returns the entries on which waiting entries in memory depend, and which are not stored here. Their
-// origins may have lost them, and must learn not to reuse their numbers (I14).
+// missingDeps returns the dependencies of blocked entries that are not stored here. They are reported to the peers,
+// because a region that has lost those entries in a rollback must learn not to reuse their sequence numbers (I14).
 func (w *Writer) missingDeps(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
 	missingDeps := crdt.Vector{}
 	for origin := range waiting {

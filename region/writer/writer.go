@@ -32,44 +32,44 @@ type Writer struct {
 	installs   chan *installRequest
 	tasks      chan *task
 	commits    chan region.EncodedEntry
-	groupCount atomic.Uint64       // the number of groups formed so far
-	traced     trace.RecentEntries // the recent entries of the own log that have a traced write
+	groupCount atomic.Uint64       // the number of group commits started so far
+	traced     trace.RecentEntries // the recent entries of this region's log that contain a write of a traced request
 
 	mu               sync.Mutex
 	acceptsWrites    bool          // whether writes are accepted
-	merging          chan struct{} // closed while deliveries are accepted
+	merging          chan struct{} // closed, to release waiters, for as long as the writer accepts entries from peers
 	reportedRollback reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
 	session           Session
 	ownLog            recovery.Log
-	accountInUse      crdt.Origin               // the last escrow account with which the region has served
+	accountInUse      crdt.Origin               // the latest escrow account that may have received stock through this database
 	hadSession        bool                      // whether this process has opened a session before
 	applied           crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
-	causes            map[string]position.Cause // published as position.Local.Causes
-	awaited           region.Position           // the last entry of the own log that peers must acknowledge without delay
-	currentRequest    *request                  // the request whose writes go into the next group, or nil
-	pendingDeliveries []*delivery               // the deliveries that are not stored yet
+	causes            map[string]position.Cause // for each region, one applied entry and its dependencies; used to shorten version vectors
+	awaited           region.Position           // the last entry written here for which a client waits for a peer's acknowledgement
+	currentRequest    *request                  // the request whose writes go into the next group commit, or nil
+	pendingDeliveries []*delivery               // the batches of entries received from peers that are not stored yet
 	waiting           map[crdt.Origin]*waitingLog
-	acceptsDeliveries bool              // whether deliveries are accepted; false while the database may need a snapshot
-	mayApplyMore      bool              // whether a waiting entry may have become applicable
+	acceptsDeliveries bool              // whether entries from peers are accepted; false while the database may need a snapshot
+	mayApplyMore      bool              // whether a stored but unapplied entry may be ready to apply now
 	lastMergeFull     bool              // whether the last merge reached its limit of events
-	pauseReason       string            // why merging is paused, as logged
-	lastLostDep       region.Position   // the last permanently lost dependency, as logged
-	pinDelayReason    string            // why no keys can be pinned yet, as logged
-	pinFailures       map[string]string // by prefix, why its keys cannot be pinned, as logged
-	pendingPins       []string          // prefixes that are yet to be pinned
-	savedPins         region.Pins       // the known pins, as the database has them; nil after a failure to save them
+	pauseReason       string            // why merging is paused; kept so that it is logged only once
+	lastLostDep       region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
+	pinDelayReason    string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
+	pinFailures       map[string]string // for each key prefix, why the last attempt to pin it to this region failed
+	pendingPins       []string          // key prefixes that are yet to be pinned to this region
+	savedPins         region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
 	inDoubt           *group            // the group whose commit has an unknown outcome, or nil
 	disk              diskState
 	collectedTexts    state.CollectedTexts
-	erasing           region.ErasureIndex // the subjects of the erasures that are in the deleting stage
-	localAt           time.Time           // earliest start of the next group
+	erasing           region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
+	localAt           time.Time           // earliest start of the next group commit of client writes
 	mergeAt           time.Time           // earliest start of the next merge
 	tickAt            time.Time
 	pinAt             time.Time
 	probeAt           time.Time // when a full disk is tried again
-	lastStepAt        time.Time // start of the last step
+	lastStepAt        time.Time // when the writer's loop last began an iteration; used to detect a paused process
 }
 
 // New returns a writer that is not running.
@@ -86,8 +86,9 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	}
 }
 
-// Commits returns a channel that carries each entry of the own log as it is committed, and a zero EncodedEntry when entries
-// may have been missed. If the channel is full, entries are dropped, and must be read from the outbox.
+// Commits returns a channel that carries each entry of this region's log as it is committed. A zero EncodedEntry
+// signals that entries may have been missed. If the channel is full, entries are dropped, and the receiver must read
+// them from the outbox table.
 func (w *Writer) Commits() <-chan region.EncodedEntry { return w.commits }
 
 // Run opens database sessions and processes writes until ctx is cancelled, and then returns nil. It returns an error if
@@ -138,7 +139,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if account := session.EscrowAccount(); account.Verified && !w.hadSession { // An earlier process may have served with this account.
+	if account := session.EscrowAccount(); account.Verified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
 		w.accountInUse = account.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {
@@ -172,7 +173,8 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	return nil
 }
 
-// reload reads the positions from the session and the waiting entries from the inbox, and publishes both together.
+// reload rebuilds the writer's log positions and queues of unapplied entries from the database, and passes the result
+// to the tracker.
 func (w *Writer) reload(ctx context.Context) error {
 	if err := checkPositions(w.session.Positions()); err != nil {
 		return err
@@ -207,7 +209,7 @@ func (w *Writer) setAcceptsWrites(open bool) {
 	w.acceptsWrites = open
 }
 
-// refuseWrites fails all accepted writes that are not in a group yet.
+// refuseWrites fails all queued writes that are not part of a group commit yet.
 func (w *Writer) refuseWrites() {
 	for w.pollQueues(); w.currentRequest != nil; w.pollQueues() {
 		w.currentRequest.refuse(region.ErrUnavailable)
