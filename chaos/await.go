@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// awaitPollInterval is short compared with the time a region spends in any state, so that the next fault hits while the
-// region is still in that state.
+// awaitPollInterval is how often AwaitState polls a region's status. It is short, so that a scenario's next fault hits
+// while the region is still in the awaited state.
 const awaitPollInterval = 15 * time.Millisecond
 
-// awaitableState is a region state that Await can wait for. A region that does not respond counts as unready.
+// awaitableState is a region state that AwaitState can wait for. A region that does not respond counts as unready.
 type awaitableState struct {
 	name, description string
 	matches           func(region.Status) bool
@@ -27,14 +27,15 @@ func awaitableStates() []awaitableState {
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
 		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Bootstrap != nil && s.Bootstrap.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
-			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds have only the reason.
+			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds report a replay only in the text of Reason.
 				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
 		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLag(s, func(string) bool { return true }) }},
 	}
 }
 
-// hasLag reports whether s shows unapplied entries in any log whose name satisfies matches.
+// hasLag reports whether the region status s shows unapplied entries in any replication log whose name satisfies
+// matches.
 func hasLag(s region.Status, matches func(log string) bool) bool {
 	for log, lag := range s.Lag {
 		if lag.Entries > 0 && matches(log) {
@@ -44,8 +45,8 @@ func hasLag(s region.Status, matches func(log string) bool) bool {
 	return false
 }
 
-// Await returns an action that waits until a region reaches a state, both named by words ("eu joins"). Reaching the
-// timeout first is not an error.
+// Await returns an action that waits until a region reaches a state. The arguments in words name the region and the
+// state, as in "eu ready". Reaching the timeout first is not an error.
 func (w *World) Await(words []string, timeout time.Duration) (Action, error) {
 	var names []string
 	for _, s := range awaitableStates() {

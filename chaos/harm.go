@@ -9,7 +9,7 @@ const (
 	DamageDelete   StreamDamage = "delete"
 	DamageTruncate StreamDamage = "cut"    // drop the last bytes of the stream
 	DamageCorrupt  StreamDamage = "garble" // flip one byte of the stream
-	DamageRollback StreamDamage = "old"    // replace the stream with the copy made by Save
+	DamageRollback StreamDamage = "old"    // replace the stream's files with the older copy made by World.SaveDisks
 )
 
 // DamageStream returns a fault that kills a region, damages its stream files as mode says, and restarts the region.

@@ -8,9 +8,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Heal returns an action that resets links and clocks to their configured values and ends database stalls. words
-// selects the links of a pair ("us eu"), the links, clock and database of one region ("eu"), or, if empty, everything.
-// The action neither starts processes nor restores data.
+// Heal returns an action that resets network links and clocks to their configured values, and ends database stalls. It
+// neither starts processes nor restores data.
+//
+// The arguments in words select what to heal. Two regions ("us eu") select the links between them. One region ("eu")
+// selects its links, clock and database. No arguments select everything.
 func (w *World) Heal(words []string) (Action, error) {
 	if len(words) == 0 {
 		return Action{
@@ -54,7 +56,7 @@ func (w *World) healAll(ctx context.Context) error {
 
 // healRegion removes a region's non-network faults: a full disk, stalled commits and clock skew.
 func (w *World) healRegion(ctx context.Context, region string) error {
-	if m, ok := w.Processes.(LocalProcesses); ok { // containers have no faults of disks or commits
+	if m, ok := w.Processes.(LocalProcesses); ok { // disk and commit faults exist only for local processes, not for containers
 		return errors.Join(m.FreeDisk(region), m.Unstall(ctx, region), w.unskew(ctx, region))
 	}
 	return w.unskew(ctx, region)

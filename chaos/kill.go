@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Kill returns a fault that kills the process named by words with SIGKILL. "eu" is short for "region-eu".
+// Kill returns a fault that kills a process with SIGKILL. The argument in words names the process; "eu" is short for
+// "region-eu".
 func (w *World) Kill(words []string) (Fault, error) {
 	part, err := w.parsePart(words)
 	return w.healedByStart(part, Fault{
@@ -38,14 +39,15 @@ func (w *World) Destroy(words []string) (Fault, error) {
 	}), err
 }
 
-// healedByStart returns f with its healing fields set to restart the process named part.
+// healedByStart returns a copy of the fault f that is healed by starting the named process again.
 func (w *World) healedByStart(part string, f Fault) Fault {
 	f.Heal = func(ctx context.Context) error { return w.start(ctx, part) }
 	f.HealCommand, f.HealWaitsForReady = "start "+strings.TrimPrefix(part, "region-"), true
 	return f
 }
 
-// parsePart returns the process that words names. A region name stands for that region's process.
+// parsePart returns the process name given in the command arguments. A region name such as "eu" is expanded to
+// "region-eu".
 func (w *World) parsePart(words []string) (string, error) {
 	parts := w.Processes.PartNames()
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
@@ -58,7 +60,8 @@ func (w *World) parsePart(words []string) (string, error) {
 		strings.Join(words, " "), regionList(w.Topology), strings.Join(parts, ", "))
 }
 
-// parseRegion returns the region that words names, or a UsageError.
+// parseRegion returns the region name given in the command arguments. It returns a UsageError unless they name exactly
+// one known region.
 func (w *World) parseRegion(words []string) (string, error) {
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
 		return words[0], nil

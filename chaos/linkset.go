@@ -13,7 +13,7 @@ type linkSet struct {
 	region    string
 	peers     []string
 	allPeers  bool            // whether peers lists every other region
-	direction links.Direction // OneWay selects only the links that carry region's data
+	direction links.Direction // with OneWay, only the links that carry data from the region to its peers are selected
 }
 
 // parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
@@ -78,7 +78,7 @@ func (e linkSet) forEachPair(do func(a, b string) error) error {
 	return nil
 }
 
-// countLinks returns the number of links in topo that e selects.
+// countLinks returns how many of the topology's network links belong to the set.
 func (e linkSet) countLinks(topo *topology.Topology) int {
 	return len(slices.DeleteFunc(topo.AllLinks(), func(l topology.Link) bool {
 		from := l.Target == e.region && slices.Contains(e.peers, l.Dialer)

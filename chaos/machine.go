@@ -7,14 +7,15 @@ import "context"
 type LocalProcesses interface {
 	// Launch starts or resumes a process without waiting for it to become ready.
 	Launch(ctx context.Context, part string) error
-	// Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
+	// Stall blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
 	Stall(ctx context.Context, region string, mode StallMode) error
 	Unstall(ctx context.Context, region string) error
 	Stalled(region string) bool
 	// Save makes a point-in-time copy of a region's database and stream.
 	Save(ctx context.Context, region string) error
-	// Restore replaces a region's database with the saved copy while the region keeps running. If machine is set, it
-	// also restores the stream and restarts the region. It does not wait for readiness.
+	// Restore replaces a region's database with the copy made by SaveDisks, while the region keeps running. If machine
+	// is true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region.
+	// It does not wait for readiness.
 	Restore(ctx context.Context, region string, machine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
 	DamageStream(ctx context.Context, region string, how StreamDamage) error

@@ -20,12 +20,12 @@ type RegionStatus struct {
 	Process        PartState     `json:"process"`
 	Postgres       PartState     `json:"postgres"`
 	Router         PartState     `json:"router"`
-	ClockOffset    time.Duration `json:"clock_ahead_ns"` // the injected skew, or else the measured offset rounded to seconds
+	ClockOffset    time.Duration `json:"clock_ahead_ns"` // how far the region's clock is ahead: the injected skew if any, or else the measured offset
 	Ready          bool          `json:"ready"`
 	Reason         string        `json:"reason,omitempty"` // why the region is not ready
 	Error          string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
 	Vector         string        `json:"version_vector"`
-	MissingEntries crdt.Vector   `json:"lacks"` // per log, how many entries the region is behind the most advanced region
+	MissingEntries crdt.Vector   `json:"lacks"` // per replication log, how many entries this region is behind the most advanced region
 
 	NoData   bool          `json:"-"` // the region has no database: it was destroyed or never started
 	Isolated bool          `json:"-"` // the region is ready although it has reached no peer
@@ -62,7 +62,8 @@ func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) Region
 
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * float64(time.Second))) }
 
-// notReadyReason returns s.Reason, with the progress of a snapshot installation if one is running.
+// notReadyReason returns the region's explanation of why it is not ready. If the region is installing a snapshot, the
+// progress is appended.
 func notReadyReason(s region.Status) string {
 	if s.Ready || s.Bootstrap == nil || s.Bootstrap.Rows == 0 || s.Bootstrap.Donor == "" {
 		return s.Reason

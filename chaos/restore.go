@@ -2,7 +2,7 @@ package chaos
 
 import "context"
 
-// Save returns an action that makes a point-in-time copy of a region's database and stream, for Restore.
+// Save returns an action that makes a point-in-time copy of a region's database and NATS stream, for RestoreDisks.
 func (w *World) Save(words []string) (Action, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Action{
@@ -11,8 +11,8 @@ func (w *World) Save(words []string) (Action, error) {
 	}, err
 }
 
-// Restore returns a fault that replaces a running region's database with the copy made by Save. If machine is set, the
-// fault also restores the stream and restarts the region.
+// Restore returns a fault that replaces a running region's database with the copy made by SaveDisks. If machine is
+// true, the fault simulates a restore of the whole machine: it also restores the NATS stream and restarts the region.
 func (w *World) Restore(words []string, machine bool) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	broken := "the database of " + region + " is the one that was saved"

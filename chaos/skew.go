@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	skewTimeout      = 3 * time.Second // a running region reads its skew several times a second
+	skewTimeout      = 3 * time.Second // how long to wait for a region to apply a new clock skew; it checks several times a second
 	skewPollInterval = 50 * time.Millisecond
 )
 
@@ -44,8 +44,8 @@ func (w *World) unskew(ctx context.Context, region string) error {
 	return w.awaitSkew(ctx, region, w.Topology.Clock.Skew[region])
 }
 
-// awaitSkew waits until the region reports the clock skew want. It does not wait for a paused or unreachable region,
-// which reads the skew when it resumes.
+// awaitSkew waits until the region reports the wanted clock skew. If the region is paused or unreachable, awaitSkew
+// returns at once: the region will apply the skew when it runs again.
 func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration) error {
 	r, err := w.Topology.Region(region)
 	if err != nil {

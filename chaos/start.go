@@ -34,8 +34,8 @@ func (w *World) start(ctx context.Context, part string) error {
 	return w.startWithPostgres(ctx, part, w.startOne)
 }
 
-// startWithPostgres calls start for part. If part is a region with a local database, it calls start for that Postgres
-// first.
+// startWithPostgres calls the start function for the named process. If that process is a region with a local database,
+// the region's Postgres is started first.
 func (w *World) startWithPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
 	if r, ok := w.regionOf(part); ok && !r.HasExternalDatabase() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
@@ -61,8 +61,8 @@ func (w *World) startOne(ctx context.Context, part string) error {
 	}
 }
 
-// notReadySuffix returns ": " and the reason why a region is not ready, or "" if part is not a region or gives no
-// reason.
+// notReadySuffix returns ": " and the reason why a region is not ready, to append to a progress line. It returns "" if
+// the named process is not a region or gives no reason.
 func (w *World) notReadySuffix(ctx context.Context, part string) string {
 	if r, ok := w.regionOf(part); ok {
 		if s := w.fetchRegionStatus(ctx, r); s.Reason != "" {

@@ -17,7 +17,7 @@ import (
 // Status is a snapshot of the state of all regions and links.
 type Status struct {
 	Regions    []RegionStatus `json:"regions"`
-	Witness    PartState      `json:"witness,omitempty"` // empty if the world has no witness
+	Witness    PartState      `json:"witness,omitempty"` // state of the tie-breaking voter's process; empty if the topology has none
 	Links      []LinkStatus   `json:"links"`
 	LinksError string         `json:"links_error,omitempty"` // the error from querying toxiproxy; Links is then empty
 }
@@ -37,7 +37,7 @@ const (
 type LinkStatus struct {
 	From   string        `json:"from"`
 	To     string        `json:"to"`
-	State  string        `json:"state"` // the health of the two links, listed separately if it differs
+	State  string        `json:"state"` // one health value if the NATS and HTTP links agree, or else both, as in "nats healthy, http refused"
 	RTT    time.Duration `json:"rtt_ns"`
 	Jitter time.Duration `json:"jitter_ns"`
 	Limit  int64         `json:"limit_kb_per_s,omitempty"` // bandwidth limit per connection in KB/s; 0 means unlimited
@@ -110,9 +110,10 @@ func setMissingEntries(regions []RegionStatus) {
 	}
 }
 
-// groupByDirection combines the NATS and HTTP link of each direction into one LinkStatus. The witness has no HTTP link.
+// groupByDirection combines the NATS link and the HTTP link from one region to another into one LinkStatus. Links of
+// the witness (the tie-breaking voter) have only NATS.
 func groupByDirection(states []links.LinkState) []LinkStatus {
-	all := []LinkStatus{} // never null in JSON
+	all := []LinkStatus{} // not nil, so that an empty list is encoded as [] in JSON
 	for _, nats := range states {
 		if nats.Protocol != topology.NATS {
 			continue

@@ -15,7 +15,7 @@ type World struct {
 	Topology  *topology.Topology
 	Network   *links.Network
 	Processes Processes
-	Progress  io.Writer // receives a line every second while a process starts
+	Progress  io.Writer // receives a progress message every second while a process starts
 }
 
 // Processes controls the processes of a stack. Each process is a "part" with a name such as region-us, postgres-us,
@@ -30,7 +30,7 @@ type Processes interface {
 	Alive(part string) bool
 	// Paused reports whether the named process is suspended.
 	Paused(part string) bool
-	// Skew overrides the configured offset of a region's clock, across restarts, until Unskew is called.
+	// Skew overrides the configured offset of a region's clock, across restarts, until ResetClockSkew is called.
 	Skew(region string, by time.Duration) error
 	Unskew(region string) error
 	// Destroy kills a region's process and its Postgres, and deletes their data. It is idempotent.

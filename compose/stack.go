@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stack controls the containers of one checkout.
+// Stack controls the Docker Compose containers that run Pangea from one source checkout.
 type Stack struct {
 	root string
 	topo *topology.Topology

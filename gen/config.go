@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Config describes one run.
+// Config describes one run of the load generator.
 type Config struct {
 	Workload workload.Config `json:"workload"`
 
@@ -22,29 +22,30 @@ type Config struct {
 	Duration time.Duration `json:"duration_ns"`
 
 	// Targets are the routers or regions that receive the load. Operation i goes to target i mod len(Targets), unless
-	// it hops.
+	// OtherTargetProbability diverts it.
 	Targets []Endpoint `json:"places"`
 
 	// Sessions is the number of simulated clients per target. Operations are assigned round-robin, and a session does
 	// not wait for its previous response. Defaults to 10.
 	Sessions int `json:"sessions"`
 
-	// HopProbability is the probability that an operation goes to a target other than its session's usual one. The seed
-	// determines which operations hop.
+	// HopProbability is the probability that a simulated client sends an operation to a target other than its usual
+	// one. The random seed determines which operations are diverted.
 	HopProbability float64 `json:"hop,omitempty"`
 
 	// SendMinVector makes each session send the highest version vector that it has seen, so that no region responds
 	// with older data.
 	SendMinVector bool `json:"vector,omitempty"`
 
-	// VaryReadRoutes sends half of the reads as lists, and a quarter by POST /read.
+	// VaryReadRoutes spreads reads over the API's read routes. Half then use list requests, a quarter POST /read, and a
+	// quarter a plain GET.
 	VaryReadRoutes bool `json:"pages,omitempty"`
 
 	// Regions are polled for their replication lag during the run. Defaults to none.
 	Regions []Endpoint `json:"regions"`
 
-	// Ack is the X-Ack level of writes: local, peer or all. If it is empty, the regions use their default, which is
-	// peer for handles and local otherwise.
+	// Ack is the X-Ack header of writes, which says where a write must be stored before it is acknowledged: local, peer
+	// or all. If it is empty, the regions use peer for handles (unique names) and local otherwise.
 	Ack string `json:"ack,omitempty"`
 
 	// MaxInFlight limits the operations that await a response. Defaults to 10,000.
@@ -53,17 +54,18 @@ type Config struct {
 	// Timeout limits each request, counted from when it is sent. Defaults to 5 s.
 	Timeout time.Duration `json:"timeout_ns"`
 
-	// RetryFor is how long a write with an unknown outcome is retried under an Idempotency-Key. A region that loses its
-	// database also loses these keys. Defaults to no retries.
+	// RetryFor is how long a write with an unknown outcome is retried with the same Idempotency-Key. Defaults to no
+	// retries. A region that loses its database also loses its idempotency keys, and may then apply a retry a second
+	// time.
 	RetryFor time.Duration `json:"repeat_ns,omitempty"`
 
 	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
 }
 
-// keyRotationPeriod is how long the workload uses the key of a deletable or expiring record. Keys rotate because the
-// checker can verify little about such a record after a write with an unknown outcome. Rotation also bounds the growth
-// of the records that atomic batches write.
+// keyRotationPeriod is how often the workload switches to new keys for records that are deleted or expire. After one
+// write with an unknown outcome, the checker can verify little about such a record, so new keys keep the check
+// effective. Switching keys also bounds the size of the records that atomic batches write.
 const keyRotationPeriod = 15 * time.Second
 
 func (c Config) withDefaults() Config {

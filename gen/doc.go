@@ -1,7 +1,7 @@
 // Package gen is Pangea's load generator. It sends a deterministic workload at a fixed rate and reports the results.
 // Neither gen nor the packages below it are a stable API.
 //
-//	workload.At(i) ─▶ pace: due at start + i/rate ─▶ client ─HTTP─▶ target i mod n
+//	OpAt(i) ────────▶ pace: due at start + i/rate ─▶ client ─HTTP─▶ target i mod n
 //	                  targetPicker: session and target  ├▶ measure: outcome, latency, tally
 //	                                                    └▶ history: all of it, if it is recorded
 //
@@ -12,6 +12,6 @@
 // Failure handling: a failed operation is counted, and never fails the run. A cancelled run stops sending, waits for
 // the requests in flight, and reports accurate results for what it sent.
 //
-// The load goes to the routers over HTTP. Regions are contacted directly for /status and, before a recorded run, to
-// read their ledgers and store the run's marker.
+// The load goes to the routers over HTTP. Regions are contacted directly for /status. Before a recorded run, they are
+// also contacted to read their ledgers (write statistics) and to store the run's ID.
 package gen

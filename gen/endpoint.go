@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Endpoint is a name and the base URL behind it, such as http://127.0.0.1:8081.
+// Endpoint is a named router or region with its base URL, such as http://127.0.0.1:8081.
 type Endpoint struct {
 	Name string `json:"name"`
 	URL  string `json:"url"`
@@ -16,7 +16,7 @@ type Endpoint struct {
 	Credentials *trust.ToolAccess `json:"-"` // the credentials for https; nil for none
 }
 
-// Client returns a client of the endpoint, whose requests take at most the timeout.
+// Client returns an HTTP client for the endpoint, with the given timeout per request.
 func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
 	if e.Credentials == nil {
 		return client.New(e.URL, timeout)

@@ -15,12 +15,12 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Lag is how far each region was behind each log while a load ran.
+// Lag summarizes the replication lag between all regions during a load run.
 type Lag struct {
 	Links []Link `json:"links"`
 }
 
-// Link is the lag of one region behind one log.
+// Link summarizes how far one region lagged in applying another region's replication log.
 type Link struct {
 	Origin     string  `json:"origin"`
 	Region     string  `json:"region"`
@@ -31,7 +31,7 @@ type Link struct {
 	Rising     bool    `json:"rising"`
 }
 
-// Backlog is the part of a log that a region has not applied yet.
+// Backlog measures the part of a replication log that a region has not applied yet.
 type Backlog struct {
 	Entries float64 `json:"entries"`
 	Writes  float64 `json:"writes"`
@@ -48,7 +48,7 @@ type sampler struct {
 	regions map[string]*client.Client
 
 	mu      sync.Mutex
-	samples map[[2]string][]Backlog // samples keyed by origin and region
+	samples map[[2]string][]Backlog // lag samples, keyed by the name of the replication log and the region that applies it
 }
 
 func newSampler(regions []Endpoint) (*sampler, error) {
@@ -63,7 +63,7 @@ func newSampler(regions []Endpoint) (*sampler, error) {
 	return s, nil
 }
 
-// run samples until ctx is done.
+// run samples the replication lag once a second until ctx is done.
 func (s *sampler) run(ctx context.Context) {
 	Every(ctx, time.Second, s.sample)
 	for _, c := range s.regions {
@@ -92,7 +92,7 @@ func (s *sampler) sample() {
 	asking.Wait()
 }
 
-// report sums up the samples, once run has returned.
+// report summarizes the lag samples of each replication link. Call it only after the run method has returned.
 func (s *sampler) report() *Lag {
 	l := &Lag{}
 	for of, samples := range s.samples {

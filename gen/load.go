@@ -30,7 +30,7 @@ type Load struct {
 
 	senders   *senderPool
 	bodies    sync.Pool // pool of *bytes.Buffer for response bodies
-	saturated uint64    // operations that waited for a sender
+	saturated uint64    // number of operations that had to wait because all sender goroutines were busy
 	blocked   time.Duration
 }
 
@@ -69,7 +69,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 		l.dispatch(ctx, l.workload.At(i), due)
 	})
 	elapsed, backlog := time.Since(start), l.senders.inFlightCount()
-	l.senders.finish() // wait, up to the request timeout, so that the tally includes every outcome
+	l.senders.finish() // wait for the requests in flight, so that the result includes every outcome
 	stopWatching()
 	for _, c := range l.clients {
 		c.Close()
@@ -118,8 +118,8 @@ func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 	l.blocked += time.Since(waiting)
 }
 
-// send sends an operation. A batch that claims handles and has an unknown outcome is sent once more, to the next
-// target.
+// send sends one operation. If it is an atomic batch that claims handles (unique names) and its outcome is unknown,
+// send retries it once at the next target.
 func (l *Load) send(o job) {
 	if l.attempt(o) != measure.Unknown {
 		return
@@ -163,7 +163,8 @@ func (l *Load) attempt(o job) measure.Outcome {
 	return measure.OutcomeOf(o.op.Kind, s.Response.Status, s.Err)
 }
 
-// prepareEdit reads the text that o will edit, and bases the edit on that version. The read counts towards the latency.
+// prepareEdit reads the text record that the operation will edit, and rewrites the edit to apply to the version read.
+// The read counts towards the operation's latency.
 func (l *Load) prepareEdit(o *job) {
 	seen, err := l.clients[o.target].Call(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
@@ -174,7 +175,9 @@ func (l *Load) prepareEdit(o *job) {
 // readViaRotatingRoute sends a read through one of the API's read routes, and converts the response to that of a single
 // GET.
 func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Response, error) {
-	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // divide, so that every target sees every route
+	// Targets and routes are both chosen round-robin. Dividing the index by the number of targets makes every target
+	// see every route.
+	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind)
 	var whole bytes.Buffer
 	response, err := l.clients[o.target].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
 	status, single := route.ConvertResponse(response.Status, whole.Bytes(), o.op.Class, o.op.Key)
@@ -191,7 +194,9 @@ func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Response, error) {
 	}
 	var lines bytes.Buffer
 	response, err := l.clients[o.target].Do(o.op.Request, &lines)
-	if response.Repeated && response.Status == http.StatusConflict { // the router's first attempt may have claimed the handle, so the outcome is unknown
+	// After a retry by the router, a 409 may be a conflict with the batch's own first attempt. Report 504 instead,
+	// which counts as an unknown outcome.
+	if response.Repeated && response.Status == http.StatusConflict {
 		response.Status = http.StatusGatewayTimeout
 	}
 	status, whole := workload.CombineResponse(o.op.Kind, response.Status, lines.Bytes())

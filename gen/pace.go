@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// Pace calls send for operations 0 to n-1, each when it is due: i/rate after
-// start. It calls from one goroutine; a send that blocks makes the next ones late
-// but does not move when they were due. It returns at the end of the last
-// operation's slot, or once ctx is done.
+// Pace calls send for operations 0 to n-1, scheduling operation i at i/rate seconds after start. The calls are
+// sequential: a call that blocks delays the following ones, but does not change their scheduled times. It returns
+// n/rate seconds after start, or once ctx is done.
 func Pace(ctx context.Context, start time.Time, rate float64, n uint64, send func(i uint64, due time.Time)) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()

@@ -14,15 +14,16 @@ import (
 // SummaryFile is the name of the file that holds a run's Result, in the directory of its history.
 const SummaryFile = "summary.json"
 
-// Recording is the history of every operation of one or several loads, whose keys have the
-// same prefix.
+// Recording writes the operations of one or more load runs to a single history file. All the runs must use the same key
+// prefix.
 type Recording struct {
 	history  *history.Writer
-	sessions atomic.Int64 // number of sessions allocated to loads so far
+	sessions atomic.Int64 // number of client session IDs assigned so far, across all recorded load runs
 }
 
-// Record starts a history in dir, which must not contain one, for loads with the key prefix of cfg. It first stores the
-// run's marker in the world and reads the regions' ledgers. The caller must close the Recording.
+// Record creates an operation history in dir, for load runs that use the key prefix of cfg. It fails if dir already
+// contains a history. It first stores the run's ID in the regions and reads their ledgers (write statistics) as a
+// baseline. The caller must close the Recording.
 func Record(dir string, cfg Config) (*Recording, error) {
 	header, err := newHeader(cfg.withDefaults())
 	if err != nil {
@@ -32,8 +33,8 @@ func Record(dir string, cfg Config) (*Recording, error) {
 	return &Recording{history: w}, err
 }
 
-// Run runs l and records its operations. It ends early if the history cannot be written. Several loads may run
-// concurrently.
+// Run runs the given load and records its operations. It ends early if the history cannot be written. Several loads may
+// run concurrently.
 func (r *Recording) Run(ctx context.Context, l *Load) *Result {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -63,7 +64,8 @@ func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
 	return result, errors.Join(r.Close(), result.save(filepath.Join(dir, SummaryFile)))
 }
 
-// newHeader stores the run's marker in the world, reads the regions' ledgers, and returns the header of the history.
+// newHeader returns the header of a new history file. It stores a new run ID in the regions, and reads their ledgers
+// (write statistics) as a baseline for the checker.
 func newHeader(cfg Config) (h history.Header, err error) {
 	if len(cfg.Regions) == 0 {
 		return h, errors.New("a history needs the ledgers of the regions: record it with a topology, without -target")

@@ -14,9 +14,11 @@ import (
 // retryDelay is the pause before a write is retried.
 const retryDelay = 200 * time.Millisecond
 
-// sendWithRetries sends the request of o. With Config.RetryFor, a write with an unknown outcome is retried under its
-// Idempotency-Key until the outcome is known. Writes to handles are not retried: a new owner would not know the key,
-// and would report the handle as already claimed or already released.
+// sendWithRetries sends an operation's request. If the outcome of a write is unknown, it retries with the same
+// Idempotency-Key for up to Config.RetryWindow.
+//
+// Writes to handles (unique names) are not retried. After a failover, the new leader would not know the
+// Idempotency-Key, and would report the handle as already claimed or released.
 func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Response, error) {
 	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readViaRotatingRoute(o, body)
@@ -35,7 +37,9 @@ func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Response, erro
 			body.Reset()
 		}
 		again, err := l.sendOnce(&o, body)
-		if again.Status == http.StatusPreconditionFailed { // still unknown: the first request may arrive after the record exists again
+		// A failed If-Match on the retry leaves the outcome unknown. The first request may still be in transit, and
+		// succeed after the record has been recreated.
+		if again.Status == http.StatusPreconditionFailed {
 			break
 		}
 		switch measure.OutcomeOf(o.op.Kind, again.Status, err) {

@@ -21,8 +21,8 @@ func newTargetPicker(cfg Config) *targetPicker {
 	return r
 }
 
-// pick returns the session and the target index of operation i. Unless the operation hops, the target is the session
-// number modulo the number of targets.
+// pick returns the index of the client session that sends operation i, and the index of the target that receives it.
+// Each session has a usual target; a random other one is chosen with Config.OtherTargetProbability.
 func (r *targetPicker) pick(i uint64) (session, place int) {
 	home := i % r.targets
 	session, place = int(i%r.sessions), int(home)

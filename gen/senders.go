@@ -31,8 +31,8 @@ func newSenderPool(limit int, send func(job)) *senderPool {
 	return &senderPool{send: send, jobs: make(chan job), limit: limit}
 }
 
-// trySubmit hands o to an idle goroutine, or starts a new one. It returns false if all goroutines are busy and the pool
-// is at its limit.
+// trySubmit hands the operation to an idle worker goroutine, or starts a new worker. It returns false if all workers
+// are busy and the pool is at its limit.
 func (s *senderPool) trySubmit(o job) bool {
 	s.inFlight.Add(1)
 	select {
@@ -49,7 +49,7 @@ func (s *senderPool) trySubmit(o job) bool {
 	return true
 }
 
-// submit blocks until a goroutine accepts o or ctx is done.
+// submit blocks until a worker goroutine accepts the operation or ctx is done.
 func (s *senderPool) submit(ctx context.Context, o job) {
 	s.inFlight.Add(1)
 	select {

@@ -61,7 +61,7 @@ const prometheusBanner = `Prometheus watches the stack until Ctrl-C:
   %[1]s/graph    any expression of dashboards/grafana
 `
 
-// newPrometheus returns a Prometheus server configured to scrape s. It does not start the server.
+// newPrometheus returns a Prometheus server configured to scrape the stack's processes. It does not start the server.
 func newPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.Server, error) {
 	address := c.String("listen")
 	if err := process.CheckAddressFree(ctx, address); err != nil {

@@ -114,7 +114,8 @@ func formatDate(t time.Time) string {
 	return t.Format(time.DateOnly)
 }
 
-// formatExpiry returns the expiry date of c, followed by c.Reason, such as a CA that expires earlier.
+// formatExpiry returns the certificate's expiry date. Any explanation of its state, such as a CA that expires earlier,
+// follows in parentheses.
 func formatExpiry(c cert.Certificate) string {
 	return strings.TrimSuffix(formatDate(c.Expires)+" ("+c.Reason+")", " ()")
 }

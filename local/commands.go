@@ -1,6 +1,6 @@
-// Package local implements the commands that run a world on this machine (up, demo, down, clean, boards, postgres,
-// compose) and the operator's commands, which also apply to deployed worlds (status, logs, psql, verify, world, cert,
-// drain, erase, stock). It is not a stable API.
+// Package local implements the commands that run all regions on this machine (up, demo, down, clean, boards, postgres,
+// compose). It also implements the operator's commands, which apply to remote deployments too (status, logs, psql,
+// verify, world, cert, drain, erase, stock). It is not a stable API.
 package local
 
 import (
@@ -18,7 +18,8 @@ import (
 // Commands returns TryCommands followed by OperateCommands.
 func Commands() []*cli.Command { return append(TryCommands(), OperateCommands()...) }
 
-// OperateCommands returns the operator's commands, which also apply to a world deployed on other machines.
+// OperateCommands returns the operator's commands, which apply both to the local stack and to regions deployed on other
+// machines.
 func OperateCommands() []*cli.Command {
 	return []*cli.Command{statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand()}
 }
@@ -42,8 +43,8 @@ func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.A
 	}
 }
 
-// localOnlyError returns the error for a command that needs a local stack but was run on a deployed world. instead
-// describes the alternative.
+// localOnlyError returns the error for a command that needs a local stack but was run against a remote deployment. The
+// argument says what the user should do instead.
 func localOnlyError(instead string) error {
 	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + instead)
 }

@@ -103,7 +103,8 @@ func (r routerSet) responding(ctx context.Context, warnings io.Writer) (routerSe
 	}), nil
 }
 
-// drain drains region in all routers. If a router refuses, drain rolls back the routers that it has changed.
+// drain makes all routers stop sending new requests to the given region. If one router refuses, drain undoes the change
+// in the others.
 func (r routerSet) drain(ctx context.Context, region string) error {
 	before, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	if err := errors.Join(errs...); err != nil {
@@ -157,7 +158,7 @@ func (r routerSet) countPending(ctx context.Context, region string) (n int, err 
 	return n, errors.Join(errs...)
 }
 
-// routerStatus is the subset of the /router/status response that drain needs.
+// routerStatus is the subset of the /router/status response that `pangea drain` needs.
 type routerStatus struct {
 	CurrentRegion string         `json:"current"`
 	Regions       []regionStatus `json:"regions"`

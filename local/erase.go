@@ -36,7 +36,7 @@ func eraseCommand() *cli.Command {
 			&cli.BoolFlag{Name: "dry-run", Usage: "count the records and handles that match, and erase nothing", OnlyOnce: true},
 			program.JSONFlag(),
 		},
-		HideHelpCommand: true, // "help" is a valid record key
+		HideHelpCommand: true, // "help" may be the key of a record to erase, so it must not be a subcommand
 		Action:          WithStack(erase),
 	}
 }
@@ -61,7 +61,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	ordered, err := submitErasures(ctx, program.ProgressWriter(c), s.Topology(), splitIntoRequests(all, s.Topology().Pins))
 	switch {
-	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // waiting for completion gives a stronger guarantee
+	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // only warn that no peer has acknowledged the erasure: --wait waits for all regions anyway
 		fmt.Fprintln(program.ProgressWriter(c), err)
 	case err != nil:
 		return err
@@ -69,7 +69,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return showErasures(ctx, c, s.Topology(), append(ids, ordered...))
 }
 
-// newRegionClient returns a client for the region home, or for all regions if home is empty.
+// newRegionClient returns a client that contacts only the named region, or any region if the name is empty.
 func newRegionClient(topo *topology.Topology, home string) (*client.Client, error) {
 	cfg := client.Config{HTTP: trust.DirectClient(topo)}
 	for _, r := range topo.Regions {
@@ -80,9 +80,11 @@ func newRegionClient(topo *topology.Topology, home string) (*client.Client, erro
 	return client.New(cfg)
 }
 
-// submitErasures submits each request and prints its erasure ID. Keys pinned to a region are sent only to that region
-// (I11). It returns the IDs with client.ErrNotAcknowledged if all requests took effect, but one may be stored in a
-// single region only.
+// submitErasures submits each erasure request, and prints and returns the erasure IDs. Keys pinned to a region for data
+// residency are sent only to that region (I11).
+//
+// If all requests were accepted, but the replication of one was not confirmed, it returns the IDs together with
+// client.ErrNotAcknowledged.
 func submitErasures(ctx context.Context, out io.Writer, topo *topology.Topology, all []erasureRequest) (ids []string, notAcknowledged error) {
 	for i, o := range all {
 		regions, err := newRegionClient(topo, o.home)
@@ -101,7 +103,7 @@ func submitErasures(ctx context.Context, out io.Writer, topo *topology.Topology,
 	return ids, notAcknowledged
 }
 
-// previewErasures prints how many records and handles each request would erase.
+// previewErasures prints how many records and handles (unique names) each request would erase.
 func previewErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, all []erasureRequest) error {
 	found := make([]client.Matched, len(all))
 	for i, o := range all {
@@ -127,7 +129,8 @@ func showMatched(out io.Writer, lead string, m region.Matched) {
 	}
 }
 
-// showErasures shows the status of each erasure, and with --wait each change until it is done.
+// showErasures prints the status of each erasure. With --wait, it keeps printing status changes until the erasure is
+// done.
 func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, ids []string) error {
 	regions, err := newRegionClient(topo, "")
 	if err != nil {
@@ -151,8 +154,8 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	return program.PrintResult(c, found, func(io.Writer) {})
 }
 
-// followErasure passes the status of erasure id to show and, if wait is set, each update until the erasure is done. It
-// fails if no region responds to the first request, but retries during later outages.
+// followErasure calls show with the status of the given erasure. If wait is true, it calls show again for each update
+// until the erasure is done. It fails if no region responds to the first request, but retries during later outages.
 func followErasure(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
 	e, err := regions.Erasure(ctx, id)
 	if err != nil {

@@ -100,7 +100,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	return WithStack(up)(ctx, c)
 }
 
-// openLocalStack opens the stack in --root. It fails for a world deployed on other machines.
+// openLocalStack opens the stack in the --root directory. It fails if the regions are deployed on other machines.
 func openLocalStack(c *cli.Command) (*stack.Stack, error) {
 	s, err := stack.Open(c.String("root"))
 	if err == nil && s.Deployed() {

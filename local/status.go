@@ -83,7 +83,8 @@ func printStatusTable(out io.Writer, parts []stack.PartStatus) {
 	printRemedies(out, parts)
 }
 
-// printRemedies prints each distinct remedy once, with the processes that need it.
+// printRemedies prints the suggested fix for each reported problem. Identical fixes are printed once, with the names of
+// all affected processes.
 func printRemedies(out io.Writer, parts []stack.PartStatus) {
 	var remedies []string
 	needs := map[string][]string{}

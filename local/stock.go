@@ -33,7 +33,7 @@ func stockCommand() *cli.Command {
 	command := program.WithUsageErrors(&cli.Command{
 		Name: "stock", Usage: "show stocks, and release their frozen units", ArgsUsage: "[KEY]...", Description: stockHelp,
 		Flags:           []cli.Flag{program.JSONFlag()},
-		HideHelpCommand: true, // "help" is a valid record key
+		HideHelpCommand: true, // "help" may be the key of a stock record, so it must not be a subcommand
 		Commands: []*cli.Command{
 			{
 				Name: "show", Usage: "the same as without a command, also for the keys show, release and freeze", ArgsUsage: "[KEY]...",

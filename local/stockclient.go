@@ -23,10 +23,11 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// stockTimeout bounds one stock request. It exceeds the time after which a region itself rejects the request.
+// stockTimeout bounds one request about a stock (inventory) record. It is longer than the region's own timeout, so that
+// the region's error response arrives first.
 const stockTimeout = 15 * time.Second
 
-// stockClient sends stock requests directly to regions, bypassing the routers.
+// stockClient sends requests about stock (inventory) records directly to regions, bypassing the routers.
 type stockClient struct {
 	topo          *topology.Topology
 	client        *http.Client
@@ -34,7 +35,7 @@ type stockClient struct {
 	failedRegions map[string]bool // regions whose request failed; they are retried only as the last resort
 }
 
-// stockRow is one region's view of a stock record.
+// stockRow is one region's view of a stock record: the inventory of one item.
 type stockRow struct {
 	Key            string           `json:"key"`
 	Remaining      int64            `json:"left"`
@@ -48,8 +49,9 @@ func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
 	return &stockClient{topo: topo, client: trust.DirectClient(topo), warnings: notes, failedRegions: map[string]bool{}}
 }
 
-// regionsForKey returns the regions that may receive key: its home region if it is pinned (I11), or else all. The first
-// region in the result is responsible for releasing frozen units.
+// regionsForKey returns the regions that may receive requests for key. A key pinned to one region for data residency
+// may go only there (I11); other keys may go to any region. `pangea stock release` must use the first region in the
+// result.
 func (s *stockClient) regionsForKey(key string) []string {
 	if _, home := s.topo.Pins.Find(key); home != "" {
 		return []string{home}
@@ -57,7 +59,7 @@ func (s *stockClient) regionsForKey(key string) []string {
 	return slices.Sorted(slices.Values(s.topo.Names()))
 }
 
-// send tries r on each region in turn, until one succeeds or returns a client error.
+// send tries the request on each region in turn, until one succeeds or returns a client error (4xx).
 func (s *stockClient) send(ctx context.Context, regions []string, r request.Request) (response request.Response, err error) {
 	for i, name := range regions {
 		last := i == len(regions)-1
@@ -84,7 +86,8 @@ func (s *stockClient) read(ctx context.Context, regions []string, key string) (s
 	return stockRow{key, a.Left, a.Frozen, a.Shares, a.FrozenIn, a.Region}, err
 }
 
-// listFrozen returns the stocks that have frozen units. On error it also returns the stocks found so far.
+// listFrozen returns the stock records that have frozen units: inventory withheld from sale because it may already have
+// been sold. On error it also returns the records found so far.
 func (s *stockClient) listFrozen(ctx context.Context) ([]stockRow, error) {
 	found := map[string]stockRow{}
 	err := s.collectFrozen(ctx, "", found)
@@ -98,7 +101,8 @@ func (s *stockClient) listFrozen(ctx context.Context) ([]stockRow, error) {
 	return rows, err
 }
 
-// collectFrozen adds to found every stock under prefix that has frozen units.
+// collectFrozen lists the stock records under the key prefix, and adds those with frozen units (inventory withheld from
+// sale) to the map found.
 func (s *stockClient) collectFrozen(ctx context.Context, prefix string, found map[string]stockRow) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
 		regions := s.regionsForKey(prefix)

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	maxSelectors           = state.MaxActivePatterns // prefixes and keys per list; regions refuse to erase more at a time
+	maxSelectors           = state.MaxActivePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
 	maxSelectorBytes       = 256                     // length limit of one prefix or key
-	maxErasureRequestBytes = 63 << 10                // JSON size of one request's prefixes and keys; the body limit is 64 KiB
+	maxErasureRequestBytes = 63 << 10                // limit on the JSON size of one request's prefixes and keys; below the API's 64 KiB
 )
 
 // parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.
@@ -67,9 +67,9 @@ const suspiciousLinePattern = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
 	`(?P<an_invisible_or_damaged_character>[\x{a0}\x{ad}\x{200b}\x{200e}\x{200f}\x{2028}-\x{202f}\x{2060}\x{feff}\x{fffd}])`
 
-// readSelectors reads one prefix or key from each non-blank line of list, in UTF-8 or UTF-16. It rejects surrounding
-// white space and, unless literal is set, other likely mistakes. Such a line would name a different key, so the erasure
-// would succeed while the person's data remained.
+// readSelectors reads the prefixes and keys to erase, one per non-blank line, in UTF-8 or UTF-16. It rejects lines with
+// surrounding white space. Unless literal is true, it also rejects other likely mistakes, such as quotes. A mistyped
+// line would match nothing, so the erasure would succeed while the person's data remained.
 func readSelectors(list io.Reader, literal bool) (terms []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
 	mistake := regexp.MustCompile(suspiciousLinePattern)
@@ -108,7 +108,8 @@ func checkSelector(term string) error {
 	return nil
 }
 
-// erasureRequest holds the prefixes and keys of one erasure. home is the region they are pinned to, or empty.
+// erasureRequest holds the prefixes and keys of one erasure. If their data is pinned to a single region, pinnedRegion
+// names that region.
 type erasureRequest struct {
 	client.Subject
 	home string

@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// TryCommands returns the commands that start and stop a world on this machine.
+// TryCommands returns the commands that start and stop all regions on this machine.
 func TryCommands() []*cli.Command {
 	return []*cli.Command{
 		{
@@ -73,7 +73,7 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	p := progress.StartParts(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
 	started, err := s.Up(ctx, p.Report)
-	electionErr := error(nil) // only a warning: up must also restart a dead process during a partition
+	electionErr := error(nil) // a failed leader election is only a warning, so that `pangea up` also works during a partition
 	if err == nil {
 		electionErr = s.WaitForLeaders(ctx, p.Report)
 	}
@@ -116,7 +116,7 @@ func down(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return nil
 }
 
-// stop runs Down or Clean of a stack with a progress bar.
+// stop shows a progress bar while it calls the given shutdown function, which is Stack.Down or Stack.Clean.
 func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
 	if s.Deployed() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")

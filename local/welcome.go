@@ -51,7 +51,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
 	}
 }
 
-// printLoginHint prints how to log in to the console from a browser, if the world uses TLS.
+// printLoginHint prints how to log in to the web console, if the deployment uses TLS.
 func printLoginHint(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
@@ -59,7 +59,8 @@ func printLoginHint(out io.Writer, world *topology.Topology) {
 	}
 }
 
-// curlCommand returns the start of a curl command line, with the CA and role's token if the world uses TLS.
+// curlCommand returns the start of a curl command line. If the deployment uses TLS, it includes the CA certificate and
+// the token of the given role.
 func curlCommand(world *topology.Topology, role trust.Role) string {
 	dir := world.TrustDir()
 	if dir == "" {

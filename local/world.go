@@ -85,7 +85,8 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(append(troubles, err)...)
 }
 
-// printWorld prints the response with the highest version, because a partitioned region may report a stale assignment.
+// printWorld prints which region leads which shards of handles (unique names). It uses the response with the highest
+// version, because a partitioned region may report stale leaders.
 func printWorld(out io.Writer, responses []region.WorldStatus) {
 	if len(responses) == 0 {
 		return

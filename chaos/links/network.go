@@ -37,11 +37,13 @@ func (n *Network) EnsureLinks(ctx context.Context) error {
 			return err
 		}
 		p := proxies[l.Name()]
-		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) { // a disabled link with both latency toxics is cut, not incomplete
+		// Keep a proxy whose setup was completed. A disabled proxy that has both latency toxics is complete too: an
+		// injected partition disabled it.
+		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) {
 			continue
 		}
 		if p != nil {
-			_ = p.Delete() // if the deletion fails, create returns an error
+			_ = p.Delete() // if the deletion fails, createProxy below returns an error
 		}
 		if err := n.create(l); err != nil {
 			return fmt.Errorf("create link %s: %w", l.Name(), err)
@@ -50,7 +52,8 @@ func (n *Network) EnsureLinks(ctx context.Context) error {
 	return nil
 }
 
-// maintainInterval is how often MaintainLinks runs, and so bounds how long a restarted toxiproxy has no links.
+// maintainInterval is how often MaintainLinks recreates missing links. Toxiproxy loses its links when it restarts, so
+// this bounds the resulting outage.
 const maintainInterval = time.Second
 
 // Remove deletes the named links and closes their connections.
@@ -73,7 +76,7 @@ func (n *Network) Remove(ctx context.Context, names []string) error {
 // MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
 func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
 	printed := ""
-	_ = poll.Until(ctx, maintainInterval, func() (bool, error) { // ends only with ctx
+	_ = poll.Until(ctx, maintainInterval, func() (bool, error) { // the only possible error is the cancellation of ctx
 		state := "every link is laid"
 		if err := n.EnsureLinks(ctx); err != nil {
 			state = err.Error()
@@ -87,7 +90,7 @@ func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// create adds the proxy for l, and enables it only after its latency is set.
+// create adds the toxiproxy proxy for the link l. It enables the proxy only after setting its latency.
 func (n *Network) create(l topology.Link) error {
 	if l.Listen == "" {
 		return errors.New("topology.yaml gives it no listener")

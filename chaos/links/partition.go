@@ -18,7 +18,7 @@ const (
 	OneWay                    // the first region's data does not reach the second
 )
 
-// Mode is how a cut link fails.
+// Mode selects how a partitioned link fails: by refusing connections, or by silently dropping bytes.
 type Mode string
 
 const (
@@ -26,8 +26,8 @@ const (
 	Blackhole Mode = "blackhole" // connections stay open and are accepted, but bytes are dropped
 )
 
-// Partition cuts the links between regions a and b. With OneWay it cuts only the links that b dials, which carry a's
-// data.
+// Partition cuts the links between regions a and b. With OneWay it only stops data from flowing from region a to region
+// b. Regions pull data, so those are the links that region b dials.
 func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mode) error {
 	if m != Refuse && m != Blackhole {
 		return fmt.Errorf("unknown mode %q: use %s or %s", m, Refuse, Blackhole)
@@ -48,8 +48,8 @@ func (n *Network) Heal(ctx context.Context, a, b string) error {
 	return n.forEachBetween(ctx, a, b, heal)
 }
 
-// blackhole makes p drop all bytes. It adds the toxics before it enables a disabled proxy, so that nothing gets
-// through.
+// blackhole makes the proxy drop all bytes while it accepts connections. A disabled proxy is enabled only after the
+// dropping is set up, so that nothing gets through.
 func blackhole(p *toxiproxy.Proxy) error {
 	for _, name := range []string{blackholeUp, blackholeDown} {
 		if hasToxic(p, name) {
@@ -87,8 +87,8 @@ func (n *Network) RestoreAll(ctx context.Context) error {
 	return n.forEachLink(ctx, n.topo.AllLinks(), n.restore)
 }
 
-// restore removes all faults from one link. It ends the partition last, so that the first byte already has the right
-// latency.
+// restore removes all faults from one link. It ends a partition last, so that traffic resumes with the configured
+// latency already in place.
 func (n *Network) restore(l topology.Link, p *toxiproxy.Proxy) error {
 	return errors.Join(removeToxic(p, limitUp), removeToxic(p, limitDown), n.resetLatency(l, p), heal(l, p))
 }

@@ -28,7 +28,8 @@ func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
 	return setLatency(p, n.topo.Distance(l.Dialer, l.Target), n.topo.Jitter)
 }
 
-// setLatency delays each direction of p by half of rtt. An odd millisecond is added to the downstream direction.
+// setLatency makes the proxy delay each direction by half of rtt. If rtt is an odd number of milliseconds, the
+// downstream direction gets the extra one.
 func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
@@ -37,9 +38,10 @@ func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 		replaceToxic(p, latencyDown, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
 }
 
-// LimitBandwidth limits each connection to rate kilobytes (1,000 bytes) per second from a to b, and with BothWays also
-// from b to a. A rate of 0 removes the limit. Unlike a one-way partition, the limit applies to all bytes that a sends,
-// whichever side dialed.
+// LimitBandwidth limits each connection from region a to region b to the given rate, in kilobytes (1,000 bytes) per
+// second. With BothWays it also limits the opposite direction. A rate of 0 removes the limit.
+//
+// The limit applies to all bytes sent in that direction, whichever region opened the connection.
 func (n *Network) LimitBandwidth(ctx context.Context, a, b string, d Direction, rate int64) error {
 	if rate < 0 {
 		return fmt.Errorf("a limit of %d KB/s: want 0 or more", rate)

@@ -7,8 +7,8 @@ import (
 	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
 )
 
-// Names of a link's toxics, toxiproxy's fault filters. "Up" affects the bytes that the dialer sends, "Down" the bytes
-// it receives.
+// Names of a link's toxics, which are toxiproxy's fault filters. An upstream toxic affects the bytes that the dialing
+// region sends, and a downstream toxic the bytes that it receives.
 const (
 	latencyUp     = "latency_up"
 	latencyDown   = "latency_down"

@@ -35,7 +35,7 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 			return fmt.Errorf("interrupted before %q", step.Command)
 		}
 		if step.action.Fault != nil {
-			faults = append(faults, *step.action.Fault) // recorded first, because a failed injection may be partly in effect
+			faults = append(faults, *step.action.Fault) // remember the fault for healing before injecting it: a failed injection may be partly in effect
 		}
 		err := step.action.Do(ctx)
 		switch {

@@ -52,7 +52,7 @@ func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
 		wait := left
 		if sh.bar != nil {
 			sh.bar.Describe(fmt.Sprintf("next in %.0fs: %s", left.Seconds(), command))
-			_ = sh.bar.Set64(min(int64(time.Since(sh.startedAt)), sh.bar.GetMax64()-1)) // the bar would stop rendering at its maximum
+			_ = sh.bar.Set64(min(int64(time.Since(sh.startedAt)), sh.bar.GetMax64()-1)) // stay below the maximum, at which the bar would stop rendering
 			wait = min(left, redrawInterval)
 		}
 		if err := chaos.Sleep(ctx, wait); err != nil {

@@ -15,7 +15,7 @@ import (
 // Scenario is a parsed and validated scenario file.
 type Scenario struct {
 	Title           string    // the first comment in the file
-	Load            string    // the arguments of the "load" line: the client load that "pangea nemesis" runs
+	Load            string    // arguments of the file's "load" line, which configure the client load during "pangea nemesis"
 	Steps           []Step    // the steps in chronological order
 	ContinueOnError bool      // whether Play continues after a step fails
 	EndedAt         time.Time // when Play finished the last step, before healing began
@@ -30,8 +30,8 @@ type Step struct {
 	location string // file:line
 }
 
-// Load parses the scenario file at path and validates it against w, without running anything. The error lists every
-// invalid line.
+// Load parses the scenario file at path and checks its region and process names against the stack w. It runs nothing.
+// The error lists every invalid line.
 func Load(path string, w *chaos.World) (*Scenario, error) {
 	text, err := textfile.Read(path)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-// argsParser turns the arguments and flags of a verb into an action.
+// argsParser turns the arguments and flags of a chaos subcommand into an action.
 type argsParser func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
 
 // verb defines one chaos subcommand, such as "partition".
@@ -21,7 +21,8 @@ type verb struct {
 	parse                  argsParser
 }
 
-// verbs returns a new table of verbs on each call, because flags keep their parsed values.
+// verbs returns the table of chaos subcommands. It builds a new table on each call, because flag objects keep their
+// parsed values.
 func verbs() []verb {
 	mode := &cli.StringFlag{Name: "mode", Usage: "refuse: connections are closed and refused; blackhole: they stay open, and bytes are dropped", Value: "refuse"}
 	hang := &cli.StringFlag{Name: "mode", Usage: "write: nothing is committed; answer: commits are durable, but not acknowledged; slow: each commit takes 100 ms more", Value: "write"}
@@ -93,8 +94,8 @@ func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, e
 	return w.Start(words)
 }
 
-// Commands returns one CLI command per verb. Each command calls world to open the stack, parses its arguments into an
-// action, and passes the action to handle.
+// Commands returns the chaos subcommands, such as "partition" and "kill". When one runs, it opens the stack with the
+// world callback, parses its arguments into an action, and passes the action to the handle callback.
 func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), handle func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range verbs() {

@@ -1,12 +1,11 @@
-// Package check compares every region's counters with the tallies of runs that have no recorded history (I9 conserved,
-// I7 convergent). Package audit checks recorded runs.
+// Package check verifies that each counter, in every region, equals the sum of the writes that the load generator sent
+// (I9 conserved, I7 convergent). It serves runs without a recorded history; package audit checks recorded runs.
 //
-// Guarantees: it passes only if each counter was read from each region, lies in its interval there,
-// and is the same everywhere. A counter that looks wrong is read again until Wait is over, because
-// the last writes of a run may still be under way.
+// Guarantees: the check passes only if each counter was read from each region, lies in its expected range, and is the
+// same everywhere. A counter that looks wrong is reread until Config.ConvergenceTimeout has passed, because the last
+// writes may still be replicating.
 //
-// If other runs wrote the same keys, their tallies must be merged into the checked tally, or the check fails
-// spuriously.
+// If other runs wrote the same keys, their sums must be merged into Config.Tally, or the check fails spuriously.
 package check
 
 import (
@@ -34,8 +33,8 @@ import (
 type Config struct {
 	Tally       *measure.Tally
 	Regions     []gen.Endpoint // regions to read directly, not through a router
-	Wait        time.Duration  // how long to reread wrong counters; 0 reads them once
-	Concurrency int            // counters read at once; defaults to 16
+	Wait        time.Duration  // how long to keep rereading counters with unexpected values; 0 reads them once
+	Concurrency int            // maximum number of counters read concurrently; defaults to 16
 	Progress    io.Writer      // receives a progress bar, if not nil
 }
 

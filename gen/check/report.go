@@ -10,12 +10,12 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Report is the result of a check.
+// Report is the result of comparing the counters in all regions with their expected values.
 type Report struct {
 	Tally   *measure.Tally `json:"-"`
 	Regions int            `json:"regions"`
 	Checked int            `json:"checked"` // number of counters checked
-	Wrong   []Counter      `json:"wrong"`   // wrong counters, sorted by key
+	Wrong   []Counter      `json:"wrong"`   // counters that are out of range, unreadable or different between regions, sorted by key
 	Elapsed time.Duration  `json:"took_ns"`
 }
 

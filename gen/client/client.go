@@ -51,8 +51,8 @@ func New(base string, timeout time.Duration) (*Client, error) {
 	return NewWithCredentials(base, timeout, trust.ToolAccess{})
 }
 
-// NewWithCredentials is like New, but uses the credentials in tool for an https URL. If tool.Dial is nil, the system's
-// root CAs are trusted.
+// NewWithCredentials is like New, but uses the given credentials for an https URL. If they have no Dial function, the
+// system's root CAs are trusted.
 func NewWithCredentials(base string, timeout time.Duration, tool trust.ToolAccess) (*Client, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {

@@ -24,7 +24,7 @@ type conn struct {
 	net.Conn
 	token     string // Authorization header; "" without TLS
 	in        *bufio.Reader
-	out       []byte            // the request being written, reused
+	out       []byte            // buffer for encoding a request, reused between requests
 	response  fasthttp.Response // latest response, reused between requests
 	servedBy  string            // X-Served-By of the latest response, cached to avoid an allocation
 	idleSince time.Time
@@ -37,7 +37,7 @@ func dial(tool trust.ToolAccess, host string, deadline time.Time) (*conn, error)
 	if err != nil {
 		return nil, err
 	}
-	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext, as to a process that has not migrated to TLS yet
+	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext; Dial may fall back to it for a server that has no TLS yet
 		tool.Authorization = ""
 	}
 	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil

@@ -10,22 +10,24 @@ import (
 )
 
 const (
-	// idleLimit is how long an idle connection may be reused. After that the server may be about to close it.
+	// idleLimit is how long a connection may be idle and still be reused. After that the server may be about to close
+	// it.
 	idleLimit = 15 * time.Second
 	// Bounds on the interval between the starts of TLS handshakes. A handshake costs as much CPU as dozens of requests.
 	// Without a limit, one slow commit would trigger hundreds of handshakes, which would slow the next commits.
 	minHandshakeGap, maxHandshakeGap = 5 * time.Millisecond, 100 * time.Millisecond
 )
 
-// Preconnect opens n connections in advance if the client uses TLS. It stops at the deadline or the first error, which
-// later requests will report.
+// Preconnect opens n connections in advance if the client uses TLS. It stops silently at the deadline or the first
+// error.
 func (c *Client) Preconnect(n int, deadline time.Time) {
 	for ; c.handshakes != nil && n > 0; n-- {
 		conn, err := dial(c.credentials, c.host, deadline)
 		if err != nil {
 			return
 		}
-		// A server soon closes a connection on which no request has begun.
+		// Send a health check to keep the connection open: a server soon closes a connection that has carried no
+		// request.
 		if _, keep, _ := conn.roundTrip(c.host, Request{Method: http.MethodGet, Path: request.HealthPath}, nil, deadline); !keep {
 			conn.Close()
 			return
@@ -58,8 +60,8 @@ func (c *Client) acquire(deadline time.Time) (*conn, error) {
 	}
 }
 
-// dialThrottled dials a connection, and permits the next handshake after a delay. The delay grows with the difference
-// between the latest and the fastest handshake, which indicates CPU contention regardless of network latency.
+// dialThrottled dials a TLS connection, and permits the next handshake after a delay. The delay grows with how much
+// slower the latest handshake was than the fastest one, because that slowdown indicates CPU contention.
 func (c *Client) dialThrottled(deadline time.Time) (*conn, error) {
 	c.mu.Lock()
 	time.AfterFunc(min(minHandshakeGap+4*(c.lastHandshake-c.fastestHandshake), maxHandshakeGap), func() { <-c.handshakes })

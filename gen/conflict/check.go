@@ -16,15 +16,15 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Verdict is the result of checking one pair in all regions.
+// Verdict is the result of checking one pair of conflicting writes in all regions.
 type Verdict struct {
 	SentPair
 	Values   []string `json:"values"`   // final value in each region
-	Survived [2]bool  `json:"survived"` // whether each write is visible in the first region
+	Survived [2]bool  `json:"survived"` // for each of the two writes, whether its effect is visible in Config.Regions[0]
 	Problem  string   `json:"problem,omitempty"`
 }
 
-// Lost reports whether an acknowledged write is gone.
+// Lost reports whether either write of the pair was acknowledged but is missing from the final value.
 func (v *Verdict) Lost() bool { return v.lost(0) || v.lost(1) }
 
 func (v *Verdict) lost(side int) bool { return v.Outcome[side] == measure.OK && !v.Survived[side] }
@@ -32,11 +32,11 @@ func (v *Verdict) lost(side int) bool { return v.Outcome[side] == measure.OK && 
 // OlderWon reports whether the first write won, although the second was sent after the first had completed.
 func (v *Verdict) OlderWon() bool { return v.Ordered() && v.lost(1) && v.Survived[0] }
 
-// pollInterval is the pause before pairs that have not converged are read again.
+// pollInterval is the pause before rereading the keys on which the regions have not converged yet.
 const pollInterval = 300 * time.Millisecond
 
-// Check reads the pairs from every region, and rereads unconverged pairs until Config.Wait has passed. It returns an
-// error only if a region cannot be read or ctx is done.
+// Check reads the key of each write pair from every region, and reports which writes survived. It rereads unconverged
+// keys until Config.ConvergenceTimeout has passed. It returns an error only if a region cannot be read or ctx is done.
 func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
 	verdicts := make([]Verdict, len(shots))
 	pending := make([]int, len(shots))
@@ -61,7 +61,7 @@ func (c *Runner) settled(v *Verdict) bool {
 	return v.Problem == "" && !(preservesBothWrites(c.cfg.Class) && v.Lost())
 }
 
-// checkPending updates the verdicts of the pairs whose indexes are in pending.
+// checkPending rereads the write pairs whose indexes are listed in pending, and stores the results in verdicts.
 func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []Verdict, pending []int) error {
 	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
 	defer bar.End()

@@ -16,14 +16,14 @@ import (
 type Config struct {
 	Seed   uint64         `json:"seed"`
 	Prefix string         `json:"prefix"` // prefix of every key
-	Class  workload.Class `json:"class"`  // any class in workload.Mergeable
+	Class  workload.Class `json:"class"`  // data type of the written records; one of workload.MergeableClasses
 	Pairs  int            `json:"pairs"`
 
-	// Rate is how many pairs are due per second. Defaults to 500.
+	// Rate is the number of write pairs sent per second. Defaults to 500.
 	Rate float64 `json:"rate"`
 
 	// Gap is the delay between the first and the second write of a pair. Zero sends both at once. The writes are
-	// concurrent as long as Gap is below the one-way latency between their regions.
+	// concurrent as long as the delay is below the one-way latency between their regions.
 	Gap time.Duration `json:"gap_ns"`
 
 	// Causal makes the second write wait until its region has applied the first, so that it overwrites the first
@@ -33,7 +33,8 @@ type Config struct {
 	// Regions are contacted directly, and every key is read from all of them.
 	Regions []gen.Endpoint `json:"regions"`
 
-	// Writers names the regions from which the two regions of each pair are drawn. Defaults to all regions.
+	// Writers names the regions that may receive writes. Each pair of writes goes to two of them, chosen at random.
+	// Defaults to all regions.
 	Writers []string `json:"writers,omitempty"`
 
 	// Wait is how long Check waits for the regions to converge. If it is zero, Check reads each key once.
@@ -53,9 +54,9 @@ const (
 type Runner struct {
 	cfg     Config
 	clients []*client.Client // one client per region
-	writers []int            // indexes into cfg.Regions
+	writers []int            // the regions that may receive writes, as indexes into cfg.Regions
 
-	initialLedger    LedgerCounts // ledger counts when Send began
+	initialLedger    LedgerCounts // the regions' counts of overwritten writes when SendPairs began
 	initialLedgerErr error        // error from reading initialLedger
 }
 
@@ -86,7 +87,7 @@ func New(cfg Config) (*Runner, error) {
 	return c, nil
 }
 
-// selectWriters resolves cfg.Writers to indexes of regions.
+// selectWriters resolves the region names in cfg.WriterRegions to indexes into cfg.Regions.
 func (c *Runner) selectWriters() error {
 	for i, r := range c.cfg.Regions {
 		if len(c.cfg.Writers) == 0 || slices.Contains(c.cfg.Writers, r.Name) {
@@ -102,7 +103,7 @@ func (c *Runner) selectWriters() error {
 	return nil
 }
 
-// Close ends the connections.
+// Close closes the connections to the regions.
 func (c *Runner) Close() {
 	for _, client := range c.clients {
 		client.Close()

@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// LedgerCounts counts the overwritten writes of one class, summed over the regions' ledgers. Each region accounts for
-// its own writes (I9).
+// LedgerCounts counts the overwritten writes of one data class by cause, summed over all regions. Each region counts
+// the writes that it accepted, in its ledger (I9).
 type LedgerCounts struct {
 	Superseded int64 `json:"superseded"` // writes replaced by a causally later write, which is no conflict
 	Concurrent int64 `json:"concurrent"` // writes that lost to a concurrent write
@@ -18,8 +18,8 @@ type LedgerCounts struct {
 // Lost returns the number of writes lost to a conflict or to clock skew.
 func (b LedgerCounts) Lost() int64 { return b.Concurrent + b.ClockSkew }
 
-// LedgerSinceStart returns the increase of the ledger counts since Send began. No other client may write to the class
-// meanwhile.
+// LedgerSinceStart returns how many writes have been overwritten since SendPairs began. The result is valid only if no
+// other client has written records of the tested data class meanwhile.
 func (c *Runner) LedgerSinceStart() (LedgerCounts, error) {
 	now, err := c.readLedgers()
 	if err = errors.Join(c.initialLedgerErr, err); err != nil {
@@ -32,7 +32,7 @@ func (c *Runner) LedgerSinceStart() (LedgerCounts, error) {
 	}, nil
 }
 
-// readLedgers returns the sum of all regions' cumulative ledger counts for the class.
+// readLedgers fetches /ledger from every region, and sums the counts of overwritten writes for the tested data class.
 func (c *Runner) readLedgers() (sum LedgerCounts, err error) {
 	for i, r := range c.cfg.Regions {
 		var ledger struct{ Ledger []region.LedgerRow }

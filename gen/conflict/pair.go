@@ -10,20 +10,21 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Pair is two writes to one key. Sides[0] is the earlier write.
+// Pair is two conflicting writes to one key, sent to different regions. Writes[0] is the earlier write.
 type Pair struct {
 	Key   string  `json:"key"`
 	Sides [2]Side `json:"sides"`
 }
 
-// Side describes one write of a pair, independently of the class.
+// Side describes one of two conflicting writes, in a form that can be applied to any data class.
 type Side struct {
 	Region    int    `json:"region"` // index into Config.Regions
-	Token     string `json:"token"`  // profile value, tag, field value or inserted text, depending on the class
-	Increment int64  `json:"by"`     // counter increment: 1 to 9 for side 0, 10 to 90 for side 1
+	Token     string `json:"token"`  // the string to write: a profile value, tag, field value or inserted text, depending on the data class
+	Increment int64  `json:"by"`     // 1 to 9 for the first write and 10 to 90 for the second, so a counter's value shows which survived
 }
 
-// PairAt returns pair i, which depends only on the seed, the prefix, the writing regions and i.
+// PairAt returns the i-th pair of conflicting writes. The result depends only on i, the random seed, the key prefix and
+// the writing regions.
 func (c *Runner) PairAt(i int) Pair {
 	var seed [32]byte
 	binary.LittleEndian.PutUint64(seed[:], c.cfg.Seed)
@@ -40,19 +41,20 @@ func (c *Runner) PairAt(i int) Pair {
 	return p
 }
 
-// mark returns the recognisable content that the given side writes.
+// mark returns the payload of the pair's first (side 0) or second (side 1) write.
 func (p *Pair) mark(side int) workload.Mark {
 	s := p.Sides[side]
 	return workload.Mark{Token: s.Token, Increment: s.Increment, Field: [2]string{"first", "second"}[side]}
 }
 
-// content is the decoded value of a pair's key in one region.
+// content is the value that one region returned for a key after two conflicting writes.
 type content struct {
 	Survived [2]bool // whether each of the two writes is visible
 	Text     string  // the value in human-readable form
 }
 
-// decode finds the smallest subset of p's writes that explains the response body of a read. It fails if no subset does.
+// decode determines which of the pair's two writes are visible in the response body of a read. It fails if no
+// combination of the writes explains the value.
 func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
 	var a request.Response
 	if len(body) > 0 { // an empty body means that the key is absent
@@ -77,5 +79,5 @@ func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
 	return c, nil
 }
 
-// preservesBothWrites reports whether a class promises that both writes of a pair survive.
+// preservesBothWrites reports whether the data class merges two concurrent writes without losing either.
 func preservesBothWrites(class workload.Class) bool { return class != workload.Profile }

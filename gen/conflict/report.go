@@ -9,16 +9,16 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Report summarises the verdicts of all pairs.
+// Report summarises which writes survived, over all pairs of conflicting writes.
 type Report struct {
 	Config         Config    `json:"config"`
 	Pairs          int       `json:"pairs"`        // number of pairs sent
-	Acknowledged   int       `json:"acknowledged"` // pairs with both writes acknowledged
+	Acknowledged   int       `json:"acknowledged"` // number of write pairs in which both writes were acknowledged
 	UnknownOutcome int       `json:"unanswered"`   // writes that may or may not have taken effect
-	Lost           int       `json:"lost"`         // pairs that lost an acknowledged write
+	Lost           int       `json:"lost"`         // number of write pairs that lost an acknowledged write
 	Ordered        int       `json:"ordered"`      // pairs whose second write was sent after the first completed
-	OlderWon       int       `json:"older_won"`    // ordered pairs in which the first write won
-	Wrong          []Verdict `json:"wrong"`        // pairs on which regions differ, or whose value no write explains
+	OlderWon       int       `json:"older_won"`    // number of pairs whose first write won, although it completed before the second was sent
+	Wrong          []Verdict `json:"wrong"`        // write pairs whose final value differs between regions, or cannot result from the two writes
 	Verdicts       []Verdict `json:"-"`
 }
 
@@ -47,10 +47,11 @@ func boolToInt(b bool) int {
 	return 0
 }
 
-// EnoughAcknowledged reports whether at least 99 % of the pairs were acknowledged.
+// EnoughAcknowledged reports whether both writes were acknowledged in at least 99 % of the write pairs.
 func (r *Report) EnoughAcknowledged() bool { return r.Pairs > 0 && r.Acknowledged*100 >= r.Pairs*99 }
 
-// Err returns an error if a guarantee of the class was violated, or if too few pairs were acknowledged.
+// Err returns an error if the regions violated the merge guarantee of the data class, or if too few writes were
+// acknowledged for a meaningful result.
 func (r *Report) Err() error {
 	switch {
 	case len(r.Wrong) > 0:

@@ -30,7 +30,8 @@ func (s *SentPair) Acknowledged() bool {
 	return s.Outcome[0] == measure.OK && s.Outcome[1] == measure.OK
 }
 
-// Send sends the pairs at the configured rate, and returns the pairs that were sent. Cancelling ctx ends it early.
+// Send sends the pairs of conflicting writes at the configured rate, and returns them with their outcomes. Cancelling
+// ctx ends it early.
 func (c *Runner) Send(ctx context.Context) []SentPair {
 	c.initialLedger, c.initialLedgerErr = c.readLedgers()
 	shots := make([]SentPair, c.cfg.Pairs)
@@ -67,7 +68,8 @@ func (c *Runner) sendPair(s *SentPair) {
 	second.Wait()
 }
 
-// write sends one side of the pair with seen as its minimum version vector, and returns the vector of the response.
+// write sends the pair's first (side 0) or second (side 1) write, and returns the version vector of the response. The
+// region must first have applied the version vector in the parameter seen, if it is not empty.
 func (c *Runner) write(s *SentPair, side int, seen string) (vector string) {
 	kind, request := c.cfg.Class.Write(s.Pair.Key, s.Pair.mark(side))
 	request.MinVector = seen
@@ -79,6 +81,6 @@ func (c *Runner) write(s *SentPair, side int, seen string) (vector string) {
 	var parsed struct {
 		Vector string `json:"version_vector"`
 	}
-	_ = json.Unmarshal(body.Bytes(), &parsed) // a response without a vector already counts as a failure
+	_ = json.Unmarshal(body.Bytes(), &parsed) // ignore the error: a failed write has no version vector, and its outcome is recorded above
 	return parsed.Vector
 }

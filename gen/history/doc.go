@@ -3,8 +3,8 @@
 //	history.jsonl   a header, one line per completed operation, and a trailer with their count
 //	latency.hlog    the latencies of each second, as an HdrHistogram interval log
 //
-// A Writer records operations as they complete, and Read loads them. WriteRunMarker stores the run's ID in the world,
-// so that a history can be matched to the world in which it was recorded.
+// A Writer records operations as they complete, and Read loads them. WriteRunMarker stores the run's ID in the regions,
+// so that a history can be matched to the deployment in which it was recorded.
 //
 // # Guarantees
 //

@@ -20,14 +20,14 @@ const (
 	significantDigits = 3
 )
 
-// latencies holds histograms of the successful operations since the last rotate. Each is tagged with the class, plus
-// "-read" for reads. Latency counts from an operation's scheduled time.
+// latencies collects the latencies of successful operations for the current logging interval. Each data class has one
+// histogram for writes and one for reads. Latency counts from an operation's scheduled time.
 type latencies struct {
 	since             time.Time
 	current, previous interval
 }
 
-// interval holds the histograms of one logging interval, by tag.
+// interval holds the latency histograms of one logging interval, keyed by a tag such as "counter" or "counter-read".
 type interval map[string]*hdrhistogram.Histogram
 
 func newLatencies() *latencies {
@@ -57,7 +57,7 @@ func (l *latencies) add(c *Call) {
 		l.current[name] = h
 	}
 	latency := min(max(c.Done.Sub(c.Due).Nanoseconds(), minLatency), maxLatency)
-	_ = h.RecordValue(latency) // fails only out of range
+	_ = h.RecordValue(latency) // cannot fail: the latency was clamped to the histogram's range
 }
 
 // rotate ends the current interval and returns its histograms. They are valid only until the next call, which reuses
@@ -93,7 +93,8 @@ func writeLogHeader(out io.Writer, h Header) error {
 	return nil
 }
 
-// write appends a line for each tag that has values. Times are absolute, maxima in ms.
+// write appends each non-empty histogram to out, as a line of an HdrHistogram interval log. Timestamps are absolute,
+// and the maximum latency is in milliseconds.
 func (i interval) write(out io.Writer) error {
 	log := hdrhistogram.NewHistogramLogWriter(out)
 	for _, name := range slices.Sorted(maps.Keys(i)) {

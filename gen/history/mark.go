@@ -20,16 +20,17 @@ type Region struct {
 	*client.Client
 }
 
-// runMarker is the value of the profile record that ties a history to the world in which it was recorded.
+// runMarker is a record stored in the regions that holds the ID of a recorded run. It lets the checker confirm that a
+// history belongs to this deployment.
 type runMarker struct {
 	Run string `json:"run"`
 }
 
 func markerKey(prefix string) string { return prefix + "history" }
 
-// WriteRunMarker stores the ID run under the key prefix. It fails if an earlier recorded run used the prefix, because
-// the checker could not distinguish the writes of the two runs. Unrecorded runs write no marker, so the caller must
-// avoid their prefixes.
+// WriteRunMarker stores the run's ID in the regions, to mark the key prefix as used. It fails if an earlier recorded
+// run used the prefix, because the checker could not distinguish the writes of the two runs. Unrecorded runs write no
+// marker, so the caller must avoid their prefixes.
 func WriteRunMarker(regions []Region, prefix, run string) error {
 	for _, r := range regions {
 		found, err := ReadRunMarker(r, prefix)
@@ -54,7 +55,8 @@ func WriteRunMarker(regions []Region, prefix, run string) error {
 // writes.
 const retryTimeout = 10 * time.Second
 
-// writeWithPeerAck sends write with X-Ack: peer, and retries after status 503.
+// writeWithPeerAck sends a write that a second region must store before it is acknowledged (X-Ack: peer). It retries
+// after status 503.
 func writeWithPeerAck(r Region, write request.Request) (err error) {
 	write.Ack = "peer"
 	ctx, cancel := context.WithTimeout(context.Background(), retryTimeout)
@@ -70,7 +72,8 @@ func writeWithPeerAck(r Region, write request.Request) (err error) {
 	return nil
 }
 
-// primeLedgers writes once in every region, so that no ledger is empty and the checker can later detect a lost ledger.
+// primeLedgers sends one write to every region, so that every region's ledger (write statistics) is non-empty. The
+// checker can then detect a region that later loses its ledger.
 func primeLedgers(regions []Region, prefix string) error {
 	for _, r := range regions {
 		if err := writeWithPeerAck(r, request.Add(markerKey(prefix), 1)); err != nil {
@@ -80,7 +83,8 @@ func primeLedgers(regions []Region, prefix string) error {
 	return nil
 }
 
-// ReadRunMarker returns the run ID that r stores under the key prefix, or "" if there is none.
+// ReadRunMarker returns the ID of the recorded run that used the key prefix, as stored in the given region. It returns
+// "" if there is none.
 func ReadRunMarker(r Region, prefix string) (run string, err error) {
 	response, err := r.Call(request.Read("profile", markerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
@@ -96,7 +100,7 @@ func ReadRunMarker(r Region, prefix string) (run string, err error) {
 	return found.Run, nil
 }
 
-// ReadLedger returns the ledger of a region (I9).
+// ReadLedger fetches a region's ledger: the counts of its writes and of what became of them (I9).
 func ReadLedger(r Region) ([]region.LedgerRow, error) {
 	var ledger struct{ Ledger []region.LedgerRow }
 	if err := r.Get("/ledger", &ledger); err != nil {

@@ -53,7 +53,7 @@ func decode(in io.Reader) (*History, error) {
 		return nil, fmt.Errorf("is a history of format %d, and this program reads %d", h.Format, Format)
 	}
 	config, _ := h.Config.(map[string]any)
-	ack, _ := config["ack"].(string) // default for writes whose lines have no "ack"
+	ack, _ := config["ack"].(string) // the run's acknowledgement level, used for recorded writes that do not state their own
 	for n := 2; ; n++ {
 		line, err := lines.ReadBytes('\n')
 		if err != nil && !errors.Is(err, io.EOF) {

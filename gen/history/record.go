@@ -27,8 +27,8 @@ type Record struct {
 	Class       workload.Class  `json:"class"`
 	Key         string          `json:"key"`
 	Kind        workload.Kind   `json:"op"`
-	Arg         json.RawMessage `json:"arg,omitempty"`     // request body or, for the release of a handle, the claimant
-	Lines       []workload.Line `json:"lines,omitempty"`   // lines of an atomic batch or a multi-record read; see Split
+	Arg         json.RawMessage `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
+	Lines       []workload.Line `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
 	DeletedText string          `json:"taken,omitempty"`   // words that a text edit deleted
 	MinVector   string          `json:"min,omitempty"`     // X-Min-Version-Vector header
 	Ack         string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
@@ -45,8 +45,8 @@ type Record struct {
 	Error    string          `json:"error,omitempty"`    // transport error, if there was no response
 }
 
-// appendCall appends the JSON line of c to b. It is on the hot path of a recorded run, so it copies JSON bodies without
-// re-encoding them.
+// appendCall appends a completed operation to the buffer b, as one JSON line. It is on the hot path of a recorded run,
+// so it copies JSON bodies without re-encoding them.
 func appendCall(b []byte, c *Call, start, end int64) []byte {
 	b = strconv.AppendUint(append(b, `{"i":`...), c.Op.Index, 10)
 	b = strconv.AppendInt(append(b, `,"session":`...), int64(c.Session), 10)
@@ -60,7 +60,7 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 		b = append(append(append(b, `,"lines":[`...), lines...), ']')
 	case len(c.Op.Request.Body) > 0:
 		b = append(append(b, `,"arg":`...), c.Op.Request.Body...)
-	case c.Op.Kind == workload.Release: // a release has no request body
+	case c.Op.Kind == workload.Release: // releasing a handle sends no request body, so record the claimant instead
 		b = append(appendText(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
 	}
 	if c.Op.DeletedText != "" {
@@ -110,6 +110,6 @@ func appendResponse(b []byte, c *Call) []byte {
 }
 
 func appendText(b []byte, s string) []byte {
-	b, _ = jsontext.AppendQuote(b, s) // the error is invalid UTF-8, which it replaces
+	b, _ = jsontext.AppendQuote(b, s) // the only error is invalid UTF-8, and AppendQuote substitutes such bytes
 	return b
 }

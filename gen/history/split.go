@@ -8,8 +8,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Split returns one record for each of r.Lines, as if each line had been sent alone, or just r if it has no lines. The
-// lines of a batch share the batch's outcome and response.
+// Split expands an atomic batch or a multi-record read into one Record per contained operation, as if each had been
+// sent alone. The operations of a batch share the batch's outcome and response. Any other Record is returned as the
+// only element.
 func (r *Record) Split() ([]Record, error) {
 	if r.Lines == nil {
 		return []Record{*r}, nil
@@ -33,7 +34,7 @@ func (r *Record) Split() ([]Record, error) {
 	return parts, nil
 }
 
-// lineResponses returns the response to each line of a successful multi-record read, and nil for any other operation.
+// lineResponses returns the per-record responses of a successful multi-record read, and nil for any other operation.
 func (r *Record) lineResponses() ([]json.RawMessage, error) {
 	if r.Kind != workload.Read || r.Outcome != measure.OK {
 		return nil, nil

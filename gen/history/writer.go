@@ -18,7 +18,7 @@ const (
 )
 
 const (
-	chunkBytes      = 256 << 10 // size at which a chunk is queued for writing
+	chunkBytes      = 256 << 10 // size at which a buffer of history lines is queued for writing to disk
 	maxQueuedChunks = 16        // Record blocks when this many chunks await the disk
 )
 
@@ -32,15 +32,15 @@ type Writer struct {
 	count     uint64
 	latencies *latencies
 
-	fullChunks chan []byte // chunks to write
-	freeChunks chan []byte // chunks to fill again
+	fullChunks chan []byte // buffers of history lines that wait to be written to disk
+	freeChunks chan []byte // buffers that have been written to disk and can be reused
 	failed     chan struct{}
 	err        error // first write error; valid once failed is closed
 	written    sync.WaitGroup
 }
 
-// Create creates the files of a history in dir, which must not contain one, and writes the header h. The caller must
-// close the Writer.
+// Create creates the history files in dir and writes their headers. It fails if dir already contains a history. The
+// caller must close the Writer.
 func Create(dir string, h Header) (w *Writer, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the history: %w", err)
@@ -93,7 +93,8 @@ func (w *Writer) Record(c *Call) {
 	}
 }
 
-// add appends c to the current chunk. If that fills the chunk, add returns it and starts a new one.
+// add encodes the operation into the current buffer. If the buffer is then full, it is returned for writing to disk and
+// replaced. Otherwise the result is nil.
 func (w *Writer) add(c *Call) (full []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Kind is the type of an operation on a handle.
+// Kind is the type of an operation on a handle (unique name): read, claim or release.
 type Kind int
 
 const (
@@ -16,32 +16,36 @@ const (
 	Release
 )
 
-// Request is the input of an operation on a handle.
+// Request is the input of an operation on a handle (unique name), for the linearizability model.
 type Request struct {
 	Kind     Kind
 	Claimant string
 }
 
-// Response is the output of an operation on a handle. Status is 0 if there was no response, or if the response leaves
-// the outcome unknown.
+// Response is the output of an operation on a handle (unique name). Status is the HTTP status, or 0 if the outcome is
+// unknown.
 type Response struct {
 	Status int
-	Holder string // holder of the handle according to the response
+	Holder string // the user who holds the unique name, according to the response
 }
 
 // NeverReturns is the return time of a pending operation: one that got no response, and may take effect at any later
 // time.
 const NeverReturns = math.MaxInt64 / 2
 
-// Model is the sequential specification of one handle. Its state is the holder, or "" if the handle is free.
+// Model is the sequential specification of one handle (unique name). Its state is the user who holds the name, or "" if
+// the name is free.
 var Model = porcupine.Model{
 	Init:              func() any { return "" },
 	Step:              func(state, in, out any) (bool, any) { return step(state.(string), in.(Request), out.(Response)) },
 	DescribeOperation: func(in, out any) string { return fmt.Sprintf("%+v -> %+v", in, out) },
 }
 
-// step reports whether a is a valid response to q when holder has the handle, and returns the holder afterwards. A
-// request without a response always takes effect, but may be linearized after all other operations.
+// step applies a request to a handle (unique name) that has the given holder. It reports whether the observed response
+// is valid, and returns the new holder.
+//
+// A request without a response is always valid, and is applied. If it really had no effect, the checker can linearize
+// it after all other operations.
 func step(holder string, q Request, a Response) (bool, string) {
 	after, status := holder, 409
 	switch {

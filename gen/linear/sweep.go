@@ -10,9 +10,9 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Check reports whether history is linearizable. Porcupine tries all orders, and may time out if hundreds of requests
-// are pending (got no response). Check then falls back to a sweep over the orders in which few pending requests take
-// effect. Each of the two searches gets the full timeout.
+// Check reports whether history is linearizable. It first runs porcupine's exhaustive search, which may time out if
+// hundreds of requests got no response. It then falls back to a beam search that assumes that few of those requests
+// took effect. Each of the two searches gets the full timeout.
 func Check(history []porcupine.Operation, timeout time.Duration) porcupine.CheckResult {
 	result := porcupine.CheckOperationsTimeout(Model, history, timeout)
 	if result == porcupine.Unknown && findOrder(history, time.Now().Add(timeout)) {
@@ -22,33 +22,38 @@ func Check(history []porcupine.Operation, timeout time.Duration) porcupine.Check
 }
 
 const (
-	maxExtraPending = 2      // pending requests that an order may use beyond the best order: one release and one claim
-	maxPositions    = 10_000 // how many positions a sweep considers when an operation returns
+	// maxExtraPendingRequests is the width of the beam search. Each candidate linearization assumes that some requests
+	// without a response took effect. A candidate may assume this many more than the best one: enough for one release
+	// and one claim.
+	maxExtraPending = 2
+	// maxSearchStates limits the states that the beam search explores each time an operation returns.
+	maxPositions = 10_000
 )
 
-// A sweep is a beam search for a linearization. It processes a history in time order, and keeps some of the orders that
-// are valid so far.
+// beamSearch is an incomplete search for a linearization. It processes a history in time order, and keeps only the most
+// promising of the partial linearizations that are valid so far.
 type sweep struct {
 	running [64]*porcupine.Operation // operations that have been called and will return later
-	pending map[Request]int          // calls so far of each request that never gets a response
+	pending map[Request]int          // for each distinct request, how many of its calls so far never get a response
 	orders  orders
 }
 
-// orders maps each position to the shortest list of pending requests that must take effect to reach it.
+// orders holds the partial linearizations under consideration. It maps the end state of each to the shortest list of
+// pending requests (those without a response) that must have taken effect to reach that state.
 type orders map[position][]Request
 
-// A position is the state at the end of a partial linearization.
+// searchState is the state at the end of a partial linearization.
 type position struct {
 	holder string
-	placed uint64 // a bit for each running operation that the order includes
+	placed uint64 // bit i is set if beamSearch.runningOps[i] is already linearized
 }
 
 func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.placed, q.placed), cmp.Compare(p.holder, q.holder))
 }
 
-// findOrder reports whether a sweep finds a linearization of history. False is inconclusive: the search is incomplete,
-// and gives up if more than 64 completed operations overlap.
+// findOrder reports whether a beam search finds a linearization of history. False is inconclusive: the search is
+// incomplete, and gives up if more than 64 completed operations overlap.
 func findOrder(history []porcupine.Operation, deadline time.Time) bool {
 	s := sweep{pending: map[Request]int{}, orders: orders{{}: nil}}
 	for _, e := range events(history) {
@@ -92,8 +97,8 @@ func events(history []porcupine.Operation) []event {
 	return slices.SortedStableFunc(slices.Values(append(calls, returns...)), func(a, b event) int { return cmp.Compare(a.at, b.at) })
 }
 
-// handleReturn extends each order until it includes the running operation i. Orders not processed by the deadline are
-// dropped.
+// handleReturn processes the return of running operation i, by extending each candidate linearization until it includes
+// that operation. Candidates not processed by the deadline are dropped.
 func (s *sweep) handleReturn(i int, deadline time.Time) {
 	done, seen, least := orders{}, s.orders, math.MaxInt-maxExtraPending
 	for todo := slices.SortedFunc(maps.Keys(seen), position.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
@@ -113,7 +118,8 @@ func (s *sweep) handleReturn(i int, deadline time.Time) {
 	s.orders, s.running[i] = done, nil
 }
 
-// add keeps an order if it is the first or the best at its position, and reports whether it did.
+// add records a candidate linearization that reaches state p by using the given pending requests. It does nothing and
+// returns false if a known candidate reaches that state with no more pending requests.
 func (o orders) add(p position, used []Request) bool {
 	if best, known := o[p]; known && len(best) <= len(used) {
 		return false
@@ -122,8 +128,8 @@ func (o orders) add(p position, used []Request) bool {
 	return true
 }
 
-// placeNoOps linearizes every running operation that is valid at p and does not change the holder. Doing so eagerly
-// excludes no valid order.
+// placeNoOps linearizes every running operation that is valid in state p and leaves the handle's holder unchanged, such
+// as a read. Doing so eagerly excludes no valid linearization.
 func (s *sweep) placeNoOps(p position) position {
 	for i, op := range s.running {
 		if op == nil {
@@ -136,14 +142,17 @@ func (s *sweep) placeNoOps(p position) position {
 	return p
 }
 
-// place appends the running operation i to an order, after any pending requests that are needed to explain its
-// response.
+// place appends running operation i to the partial linearization that ends in state p. If its response requires a
+// different holder of the handle, pending requests (those without a response) are linearized first. It returns the new
+// state, all pending requests used, and whether it succeeded.
 func (s *sweep) place(i int, p position, used []Request) (position, []Request, bool) {
 	if s.running[i] == nil || p.placed&(1<<i) != 0 {
 		return p, nil, false
 	}
 	q, a := s.running[i].Input.(Request), s.running[i].Output.(Response)
-	for _, before := range []string{"", a.Holder, q.Claimant} { // at most one previous holder explains a response, and it is one of these
+	// Find who must have held the handle just before the operation. Only three holders can explain its response:
+	// nobody, the holder in the response, or the claimant.
+	for _, before := range []string{"", a.Holder, q.Claimant} {
 		if ok, after := step(before, q, a); ok {
 			used, ok = s.handOver(p.holder, before, used)
 			return position{after, p.placed | 1<<i}, used, ok
@@ -152,8 +161,8 @@ func (s *sweep) place(i int, p position, used []Request) (position, []Request, b
 	return p, nil, false
 }
 
-// handOver appends to used the pending release and claim that move the handle between two holders. It returns false if
-// a required request is not available.
+// handOver explains a change of a handle's holder by requests that got no response. It appends the old holder's release
+// and the new holder's claim to the list used. It returns false if the history has no such request left.
 func (s *sweep) handOver(from, to string, used []Request) ([]Request, bool) {
 	for _, q := range []Request{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {

@@ -39,8 +39,8 @@ func (o *Outcome) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// OutcomeOf classifies a response status or a transport error. Reading an absent record, claiming a taken handle and
-// releasing a handle that the client does not hold all count as OK.
+// OutcomeOf classifies a response status or a transport error. Expected negative results count as OK: reading an absent
+// record, claiming a handle (unique name) that is taken, and releasing a handle that the client does not hold.
 func OutcomeOf(kind workload.Kind, status int, err error) Outcome {
 	switch {
 	case errors.Is(err, client.ErrNotSent):

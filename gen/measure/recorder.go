@@ -37,7 +37,7 @@ type Recorder struct {
 type rowKey struct {
 	class     workload.Class
 	read      bool
-	multiLine bool // batch or multi-record read, regardless of class
+	multiLine bool // whether the operation is an atomic batch or a multi-record read; the class field is then unused
 }
 
 // row accumulates the outcomes and latencies of one kind of operation.
@@ -62,7 +62,7 @@ func NewRecorder(start time.Time, places []string) *Recorder {
 	return r
 }
 
-// Record adds one sample.
+// Record adds the outcome and latency of one operation to the statistics.
 func (r *Recorder) Record(s Sample) {
 	outcome := OutcomeOf(s.Op.Kind, s.Response.Status, s.Err)
 	r.mu.Lock()
@@ -94,11 +94,12 @@ func (r *Recorder) row(op workload.Op) *row {
 	return r.rows[key]
 }
 
-// updateTally adds a counter write to the tally, which predicts the counters' final values (I9).
+// updateTally adds an increment or decrement to the per-counter sums that predict the counters' final values (I9). It
+// ignores other operations.
 func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
 	by := op.Amount
 	switch {
-	case op.Deletable: // a sum cannot predict a counter that may be deleted
+	case op.Deletable: // skip counters that may be deleted: their final value is not the sum of their writes
 		return
 	case op.Kind == workload.Decr:
 		by = -by
@@ -151,7 +152,7 @@ func newHistogram() *hdrhistogram.Histogram {
 
 func observe(h *hdrhistogram.Histogram, d time.Duration) {
 	d = min(max(d, time.Microsecond), maxLatency)
-	_ = h.RecordValue(d.Microseconds()) // fails only out of range
+	_ = h.RecordValue(d.Microseconds()) // cannot fail: the duration was clamped to the histogram's range
 }
 
 func quantile(h *hdrhistogram.Histogram, percent float64) time.Duration {

@@ -12,8 +12,8 @@ import (
 type Report struct {
 	OfferedRate float64       `json:"offered"` // requested operations per second
 	Elapsed     time.Duration `json:"elapsed_ns"`
-	Rows        []Row         `json:"rows"`   // a row for the writes and a row for the reads of each class
-	Writes      Row           `json:"writes"` // writes of all classes
+	Rows        []Row         `json:"rows"`   // statistics per data class, with separate rows for writes and reads
+	Writes      Row           `json:"writes"` // combined statistics of the writes to all data classes
 	Reads       Row           `json:"reads"`
 	Total       Row           `json:"total"`
 	Targets     []TargetStats `json:"places"`
@@ -49,7 +49,7 @@ type Pacing struct {
 	LateMax   time.Duration `json:"late_max_ns"`
 	Saturated uint64        `json:"saturated"`  // operations delayed by the limit on requests in flight
 	Blocked   time.Duration `json:"blocked_ns"` // total time spent waiting at the limit on requests in flight
-	Backlog   int           `json:"backlog"`    // operations in flight when the last was sent
+	Backlog   int           `json:"backlog"`    // number of operations still awaiting a response when the generator stopped sending
 }
 
 // minSuccessFraction is the fraction of the offered load that must succeed for the rate to count as sustained.
@@ -59,9 +59,9 @@ const (
 	maxSendDelay       = 50 * time.Millisecond
 )
 
-// SustainedRate reports whether the service kept up with the offered rate. Responses after the end of the run count as
-// successes, so it also requires that the final backlog is at most one second of load and that the generator was never
-// blocked.
+// SustainedRate reports whether the service kept up with the offered rate. Nearly all operations must have succeeded,
+// and the generator must never have reached its limit on requests in flight. At most one second's worth of operations
+// may have been outstanding at the end, because late responses also count as successes.
 func (r *Report) SustainedRate() bool {
 	return r.Total.PerSecond >= minSuccessFraction*r.OfferedRate &&
 		r.Pacing.Saturated == 0 && float64(r.Pacing.Backlog) <= max(r.OfferedRate, 1)
@@ -73,7 +73,8 @@ func (r *Report) GeneratorSaturated() bool {
 	return r.Pacing.Saturated > 0 || r.Pacing.LateP99 > maxSendDelay
 }
 
-// Report returns the statistics of a run that sent operations for the duration elapsed. Call it after the last Record.
+// Report returns the statistics of a run, given its offered rate, start time and duration. Call it after the last call
+// of Record.
 func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duration) *Report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -93,7 +94,7 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 	return report
 }
 
-// rowKeys returns all possible row keys, in report order.
+// rowKeys returns all operation categories, in the order of the rows of the latency table.
 func rowKeys() (keys []rowKey) {
 	for _, class := range workload.Classes() {
 		keys = append(keys, rowKey{class: class}, rowKey{class: class, read: true})

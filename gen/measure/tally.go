@@ -33,19 +33,20 @@ type Tally struct {
 // NewTally returns an empty tally.
 func NewTally() *Tally { return &Tally{Counters: map[string]Counter{}} }
 
-// AddAcknowledged counts an acknowledged write. by is negative for a decrement.
+// AddAcknowledged records an acknowledged write to the counter with the given key. The amount is negative for a
+// decrement.
 func (t *Tally) AddAcknowledged(key string, by int64) {
 	t.Acknowledged++
 	t.add(key, Counter{Incr: max(by, 0), Decr: max(-by, 0)})
 }
 
-// AddUnknown counts a write whose outcome is unknown. by is negative for a decrement.
+// AddUnknown records a counter write that may or may not have taken effect. The amount is negative for a decrement.
 func (t *Tally) AddUnknown(key string, by int64) {
 	t.UnknownOutcome++
 	t.add(key, Counter{UnknownIncrs: max(by, 0), UnknownDecrs: max(-by, 0)})
 }
 
-// Merge adds the sums of another run, whose keys may be the same.
+// Merge adds the counter sums of another run to this tally. Sums for the same key are added together.
 func (t *Tally) Merge(other *Tally) {
 	t.Acknowledged += other.Acknowledged
 	t.UnknownOutcome += other.UnknownOutcome

@@ -17,7 +17,7 @@ type targetTracker struct {
 // Gap is a period without a successful response.
 type Gap struct {
 	Length time.Duration `json:"length_ns"`
-	At     time.Duration `json:"at_ns"` // start of the gap, relative to the start of the run
+	At     time.Duration `json:"at_ns"` // start of the outage, relative to the start of the run
 }
 
 func newTargetTracker(name string, start time.Time) *targetTracker {
@@ -35,7 +35,8 @@ func (p *targetTracker) add(outcome Outcome, servedBy string, done time.Time) {
 	p.lastOK = done
 }
 
-// gapUntil returns the longest gap so far, assuming that the current gap ends at t.
+// gapUntil returns the longest period without a successful response, including the period from the last success until
+// time t.
 func (p *targetTracker) gapUntil(t time.Time) Gap {
 	if length := t.Sub(p.lastOK); length > p.gap.Length {
 		return Gap{Length: length, At: p.lastOK.Sub(p.start)}

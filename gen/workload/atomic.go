@@ -8,22 +8,25 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// BatchGroup is the base key of a group of records that atomic batches write together: one record of each class, a few
-// handles, and the accounts of the users who compete for those handles. Each batch adds a unique tag, its receipt, so
-// the tags identify the batches that all other records of the group must reflect.
+// BatchGroup is the base key of a group of records that atomic batches write together. A group has one record of each
+// data class, a few handles (unique names), and the accounts of the users who compete for those handles.
+//
+// Each batch adds a unique tag to the group's tag set. The checker reads that set to learn which batches took effect,
+// and expects the other records to reflect exactly those batches.
 type BatchGroup string
 
-// Users returns the users of every group. A user claims one handle for each character of the user's name, in that
-// order, so that batches contend for handles in opposite orders.
+// Users returns the names of the simulated users for whom atomic batches claim handles (unique names). Each letter of a
+// user's name stands for one handle. Users "ab" and "ba" thus contend for the same two handles in opposite orders.
 func Users() []string { return []string{"a", "ab", "ba", "cd", "dc", "dbc"} }
 
-// handleSuffixes has one character for each handle of a group.
+// handleSuffixes lists the one-letter key suffixes of the four handles (unique names) in each record group.
 const handleSuffixes = "abcd"
 
-// HandleKey returns the key of the group's handle with the given suffix.
+// HandleKey returns the key of one of the record group's handles (unique names), selected by its one-letter suffix.
 func (c BatchGroup) HandleKey(suffix byte) string { return fmt.Sprintf("%s-%c", c, suffix) }
 
-// accountKey returns the key of a user's profile, which is also the claimant of the user's handles.
+// accountKey returns the key of a user's profile record. The key also identifies the user in claims of handles (unique
+// names).
 func (c BatchGroup) accountKey(user string) string { return string(c) + "-of-" + user }
 
 // absentKey returns the key of a profile that never exists.
@@ -46,14 +49,16 @@ func (c BatchGroup) ReadAll() Op {
 
 // BatchSpec describes an atomic batch.
 type BatchSpec struct {
-	Group              BatchGroup
-	Receipt            string // tag that is unique to this batch within the group
-	Increment          int64  // positive increment of the group's counter
-	CloseUser          string // user whose handles are released and whose account is deleted, if any
-	OpenUser           string // a different user, whose handles are claimed and whose account is created, if any
-	ClaimsUniqueHandle bool   // also claim a handle that is never released, so that a router's retry cannot apply the batch twice
-	EditsText          bool   // also edit the text, which an unsynced region refuses
-	MustFail           bool   // add a last line whose If-Match condition always fails
+	Group     BatchGroup
+	Receipt   string // tag that the batch adds to its record group's tag set, to show that this batch took effect
+	Increment int64  // positive amount that the batch adds to its record group's counter
+	CloseUser string // optional user whose account the batch deletes and whose handles (unique names) it releases
+	OpenUser  string // optional user whose account the batch creates and whose handles it claims; not UserToDelete
+	// ClaimsUniqueHandle makes the batch also claim a handle (unique name) of its own, which is never released. That
+	// keeps a router's retry from applying the batch twice.
+	ClaimsUniqueHandle bool
+	EditsText          bool // whether the batch also edits a text; a region refuses that until it has synced with its peers
+	MustFail           bool // whether the batch ends with a write whose If-Match always fails, aborting the batch
 }
 
 // Op returns the operation that sends the batch.
@@ -83,8 +88,8 @@ func (d BatchSpec) Op() Op {
 	return op
 }
 
-// userLines returns a line with op for each handle of user, followed by the line account. It returns nil if user is
-// empty.
+// userLines returns the batch operations that create or delete a user. They apply op (a claim or release) to each of
+// the user's handles, and end with the given write to the user's account. It returns nil if user is empty.
 func (c BatchGroup) userLines(user, op string, account Line) (lines []Line) {
 	if user == "" {
 		return nil
@@ -96,13 +101,14 @@ func (c BatchGroup) userLines(user, op string, account Line) (lines []Line) {
 	return append(lines, account)
 }
 
-// UsesHandles reports whether op is an operation on a handle, or a batch that claims or releases one.
+// UsesHandles reports whether op is an operation on a handle (unique name), or a batch that claims or releases one.
 func (op *Op) UsesHandles() bool {
 	return op.Class == Handle || slices.ContainsFunc(op.Lines, Line.UsesHandle)
 }
 
-// RetryBatch returns the batch to send to another region after op got no response. It returns false unless op is a
-// batch that claims handles. Only the receipt differs, so that the checker can distinguish which attempt took effect.
+// RetryBatch returns a copy of the batch op, to send to another region after op got no response. The copy has a
+// different UniqueTag, so that the checker can see which attempt took effect. It returns false unless op is a batch
+// that claims handles (unique names).
 func (op *Op) RetryBatch() (Op, bool) {
 	if op.batch == nil || op.batch.OpenUser == "" {
 		return Op{}, false
@@ -114,8 +120,8 @@ func (op *Op) RetryBatch() (Op, bool) {
 	return again, true
 }
 
-// drawGroupOp returns a random operation on group c: a batch, a read of the whole group, or a single request for one of
-// its handles.
+// drawGroupOp returns a random operation on the given record group: an atomic batch, a read of all its records, or a
+// standalone request for one of its handles (unique names).
 func (w *Workload) drawGroupOp(c BatchGroup, read bool) Op {
 	name, plain := c.HandleKey(handleSuffixes[w.rand.IntN(len(handleSuffixes))]), w.rand.IntN(5) == 0
 	claimant := "user:" + strconv.Itoa(w.rand.IntN(2))
@@ -126,14 +132,14 @@ func (w *Workload) drawGroupOp(c BatchGroup, read bool) Op {
 		return c.ReadAll()
 	case !plain:
 		return w.drawBatch(c).Op()
-	case w.rand.IntN(5) == 0: // claim rarely, or batches would never find their handles free
+	case w.rand.IntN(5) == 0: // keep standalone claims rare, or the names that batches claim would always be taken
 		return Op{Class: Handle, Kind: Claim, Key: name, Claimant: claimant, Request: request.Claim(name, claimant)}
 	}
 	return Op{Class: Handle, Kind: Release, Key: name, Claimant: claimant, Request: request.Release(name, claimant)}
 }
 
-// drawBatch returns a random batch. Out of ten batches, three use no handles, two open an account, four close one, and
-// one does both.
+// drawBatch returns a random atomic batch. Out of ten batches, on average two create a user, four delete one, one does
+// both, and three do neither.
 func (w *Workload) drawBatch(c BatchGroup) BatchSpec {
 	d := BatchSpec{
 		Group: c, Receipt: fmt.Sprintf("%012x", w.rand.Uint64()>>16), Increment: 1 + w.rand.Int64N(1000),

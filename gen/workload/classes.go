@@ -13,9 +13,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Class is a data class that the workload can write. The order of the constants determines which operations a seed
-// yields, so add new classes at the end. Stock is omitted, because a buyer's requests depend on earlier responses;
-// lab/nemesis and lab/sale generate those.
+// Class is a type of record that the workload can write. Add new constants at the end, because their order determines
+// which operations a random seed yields.
+//
+// Stock (inventory) records are omitted, because a buyer's requests depend on earlier responses. Packages lab/nemesis
+// and lab/sale generate those.
 type Class uint8
 
 const (
@@ -50,13 +52,13 @@ func kindNames() []string {
 	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete", "batch"}
 }
 
-// rules holds the functions that differ between classes. mark and holds are nil for handles, which only their owner
-// writes.
+// rules holds the functions that differ between data classes. buildWrite and matchesWrites are nil for handles (unique
+// names), whose writes go through one leader and are never merged.
 type rules struct {
 	class region.Class
-	draw  func(*Workload, *Op)                             // completes an operation as a random write
-	mark  func(key string, m Mark) (Kind, request.Request) // see Class.Write
-	holds func(a request.Response, marks []Mark) bool      // see Class.MatchesWrites
+	draw  func(*Workload, *Op)                             // sets the operation's kind and request to a random write
+	mark  func(key string, m Mark) (Kind, request.Request) // builds the request that writes a payload to a key
+	holds func(a request.Response, marks []Mark) bool      // reports whether a read shows exactly the given writes
 }
 
 func (c Class) rules() rules {
@@ -71,10 +73,10 @@ func (c Class) rules() rules {
 }
 
 const (
-	maxIncrement          = 10 // counters move by 1 to 10
-	vocabularySize        = 32 // number of distinct tags and of distinct prefs fields
+	maxIncrement          = 10 // largest amount of one counter increment or decrement
+	vocabularySize        = 32 // number of distinct tags, and of distinct field names in preferences records
 	claimants             = 100
-	claimantsWithReleases = 3 // number of claimants if Config.Releases is set
+	claimantsWithReleases = 3 // number of users competing for handles if Config.ReleaseHandles is set; few, so that releases often succeed
 )
 
 func (w *Workload) drawHandle(op *Op) {
@@ -128,7 +130,7 @@ func profileHolds(a request.Response, marks []Mark) bool {
 	return string(a.Value) == strconv.Quote(marks[len(marks)-1].Token)
 }
 
-// drawTags makes op add a tag or, one time in four, remove a tag, which is often absent.
+// drawTags makes op add a random tag or, one time in four, remove one. The tag to remove need not be in the set.
 func (w *Workload) drawTags(op *Op) {
 	remove := w.rand.IntN(4) == 0
 	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabularySize))
@@ -168,7 +170,7 @@ func prefsHold(a request.Response, marks []Mark) bool {
 	return (a.Value == nil || json.Unmarshal(a.Value, &got) == nil) && maps.Equal(got, want)
 }
 
-// markText returns a request that inserts m.Token at the start of the text.
+// markText returns a request that inserts the payload's value at the start of a text record.
 func markText(key string, m Mark) (Kind, request.Request) {
 	return Splice, request.Splice(key, request.Edit{Insert: m.Token})
 }

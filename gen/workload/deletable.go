@@ -8,20 +8,21 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// keyFamily groups keys by whether their records are deleted or expire.
+// keyFamily says whether the workload deletes a record or lets it expire. Each mode uses a separate set of keys.
 type keyFamily uint8
 
 const (
-	neverDeleted      keyFamily = iota // records are only written
+	neverDeleted      keyFamily = iota // records are never deleted and never expire
 	deletedAndReused                   // keys are deleted and rewritten throughout the run, even after their tombstones are purged
-	deletedAndRotated                  // records are deleted, and their keys are used for one rotation only
-	expiring                           // like deletedAndRotated, and writes also carry expiries and If-Match
+	deletedAndRotated                  // records are deleted, and new keys replace the old ones every Config.OpsPerKeyRotation operations
+	expiring                           // records are deleted or expire, keys are replaced periodically, and some writes use If-Match
 )
 
 // noExpiry is the TTL of a write that clears a record's expiry.
 const noExpiry time.Duration = math.MaxInt64
 
-// drawFamily returns a random key family. It consumes no random numbers in a run without deletions and expiries.
+// drawFamily randomly chooses whether an operation targets a permanent, a deletable or an expiring record. If the run
+// has only permanent records, it consumes no random number, so the rest of the random sequence is unaffected.
 func (w *Workload) drawFamily(class Class) keyFamily {
 	if w.cfg.Deletions+w.cfg.Expiries == 0 || class == Handle {
 		return neverDeleted
@@ -35,7 +36,8 @@ func (w *Workload) drawFamily(class Class) keyFamily {
 	return neverDeleted
 }
 
-// keyInfix returns the part of operation i's key that separates key families and rotations.
+// keyInfix returns the middle part of the key for operation i, such as "d3-". It gives each deletion mode its own keys,
+// and changes periodically for the modes that switch to new keys.
 func (w *Workload) keyInfix(f keyFamily, i uint64) string {
 	switch f {
 	case neverDeleted:
@@ -48,7 +50,7 @@ func (w *Workload) keyInfix(f keyFamily, i uint64) string {
 	return fmt.Sprintf("e%d-", w.keyRotation(i))
 }
 
-// keyRotation returns how many times the keys have been rotated before operation i.
+// keyRotation returns how many times the workload has switched to a new set of record keys before operation i.
 func (w *Workload) keyRotation(i uint64) uint64 {
 	if w.cfg.OpsPerKeyRotation == 0 {
 		return 0
@@ -56,8 +58,8 @@ func (w *Workload) keyRotation(i uint64) uint64 {
 	return i / w.cfg.OpsPerKeyRotation
 }
 
-// addDeletionOrExpiry randomly turns the write op into a deletion, or adds an expiry or If-Match, as far as family f
-// allows.
+// addDeletionOrExpiry randomly turns the write op into a deletion, or adds an expiry or an If-Match condition to it.
+// The record's deletion mode determines which of these are possible.
 func (w *Workload) addDeletionOrExpiry(f keyFamily, rank uint64, op *Op) {
 	if f == neverDeleted {
 		return
@@ -90,7 +92,8 @@ func (w *Workload) addDeletionOrExpiry(f keyFamily, rank uint64, op *Op) {
 // maxPatchFields is the most fields that a region accepts in one patch.
 const maxPatchFields = 1000
 
-// widePatch returns a patch that sets a random range of fields of a large prefs record.
+// widePatch returns a JSON patch that sets up to maxPatchFields consecutive fields of a preferences record, starting at
+// a random field.
 func (w *Workload) widePatch(index uint64) []byte {
 	first, patch := w.rand.IntN(max(w.cfg.MaxPrefsFields-maxPatchFields, 0)+1), []byte{'{'}
 	for field := range min(w.cfg.MaxPrefsFields, maxPatchFields) {
@@ -100,8 +103,8 @@ func (w *Workload) widePatch(index uint64) []byte {
 	return patch
 }
 
-// SetExpiryAndCondition sets X-Expires and If-Match for a request that is sent at now. Call it after Revise, which
-// replaces the request.
+// SetExpiryAndCondition sets the request's X-Expires and If-Match headers, given the time of sending. Call it after
+// ReplaceRandomWords, which rebuilds the request.
 func (op *Op) SetExpiryAndCondition(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
 	if op.expiryWindow > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry

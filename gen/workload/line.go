@@ -11,7 +11,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Line is a line of an atomic batch, which has an Op, or of POST /read, which has a Class.
+// Line is one JSON line in the body of a multi-record request. In an atomic batch it describes a write, and Op is set.
+// In POST /read it names a record to read, and Class is set.
 type Line struct {
 	Op       string          `json:"op,omitempty"`
 	Class    string          `json:"class,omitempty"`
@@ -24,7 +25,8 @@ type Line struct {
 	IfMatch  string          `json:"if_match,omitempty"`
 }
 
-// AsSingleOp returns the class, kind and request body of the standalone operation that is equivalent to l.
+// AsSingleOp returns the data class, kind and request body of the standalone operation that is equivalent to this batch
+// line.
 func (l Line) AsSingleOp() (class Class, kind Kind, arg []byte, err error) {
 	if l.Op == "" {
 		err = class.UnmarshalText([]byte(l.Class))
@@ -44,12 +46,13 @@ func (l Line) AsSingleOp() (class Class, kind Kind, arg []byte, err error) {
 	return class, kind, arg, err
 }
 
-// UsesHandle reports whether the line claims or releases a handle.
+// UsesHandle reports whether the batch line claims or releases a handle (unique name).
 func (l Line) UsesHandle() bool { return l.Claimant != "" }
 
 func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
 
-// multiLineOp returns the operation that sends lines in one request, as a Batch or as a Read.
+// multiLineOp returns an operation that sends the given batch lines in one request. Depending on kind, it is an atomic
+// batch or a multi-record read.
 func multiLineOp(kind Kind, c BatchGroup, lines []Line) Op {
 	var body bytes.Buffer
 	for _, l := range lines {
@@ -62,11 +65,12 @@ func multiLineOp(kind Kind, c BatchGroup, lines []Line) Op {
 	return op
 }
 
-// CombineResponse converts the response to a multi-line operation into one JSON object. For a batch it returns the last
-// line, whose vector covers all lines. For a read it returns an object with the array "lines".
+// CombineResponse converts the newline-delimited response to a multi-record request into one JSON object. For an atomic
+// batch it returns the last line, whose version vector includes all the batch's writes. For a read it returns an object
+// with all lines in the array "lines".
 func CombineResponse(kind Kind, status int, body []byte) (int, []byte) {
 	switch {
-	case kind == Read && status == http.StatusNotFound: // an older build lacks the route
+	case kind == Read && status == http.StatusNotFound: // an older server without POST /read responds 404; count that as unavailable
 		return http.StatusServiceUnavailable, body
 	case status != http.StatusOK:
 		return status, body

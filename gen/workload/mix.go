@@ -7,18 +7,18 @@ import (
 	"strings"
 )
 
-// Mix is the relative share of each class among the operations.
+// Mix holds a weight for each data class, which determines its share of the generated operations.
 type Mix [numClasses]int
 
-// DefaultMix leaves handles out: a claim costs a round trip between regions by
-// design, so it says little about the write path the other classes share.
+// DefaultMix is the default share of operations for each data class. It omits handles (unique names): claiming one
+// needs a round trip between regions, so it says little about the local write path.
 const DefaultMix = "counter=50,profile=20,tags=15,prefs=15"
 
-// MixWithHandles is like DefaultMix, but includes handles. Every release supports all of its classes.
+// MixWithHandles is like DefaultMix, but includes handles (unique names). It uses only data classes that every Pangea
+// release supports.
 const MixWithHandles = "counter=45,profile=20,tags=15,prefs=15,handle=5"
 
-// ParseMix reads shares such as "counter=50,profile=20". A class that is not
-// named has no share.
+// ParseMix parses weights of data classes, such as "counter=50,profile=20". A class that is not listed gets weight 0.
 func ParseMix(text string) (Mix, error) {
 	var mix Mix
 	for part := range strings.SplitSeq(text, ",") {
@@ -68,7 +68,8 @@ func (m Mix) total() int {
 	return sum
 }
 
-// pick maps n in [0, total) to a class, in proportion to the shares.
+// pick maps a number n, from 0 to below the total weight, to a data class. A uniformly random n selects each class in
+// proportion to its weight.
 func (m Mix) pick(n int) Class {
 	for class, share := range m {
 		if n < share {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Classes lists every class in the order of reports.
+// Classes returns all data classes, in the order in which reports list them.
 func Classes() (all []Class) {
 	for c := range numClasses {
 		all = append(all, c)

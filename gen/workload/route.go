@@ -15,13 +15,14 @@ type Route uint8
 
 const (
 	ViaGet            Route = iota // GET /{class}/{key}
-	ViaMultiRead                   // POST /read, with the records of all classes under the key
+	ViaMultiRead                   // POST /read, requesting the same key in every data class
 	ViaPrefixList                  // GET /{class}, with the key as the prefix
 	ViaDescendingList              // GET /{class}, in descending order from just after the key
 	numRoutes
 )
 
-// RouteOf returns the route of operation n, in rotation. Handles always use ViaGet, which reads from their owner.
+// RouteOf chooses the API route for operation n, round-robin. Handles (unique names) always use ViaGet, because that
+// route reads from the handle's leader.
 func RouteOf(n uint64, class Class, kind Kind) Route {
 	if kind != Read || class == Handle {
 		return ViaGet
@@ -29,7 +30,7 @@ func RouteOf(n uint64, class Class, kind Kind) Route {
 	return Route(n % uint64(numRoutes))
 }
 
-// Request converts single, the GET of one record, into the equivalent request on route r.
+// Request converts the GET request for a single record into an equivalent request on this route.
 func (r Route) Request(single request.Request, class Class, key string) request.Request {
 	other := single
 	switch r {
@@ -52,7 +53,7 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 // list gets status 404.
 func (r Route) ConvertResponse(status int, body []byte, class Class, key string) (int, []byte) {
 	switch {
-	case r != ViaGet && status == http.StatusNotFound: // an older build lacks the route
+	case r != ViaGet && status == http.StatusNotFound: // an older server without this route responds 404; count that as unavailable
 		return http.StatusServiceUnavailable, body
 	case r == ViaGet || status != http.StatusOK:
 		return status, body
@@ -67,7 +68,8 @@ func (r Route) ConvertResponse(status int, body []byte, class Class, key string)
 	return line.Status, lines[class]
 }
 
-// firstItem returns the first item of a page with the page's vector, if that item has the key.
+// firstItem converts a page of a list response into the status and body of a GET for key. If the page's first item has
+// that key, it returns the item with the page's version vector. Otherwise the status is 404.
 func firstItem(body []byte, key string) (int, []byte) {
 	var page struct {
 		Items  []json.RawMessage

@@ -18,7 +18,8 @@ func Words(text string) []string {
 	return words
 }
 
-// drawSplice makes op insert a word at the start or end of a text. One operation in four is marked for Revise.
+// drawSplice makes op insert a random word at the start or end of a text. One edit in four is flagged to replace
+// existing words instead; see NeedsCurrentText.
 func (w *Workload) drawSplice(op *Op) {
 	at := [2]int{0, request.End}[w.rand.IntN(2)]
 	op.Kind, op.Word = Splice, fmt.Sprintf("%012x ", w.rand.Uint64()>>16)
@@ -28,20 +29,20 @@ func (w *Workload) drawSplice(op *Op) {
 	}
 }
 
-// NeedsCurrentText reports whether the client should read the text and call Revise before sending op. If the read
-// fails, op may be sent unchanged.
+// NeedsCurrentText reports whether the client should read the text record and call ReplaceRandomWords before sending
+// op. If the read fails, op may be sent unchanged.
 func (op *Op) NeedsCurrentText() bool { return op.editPosition > 0 }
 
-// Revise makes op replace an eighth of the words of text, at a random position, with op.Word. This bounds the growth of
-// texts. version is the vector at which text was read.
+// Revise makes op replace an eighth of the words of text, at a random position, with op.InsertedWord. This bounds the
+// growth of texts. version is the version vector at which text was read.
 func (op *Op) Revise(text, version string) {
 	words := len(Words(text))
 	at := int(op.editPosition % uint64(words+1))
 	op.Replace(text, version, at, (words+7)/8)
 }
 
-// Replace makes op replace up to count words of text, after the first skip words, with op.Word. version is the vector
-// at which text was read.
+// Replace makes op replace a range of words in text with op.InsertedWord. The range starts at word index skip and has
+// up to count words. version is the version vector at which text was read.
 func (op *Op) Replace(text, version string, skip, count int) {
 	words := Words(text)
 	skip = min(skip, len(words))

@@ -14,29 +14,32 @@ import (
 // Config describes a run's operations; equal Configs describe equal runs.
 type Config struct {
 	Seed   uint64  `json:"seed"`
-	Keys   uint64  `json:"keys"`   // how many keys a class has
-	Zipf   float64 `json:"zipf"`   // exponent of the keys' popularity, above 1
-	Mix    Mix     `json:"mix"`    // shares of the classes
+	Keys   uint64  `json:"keys"`   // number of distinct keys per data class
+	Zipf   float64 `json:"zipf"`   // exponent of the Zipf distribution of key popularity; must be above 1
+	Mix    Mix     `json:"mix"`    // relative share of the operations for each data class
 	Reads  int     `json:"reads"`  // percentage of operations that read, 0 to 100
 	Prefix string  `json:"prefix"` // prefix of every key, which separates runs
 
-	Releases bool `json:"releases,omitempty"` // also release handles, once per three claims; fewer claimants are used, because only the holder can release
+	// ReleaseHandles makes a quarter of the writes to handles (unique names) releases instead of claims. It also
+	// reduces the number of competing users, because only the holder's release succeeds.
+	Releases bool `json:"releases,omitempty"`
 
-	// Deletions is the percentage of operations on records that are occasionally deleted. Expiries is the percentage on
-	// records that also get expiries. Both use separate keys, and never handles.
+	// DeletablePercent is the percentage of operations on records that are occasionally deleted. ExpiringPercent is the
+	// percentage on records that also get a TTL. Each kind of record has its own keys. Neither applies to handles
+	// (unique names).
 	Deletions int `json:"deletions,omitempty"`
 	Expiries  int `json:"expiries,omitempty"`
 
-	// MaxPrefsFields is how many fields the most popular deletable prefs records can reach, with up to 1,000 per patch.
-	// Defaults to a few.
+	// MaxPrefsFields, if positive, makes the workload create large records. The most popular deletable preferences
+	// records then gain up to this many fields, at most 1,000 per write.
 	MaxPrefsFields int `json:"wide,omitempty"`
 
-	// Atomic is the percentage of operations on a BatchGroup. These operations use separate keys and ignore Mix.
-	// Deletions and Expiries are percentages of the remaining operations.
+	// Atomic is the percentage of operations on the records that atomic batches write. These operations use separate
+	// keys and ignore Mix. DeletablePercent and ExpiringPercent apply to the remaining operations.
 	Atomic int `json:"atomic,omitempty"`
 
-	// OpsPerKeyRotation is the number of operations after which new keys replace those of batch groups, expiring
-	// records and half the deletable records. Zero disables rotation.
+	// OpsPerKeyRotation is the number of operations after which the workload switches to new keys. This applies to the
+	// records of atomic batches, to expiring records, and to half of the deletable records. Zero means never.
 	OpsPerKeyRotation uint64 `json:"generation,omitempty"`
 }
 
@@ -46,7 +49,7 @@ type Workload struct {
 	source *rand.PCG // seeded anew for each operation
 	rand   *rand.Rand
 	zipf   *rand.Zipf
-	op     Op // scratch space for At, where a local variable would escape to the heap
+	op     Op // scratch space for OpAt, where a local variable would escape to the heap
 }
 
 // New validates cfg and returns its Workload.
@@ -72,12 +75,12 @@ func New(cfg Config) (*Workload, error) {
 	// rand.Zipf samples by rejection-inversion, without a table of the keys:
 	// W. Hörmann and G. Derflinger, "Rejection-inversion to generate variates
 	// from monotone discrete distributions", ACM TOMACS 6(3), 1996. It keeps no
-	// state between draws, so reseeding the source is enough to make At pure.
+	// state between draws, so reseeding the source is enough to make OpAt pure.
 	w.zipf = rand.NewZipf(w.rand, cfg.Zipf, 1, cfg.Keys-1)
 	return w, nil
 }
 
-// At returns operation i.
+// At returns the i-th operation of the run. The result depends only on the Config and i.
 func (w *Workload) At(i uint64) Op {
 	w.source.Seed(scramble(w.cfg.Seed), scramble(i))
 	// The order of the random draws must not change. The key is drawn first, so that runs with different mixes use the

@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Subject returns the X.509 subject of h's certificate, in OpenSSL notation.
+// Subject returns the X.509 subject of the certificate for the given identity, in OpenSSL notation.
 func Subject(h trust.Identity) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
 
 // CanSign reports whether the directory contains the CA's private key.
@@ -24,7 +24,7 @@ func (d Directory) CanSign() bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// DescribeSigningRequest describes the certificate that an external CA must issue for h.
+// DescribeSigningRequest describes the certificate that an external CA must issue for the given identity and hosts.
 func (d Directory) DescribeSigningRequest(h trust.Identity, hosts []string) string {
 	usages := "clientAuth"
 	if h.IsServer() {
@@ -71,8 +71,8 @@ func (d Directory) Issue(role, name string, validity time.Duration) (Certificate
 	return d.Renew(Certificate{Holder: h}, nil, validity)
 }
 
-// Renew replaces previous with a new certificate and key. The new certificate covers the hosts of previous, the
-// holder's hosts in topology.yaml, and extraHosts.
+// Renew replaces a certificate with a new certificate and key. The new certificate is valid for the previous
+// certificate's hosts, the holder's hosts in topology.yaml, and extraHosts.
 func (d Directory) Renew(previous Certificate, extraHosts []string, validity time.Duration) (Certificate, error) {
 	for _, host := range extraHosts {
 		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
@@ -96,7 +96,7 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, validity tim
 	return next, err
 }
 
-// Revoke adds c to the revocation list. It is idempotent.
+// Revoke adds the certificate to the revocation list. It is idempotent.
 func (d Directory) Revoke(c Certificate) error {
 	if c.Serial == "" {
 		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevokedFile(d.path))

@@ -38,7 +38,7 @@ type Certificate struct {
 	State   State     `json:"state"`
 	Reason  string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
 
-	Holder trust.Identity `json:"-"` // the zero value for a CA certificate
+	Holder trust.Identity `json:"-"` // the identity that the certificate was issued to; zero for a CA certificate
 	ID     string         `json:"-"` // the certificate's identifier in the revocation list
 }
 
@@ -48,7 +48,8 @@ type Directory struct {
 	path  string
 }
 
-// Open returns the credentials directory of world without reading it. It fails if world does not use TLS.
+// Open returns the credentials directory named in the topology, without reading it. It fails if the topology does not
+// use TLS.
 func Open(world *topology.Topology) (Directory, error) {
 	if world.Trust == "" {
 		return Directory{}, errors.New("this world has no TLS: write trust: DIRECTORY in topology.yaml, such as trust: credentials, and repeat this; on one machine `pangea up --secure` does it all")
@@ -73,7 +74,7 @@ func (d Directory) List() ([]Certificate, error) {
 	return list, err
 }
 
-// holders returns, by name, the servers in topology.yaml and the holders of all existing certificate files.
+// holders returns, by name, every identity that has a certificate file or, as a server in topology.yaml, needs one.
 func (d Directory) holders() (map[string]trust.Identity, error) {
 	holders := map[string]trust.Identity{}
 	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Identity{})))
@@ -111,7 +112,8 @@ func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
 	return c
 }
 
-// withDetails returns c with the serial number, hosts, expiry and state taken from x.
+// withDetails returns a copy of the Certificate with the serial number, hosts, expiry and state filled in from the
+// parsed certificate x.
 func (c Certificate) withDetails(x trust.CertStatus) Certificate {
 	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {

@@ -1,2 +1,2 @@
-// Package cert lists, issues, renews and revokes the TLS certificates in a world's credentials directory.
+// Package cert lists, issues, renews and revokes the TLS certificates in a deployment's credentials directory.
 package cert

@@ -14,15 +14,16 @@ type sortableLine struct {
 	sortTime time.Time
 }
 
-// moveAfter makes p sort after t.
+// moveAfter advances the line's sort time, if necessary, so that it is later than time t.
 func (p *sortableLine) moveAfter(t time.Time) {
 	if !p.sortTime.After(t) {
 		p.sortTime = t.Add(time.Nanosecond)
 	}
 }
 
-// sortCausally sorts the lines of a trace by time. Because timestamps have millisecond resolution and clocks differ, it
-// also preserves the order of lines within each process, and the order of each entry's replication stages.
+// sortCausally sorts the log lines of a request trace by time. Timestamps are coarse and clocks differ, so it enforces
+// two more rules. Lines of one process keep their order. A replicated write appears as committed, shipped, received and
+// merged, in that order.
 func sortCausally(lines []line) []line {
 	slices.SortStableFunc(lines, func(a, b line) int { return a.time.Compare(b.time) })
 	all, last := make([]sortableLine, len(lines)), map[string]time.Time{}
@@ -52,8 +53,8 @@ func (l line) stageRank() int {
 	return slices.Index([]string{trace.Routed, trace.Requested, region.Committed, trace.Responded, routerResponded, region.Shipped, region.Received, region.Merged}, text)
 }
 
-// orderStages adjusts sort times so that each entry appears as committed, shipped, received and merged in that order.
-// all must be sorted by time.
+// orderStages adjusts sort times so that each replication log entry appears as committed, shipped, received and merged,
+// in that order. The given lines must already be sorted by time.
 func orderStages(all []sortableLine) {
 	type reached struct{ entry, stage, part string }
 	first := map[reached]time.Time{}

@@ -25,7 +25,7 @@ func (s Source) Exists() bool {
 // reader reads the end of one log file, and then follows it.
 type reader struct {
 	Source
-	offset   int64     // the number of bytes consumed by tail
+	offset   int64     // byte offset up to which the file has been read; the follow method continues there
 	lastTime time.Time // the most recent timestamp parsed
 }
 

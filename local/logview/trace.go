@@ -28,8 +28,8 @@ type Input struct {
 	io.Reader
 }
 
-// ShowTrace prints, in causal order, the lines with trace ID id and the lines about the replication of that trace's
-// writes.
+// ShowTrace prints, in causal order, the log lines that carry the given trace ID. It includes the lines about the
+// replication of the traced writes.
 func (v *View) ShowTrace(id string, inputs []Input) error {
 	lines, err := findTraceLines(id, inputs)
 	if err != nil {
@@ -86,8 +86,8 @@ func findTraceLines(id string, inputs []Input) ([]line, error) {
 	return s.found, err
 }
 
-// matchTraceID collects the line text if it has the trace ID. A line that may refer to a replication log entry is
-// written to later for the second pass.
+// matchTraceID is the first pass of the search: it collects a log line that carries the trace ID. Other lines that may
+// mention a replication log entry are saved to the given writer for the second pass.
 func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
 	if !strings.Contains(text, s.id) {
 		if strings.Contains(text, "seq") {
@@ -105,8 +105,8 @@ func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
 	return s.add(l)
 }
 
-// matchEntry collects the line text if it refers to a replication log entry of the trace. It skips lines of other
-// traces whose writes share that entry.
+// matchEntry is the second pass of the search: it collects a log line about a replication log entry that contains a
+// traced write. Lines that carry another trace's ID are skipped.
 func (s *traceSearch) matchEntry(text string) error {
 	if l := parseCollected(text); s.entries[l.entryID()] && l.attr(trace.Key) == "" {
 		return s.add(l)

@@ -22,7 +22,7 @@ type View struct {
 	nameWidth int // the length of the longest process name
 }
 
-// New returns a view of the last lines of each source, which it writes to out.
+// New returns a View that prints the given number of lines from the end of each log file to out.
 func New(out io.Writer, color bool, lines int, sources []Source) *View {
 	v := &View{sources: sources, tailLines: lines, color: color}
 	for _, s := range sources {
@@ -86,7 +86,7 @@ func (v *View) write(l line) error {
 	return v.handler.Handle(context.Background(), r)
 }
 
-// isRedundantAttr reports whether a only repeats the process name, as region=eu does for region-eu.
+// isRedundantAttr reports whether a log attribute only repeats the process name, as region=eu does for region-eu.
 func isRedundantAttr(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
 
 // colorOf returns the color for a process name. All processes of a region share one color.

@@ -14,8 +14,7 @@ import (
 	"syscall"
 )
 
-// account is the system user that Postgres runs as. The zero account is the user
-// of this process.
+// account is the operating system user that Postgres runs as. The zero value is the user of this process.
 type account struct{ credential *syscall.Credential }
 
 // serverAccount returns the user to run Postgres as: the current user or, because Postgres refuses to run as root,
@@ -34,8 +33,8 @@ func serverAccount() (account, error) {
 	return account{}, errors.New("root cannot run PostgreSQL, and there is no user postgres or nobody to run it: create one, or start as another user")
 }
 
-// command returns a command that runs as the account. Its working directory is /, because the account may not have
-// access to the current one. The user's PG* variables, locale and time zone are not passed on.
+// command returns a command that runs as this OS user. Its working directory is /, because the user may not have access
+// to the current one. The caller's PG* variables, locale and time zone are not passed on.
 func (a account) command(ctx context.Context, path string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.Dir = "/"
@@ -52,7 +51,7 @@ func Environment() []string {
 	return slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PG") })
 }
 
-// makeOwnedDir creates dir if necessary, and makes the account its owner.
+// makeOwnedDir creates dir if necessary, and makes this OS user its owner.
 func (a account) makeOwnedDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -63,7 +62,7 @@ func (a account) makeOwnedDir(dir string) error {
 	return os.Chown(dir, int(a.credential.Uid), int(a.credential.Gid))
 }
 
-// uid returns the account's numeric user ID.
+// uid returns the OS user's numeric ID.
 func (a account) uid() int {
 	if a.credential == nil {
 		return os.Geteuid()
@@ -71,8 +70,9 @@ func (a account) uid() int {
 	return int(a.credential.Uid)
 }
 
-// checkOwnership returns an error if a cluster in home belongs to another user, so that Postgres could not read it.
-// That happens if another user created the data, or if it was restored on a machine with different user IDs.
+// checkOwnership returns an error if a Postgres data directory below the directory home belongs to another user, so
+// that Postgres could not read it. That happens if another user created the data, or if it was restored on a machine
+// with different user IDs.
 func (a account) checkOwnership(home string) error {
 	clusters, _ := os.ReadDir(home) // the directory may not exist yet
 	for _, c := range clusters {
@@ -88,8 +88,8 @@ func (a account) checkOwnership(home string) error {
 	return nil
 }
 
-// canStoreIn reports whether the account really owns dir and can write to it. Some file systems map owners and ignore
-// chown.
+// canStoreIn reports whether this OS user really owns dir and can write to it. A successful chown does not prove that,
+// because some file systems ignore chown.
 func (a account) canStoreIn(ctx context.Context, dir string) bool {
 	d, ok := a.findDirAccess(ctx, dir)
 	return ok && a.commandWithAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.path(dir)).Run() == nil

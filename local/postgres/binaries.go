@@ -28,7 +28,8 @@ type Binaries struct {
 
 func (b Binaries) Path(program string) string { return filepath.Join(b.Dir, program) }
 
-// Find returns the first usable binaries, or ErrNotFound. $PANGEA_PG_BIN overrides the search.
+// Find searches the usual locations for a usable Postgres installation, and returns ErrNotFound if there is none.
+// $PANGEA_PG_BIN overrides the search.
 func Find(ctx context.Context) (Binaries, error) {
 	if dir := os.Getenv("PANGEA_PG_BIN"); dir != "" {
 		b, err := inspectBinaries(ctx, dir)
@@ -61,7 +62,7 @@ func searchDirs(ctx context.Context) []string {
 		"/usr/pgsql-*/bin",
 		filepath.Join(downloadDir(), "bin"),
 	} {
-		found, _ := filepath.Glob(pattern) // the patterns are well formed
+		found, _ := filepath.Glob(pattern) // Glob fails only on a malformed pattern, and these are well formed
 		slices.SortFunc(found, func(a, b string) int { return cmp.Compare(firstNumber(b), firstNumber(a)) })
 		dirs = append(dirs, found...)
 	}

@@ -25,13 +25,14 @@ type Cluster struct {
 	host, port     string
 	maxConnections int
 	bin            Binaries
-	access         dirAccess    // how Postgres programs reach the parent of dir; set by Prepare
+	access         dirAccess    // whether Postgres opens the data directory's parent by path or by inherited descriptor; set by PrepareStart
 	template       string       // optional data directory that Init copies instead of running initdb
 	remove         func() error // deletes a temporary cluster; nil for other clusters
 }
 
-// New returns a cluster with the data directory dir, which must be below a DataRoot, and the given listen address. It
-// performs no I/O. With a zero bin, the cluster can be queried, stopped and removed, but not started.
+// New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. The directory
+// must be below one returned by ResolveDataRoot. If bin is the zero value, the cluster can be queried, stopped and
+// removed, but not started.
 func New(dir, address string, bin Binaries) *Cluster {
 	host, port, _ := net.SplitHostPort(address) // with an invalid address, the server logs an error and exits
 	return &Cluster{dir: dir, host: host, port: port, maxConnections: 60, bin: bin}
@@ -44,8 +45,8 @@ func (c *Cluster) DSN(database string) string {
 
 func (c *Cluster) Dir() string { return c.dir }
 
-// SetTemplate makes Init copy the data directory template, which is created on first use. All clusters copied from one
-// template share a system identifier, as clones do.
+// SetTemplate makes Init copy a template data directory instead of running initdb. The template is created on first
+// use. All clusters copied from one template share a Postgres system identifier.
 func (c *Cluster) SetTemplate(template string) {
 	if template != "" {
 		c.template = fmt.Sprintf("%s-%d", template, c.bin.Version)
@@ -82,7 +83,8 @@ func (c *Cluster) create(ctx context.Context, dir string) error {
 	if err := c.bin.account.makeOwnedDir(dir); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
-	// Commits wait while a segment of the write-ahead log is made: 10 ms for 4 MB, 40 ms for the default of 16 MB.
+	// Use small WAL segments, because commits wait while a segment is created: 10 ms for 4 MB, against 40 ms for the
+	// default of 16 MB.
 	if err := process.Run(c.program(ctx, "initdb", "-D", c.access.path(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
 		return err
 	}
@@ -138,8 +140,8 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 			return fmt.Errorf("write settings: %w", err)
 		}
 	}
-	// Postgres would refuse to start if the old pid had been reused by any process of the same user, such as another
-	// region's postmaster.
+	// Remove a stale postmaster.pid. Postgres would refuse to start if the pid in it had been reused by a process of
+	// the same user, such as another region's postmaster.
 	if err := os.Remove(filepath.Join(c.dir, "postmaster.pid")); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove stale postmaster.pid: %w", err)
 	}
@@ -149,7 +151,7 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 	return c.bin.account.makeOwnedDir(c.socketDir())
 }
 
-// Command returns the command that runs the server, which logs to stderr. Call Prepare first.
+// Command returns the command that runs the Postgres server, logging to stderr. Call PrepareStart first.
 func (c *Cluster) Command() *exec.Cmd {
 	return c.program(context.Background(), "postgres", "-D", c.access.path(c.dir))
 }
@@ -161,9 +163,9 @@ func (c *Cluster) program(ctx context.Context, name string, args ...string) *exe
 // maxSocketPath is the longest path of a unix socket that every system accepts.
 const maxSocketPath = 103
 
-// socketDir returns the directory for the Unix socket. It is next to the data directory, which other users cannot
-// enter. It is in /tmp if that path is too long or has special characters, such as a comma, which separates hosts in a
-// connection string.
+// socketDir returns the directory for the server's Unix socket. It is next to the data directory rather than inside,
+// because other users cannot enter the data directory. If that path is too long for a socket or unsafe in a connection
+// string, a directory in /tmp is used.
 func (c *Cluster) socketDir() string {
 	dir := c.dir + ".socket"
 	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && shellSafePath.MatchString(dir) {

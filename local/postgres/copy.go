@@ -14,8 +14,9 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// copyLinkedClusters gives a copied world folder its own data. It copies the clusters from the target of the symlink
-// link to the directory beside, and removes link. It can be retried after an interruption.
+// copyLinkedClusters gives a copy of a stack's folder its own Postgres data, because its symlink still points to the
+// original's data. It copies the data directories from the symlink's target to the directory given as beside, and
+// removes the symlink. It can be retried after an interruption.
 func copyLinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {
@@ -43,7 +44,7 @@ func copyLinkedClusters(ctx context.Context, link, beside string, progress func(
 // copyCluster copies the data directory of a stopped cluster, unless the destination exists.
 func copyCluster(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(filepath.Join(from, "PG_VERSION")); err != nil {
-		return nil // a socket directory, or the remains of an interrupted start
+		return nil // not a data directory: skip socket directories and the remains of an interrupted start
 	}
 	if _, err := os.Stat(to); err == nil {
 		return nil
@@ -61,7 +62,7 @@ func copyCluster(ctx context.Context, from, to string) error {
 // postmasterPid returns the pid of the Postgres server running on the data directory dir, or 0. It reads Postgres's own
 // postmaster.pid, because another stack may have started the server.
 func postmasterPid(dir string) (pid int) {
-	note, _ := os.ReadFile(filepath.Join(dir, "postmaster.pid")) // a clean shutdown removes the file
+	note, _ := os.ReadFile(filepath.Join(dir, "postmaster.pid")) // ignore the error: the file is missing after a clean shutdown
 	first, _, _ := strings.Cut(string(note), "\n")
 	pid, err := strconv.Atoi(first)
 	if err != nil || errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {

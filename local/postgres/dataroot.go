@@ -11,13 +11,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// systemDataDir holds the data that the Postgres user cannot own inside a world's folder. Builds up to 210faf3 also
-// used it whenever that user could not enter the folder.
+// systemDataDir is the fallback location for Postgres data, used when the Postgres user cannot own files in the stack's
+// folder. Builds up to commit 210faf3 also used it whenever that user could not enter the folder.
 const systemDataDir = "/var/lib/pangea"
 
-// DataRoot returns the directory that really holds the clusters of dir. That is dir itself, or its target if dir is a
-// symlink made by PrepareDataRoot or an older build. A copy of such a symlink points to another world's data, so in
-// that case the result is dir + ".own".
+// DataRoot returns the real location of dir, the parent of a stack's Postgres data directories. That is normally dir
+// itself, or its target if dir is a symlink.
+//
+// If the symlink was copied along with the stack's folder, its target belongs to the original stack. The result is then
+// dir + ".own".
 func DataRoot(dir string) string {
 	beside := dir + ".own"
 	if _, err := os.Lstat(beside); err == nil {
@@ -42,11 +44,12 @@ func linkOwnsTarget(link, target string) bool {
 	return err == nil && string(owner) == linkIdentity(link)
 }
 
-// linkPredatesClusters reports whether link is older than every cluster in target. Builds up to 210faf3 wrote no owner
-// file, but created the original symlink before the clusters, so a newer symlink is a copy.
+// linkPredatesClusters reports whether the symlink is older than every Postgres data directory in its target. That
+// distinguishes the original symlink, created before the data, from a later copy. It is the fallback for builds up to
+// commit 210faf3, which did not record the original's identity.
 func linkPredatesClusters(link, target string) bool {
 	var s unix.Stat_t
-	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes this file once, so it dates the cluster
+	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes PG_VERSION once, so its mtime is the cluster's creation time
 	if err != nil || unix.Lstat(link, &s) != nil {
 		return false
 	}
@@ -56,7 +59,7 @@ func linkPredatesClusters(link, target string) bool {
 	})
 }
 
-// ownerFile returns the path of the file that stores the linkIdentity of target's original symlink.
+// ownerFile returns the path of the file that records which symlink was originally created for the directory target.
 func ownerFile(target string) string { return target + ".owner" }
 
 // linkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
@@ -69,8 +72,8 @@ func linkIdentity(link string) string {
 	return fmt.Sprintf("inode %d of device %d\n", s.Ino, s.Dev)
 }
 
-// PrepareDataRoot makes dir usable as the parent of data directories, and returns its DataRoot. If dir is a copied
-// symlink, it copies the data of the original. It calls progress before slow steps.
+// PrepareDataRoot makes dir usable as the parent of Postgres data directories, and returns its real location. If dir is
+// a symlink copied from another stack's folder, that stack's data is copied. It calls progress before slow steps.
 func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (string, error) {
 	acct, err := serverAccount()
 	if err != nil {
@@ -94,7 +97,8 @@ func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (st
 	return relocateToSystemDir(acct, home)
 }
 
-// recordOwner records that target belongs to the symlink link, so that the world's folder can be moved.
+// recordOwner stores the symlink's inode and device next to its target. They later distinguish a moved stack folder,
+// which keeps its data, from a copied one.
 func recordOwner(link, target string) error {
 	if _, err := os.Stat(target); err != nil {
 		return fmt.Errorf("the data of this world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
@@ -102,7 +106,8 @@ func recordOwner(link, target string) error {
 	return os.WriteFile(ownerFile(target), []byte(linkIdentity(link)), 0o644)
 }
 
-// relocateToSystemDir replaces dir, in which acct cannot own files, with a symlink to a new directory in systemDataDir.
+// relocateToSystemDir replaces dir with a symlink to a new directory in systemDataDir. It is used when the Postgres
+// user cannot own files in dir.
 func relocateToSystemDir(acct account, dir string) (string, error) {
 	if err := os.Remove(dir); err != nil {
 		return "", fmt.Errorf("the user of PostgreSQL can keep no data in %s: %w", dir, err)

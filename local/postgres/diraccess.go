@@ -24,8 +24,9 @@ type dirAccess struct {
 	viaDescriptor bool
 }
 
-// findDirAccess returns a way for the account to enter dir, or false if there is none. It tries each way in a shell,
-// because permission bits do not reveal inaccessible parents or file systems that map owners.
+// findDirAccess determines whether this OS user can enter dir by path or through an inherited descriptor. It returns
+// false if neither works. It tries both in a shell, because permission bits do not reveal inaccessible parents or file
+// systems that remap owners.
 func (a account) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
 	ways := []dirAccess{{dir: dir}, {dir: dir, viaDescriptor: true}}
 	if !shellSafePath.MatchString(dir) {
@@ -39,8 +40,8 @@ func (a account) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok
 	return dirAccess{}, false
 }
 
-// commandWithAccess is like command, and passes d's directory as an open descriptor if d needs that. The descriptor is
-// closed when the command is garbage-collected.
+// commandWithAccess returns a command that runs as this OS user. If the dirAccess requires it, the child inherits an
+// open descriptor of the directory. The descriptor is closed when the command is garbage-collected.
 func (a account) commandWithAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
 	if d.viaDescriptor {
@@ -51,8 +52,8 @@ func (a account) commandWithAccess(ctx context.Context, d dirAccess, path string
 	return cmd
 }
 
-// path translates path for a child process. With descriptor access, a path below d.dir is rebased onto
-// inheritedDirPath.
+// path returns the path by which a child process can open the given file. If the child reaches the directory through an
+// inherited descriptor, paths inside it are rewritten to start with inheritedDirPath.
 func (d dirAccess) path(path string) string {
 	if below, err := filepath.Rel(d.dir, path); d.viaDescriptor && err == nil && filepath.IsLocal(below) {
 		return filepath.Join(inheritedDirPath, below)

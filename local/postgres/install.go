@@ -21,8 +21,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Ensure is like Find, but installs Postgres if it is missing: with apt-get for root on Debian, or else with micromamba
-// or by downloading binaries. It calls progress before slow steps.
+// Ensure is like FindBinaries, but installs Postgres if it is missing. It uses apt-get when run as root on Debian, and
+// otherwise micromamba or a direct download. It calls progress before slow steps.
 func Ensure(ctx context.Context, progress func(string)) (Binaries, error) {
 	found, err := Find(ctx)
 	if !errors.Is(err, ErrNotFound) {
@@ -77,7 +77,7 @@ func aptVersion(ctx context.Context) int {
 	if err != nil {
 		return 0
 	}
-	_, version, _ := strings.Cut(string(out), "\nVersion: ") // such as 15+248
+	_, version, _ := strings.Cut(string(out), "\nVersion: ") // the version looks like "15+248"
 	return firstNumber(version)
 }
 

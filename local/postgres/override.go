@@ -16,7 +16,7 @@ const overridesMarker = "\n# Until the next start.\n"
 func (c *Cluster) OverrideSettings(settings string) error {
 	text, err := os.ReadFile(c.settingsFile())
 	if errors.Is(err, os.ErrNotExist) && settings == "" {
-		return nil // there is no cluster
+		return nil // the cluster does not exist, so there are no overrides to remove
 	}
 	if err == nil {
 		own, _, _ := strings.Cut(string(text), overridesMarker)

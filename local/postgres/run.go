@@ -73,7 +73,7 @@ func (c *Cluster) Remove() error {
 // removeSharedMemory deletes the System V segment of a killed postmaster, because the system allows only a few thousand
 // segments. The segment's key is on the seventh line of postmaster.pid, a file that a clean shutdown removes.
 func (c *Cluster) removeSharedMemory() {
-	note, _ := os.ReadFile(filepath.Join(c.dir, "postmaster.pid")) // a clean shutdown removes the file and the segment
+	note, _ := os.ReadFile(filepath.Join(c.dir, "postmaster.pid")) // ignore the error: a clean shutdown leaves neither this file nor shared memory
 	const line = 6
 	if lines := strings.Split(string(note), "\n"); len(lines) > line {
 		if segment := strings.Fields(lines[line]); len(segment) == 2 {
@@ -116,8 +116,8 @@ func (c *Cluster) exec(ctx context.Context, statement string) error {
 	return nil
 }
 
-// Open returns a handle for the database "pangea" without connecting. Unlike sql.Open, it ignores the PG* environment
-// variables.
+// Open returns a connection pool for the database "pangea" without connecting. Unlike sql.Open, it ignores the PG*
+// environment variables.
 func (c *Cluster) Open() (*sql.DB, error) {
 	port, err := strconv.ParseUint(c.port, 10, 16)
 	if err != nil {

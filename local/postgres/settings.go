@@ -6,8 +6,8 @@ import (
 	"fmt"
 )
 
-// settingsTemplate is the cluster-specific part of postgresql.conf; tuning is the rest. The file is rewritten at every
-// start, so that clusters created by older builds get the current settings.
+// settingsTemplate is the cluster-specific part of postgresql.conf; tuningConf holds the shared part. The file is
+// rewritten at every start, so that clusters created by older builds get the current settings.
 const settingsTemplate = `# Written by Pangea at every start: changes are lost.
 listen_addresses = '%[1]s'
 port = %[2]s

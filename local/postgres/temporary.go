@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Temporary starts a new cluster in a subdirectory of parent, or of the system's temporary directory if parent is
-// empty. The Postgres user needs access to parent. Temporary installs Postgres if necessary, and otherwise takes about
-// two seconds. Close deletes the cluster.
+// Temporary starts a new Postgres cluster in a subdirectory of parent, or of the system's temporary directory if parent
+// is empty. The Postgres user needs access to parent. The call takes about two seconds, unless it must install Postgres
+// first. Close deletes the cluster.
 func Temporary(ctx context.Context, parent string) (*Cluster, error) {
 	bin, err := Ensure(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {

@@ -47,8 +47,8 @@ func locked(pidFile string) (bool, error) {
 	return !free, err
 }
 
-// lockPidFile opens the file for a process about to start. The lock belongs to
-// the open descriptor, which the process is to inherit.
+// lockPidFile opens and exclusively locks the pid file of a process that is about to start. The process must inherit
+// the returned descriptor, so that the lock is held for as long as it runs.
 func lockPidFile(pidFile string) (*os.File, error) {
 	f, err := os.OpenFile(pidFile, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {

@@ -8,13 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// timerSlack is how long the kernel may delay the timers of started programs. The runtime of a busy Go program wakes
-// every 20 µs to look for long system calls (sysmon). With ten programs on two processors, that costs a sixth of the
-// CPU and doubles the p99 write latency. The systemd equivalent is TimerSlackNSec.
+// timerSlack is how long the kernel may delay the timers of started programs, like systemd's TimerSlackNSec. It is
+// raised to reduce wakeups: a busy Go runtime otherwise wakes every 20 µs (sysmon). With ten programs on two
+// processors, those wakeups cost a sixth of the CPU and double the p99 write latency.
 const timerSlack = time.Millisecond
 
-// startSlack starts cmd with timerSlack. A process inherits the slack from the thread that starts it.
-func startSlack(cmd *exec.Cmd) error {
+// startWithTimerSlack starts cmd with its Linux timer slack set to timerSlack. It sets the value on the current thread
+// temporarily, because the child inherits it from there.
+func startWithTimerSlack(cmd *exec.Cmd) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	if unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerSlack.Nanoseconds()), 0, 0, 0) == nil {

@@ -4,4 +4,4 @@ package process
 
 import "os/exec"
 
-func startSlack(cmd *exec.Cmd) error { return cmd.Start() }
+func startWithTimerSlack(cmd *exec.Cmd) error { return cmd.Start() }

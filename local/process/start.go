@@ -16,7 +16,7 @@ func Start(cmd *exec.Cmd, pidFile, logFile string) error {
 	if err != nil {
 		return err
 	}
-	defer lock.Close() // the child's copy keeps the lock
+	defer lock.Close() // the child's inherited descriptor keeps the pid file locked
 	log, err := os.OpenFile(logFile, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
@@ -28,7 +28,7 @@ func Start(cmd *exec.Cmd, pidFile, logFile string) error {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	cmd.SysProcAttr.Setsid = true
-	if err := startSlack(cmd); err != nil {
+	if err := startWithTimerSlack(cmd); err != nil {
 		return fmt.Errorf("start %s: %w", cmd.Path, err)
 	}
 	go cmd.Wait() // reap the child; liveness is tracked through the pid file's lock

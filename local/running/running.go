@@ -18,8 +18,8 @@ type Processes interface {
 	Pids() (map[string]int, error)
 }
 
-// Detect returns the containers if any exist and no local process is alive. Otherwise it returns the local stack, which
-// may be stopped.
+// Detect returns the container stack if containers exist and no local process is alive. Otherwise it returns the stack
+// of local processes, even if that is stopped.
 func Detect(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
 	if AnyAlive(local) {
 		return local, nil
@@ -36,8 +36,8 @@ func Detect(ctx context.Context, local *stack.Stack, root string) (Processes, er
 
 func AnyAlive(parts chaos.Processes) bool { return slices.ContainsFunc(parts.PartNames(), parts.Alive) }
 
-// containerProcesses implements Processes for containers. It delegates clock skew to the local stack, whose skew files
-// the containers mount.
+// containerProcesses implements Processes for containers. It sets clock skew through the local stack, because the
+// containers read their offsets from that stack's files.
 type containerProcesses struct {
 	*compose.Stack
 	localStack *stack.Stack

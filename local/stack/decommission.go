@@ -19,8 +19,9 @@ import (
 // ErrDecommissionIncomplete means that a removed region exited early, and may hold writes that no other region has.
 var ErrDecommissionIncomplete = errors.New("it has ended before the others had its log")
 
-// decommissionMarker replaces the content of a removed region's settings file until its peers have all its writes. It
-// is followed by the size of the region's log file when decommissioning began.
+// decommissionMarker is written to a removed region's settings file to record that its peers may still lack some of its
+// writes. The marker is followed by the size of the process's log file at that time, which is where the search for the
+// completion message starts.
 const decommissionMarker = "leaving\n" + settingsSeparator
 
 // removedParts returns the processes that are no longer in topology.yaml but are still running or have not finished
@@ -61,8 +62,8 @@ func (s *Stack) stopRemoved(ctx context.Context, names []string, report Progress
 	return nil
 }
 
-// decommission signals a removed region to hand over its writes, and waits until it exits. It fails for older builds,
-// which do not support this.
+// decommission signals a removed region to replicate its remaining writes to its peers, and waits until it exits. It
+// fails if the region runs an older build without this feature.
 func (s *Stack) decommission(ctx context.Context, name string, report ProgressFunc) error {
 	const back = "put it back into topology.yaml, run `pangea up`, and remove it then"
 	if !s.Alive(name) {
@@ -77,15 +78,15 @@ func (s *Stack) decommission(ctx context.Context, name string, report ProgressFu
 			return fmt.Errorf("%s does not run, and may lack writes of %s: %s", part, name, back)
 		}
 	}
-	// The marker matches no real settings, so Up restarts the region if it is added back to topology.yaml before it
-	// exits.
+	// Overwrite the region's settings file with the decommissioning marker. If the region is added back to
+	// topology.yaml before it exits, Up then sees changed settings and restarts it.
 	if !strings.HasPrefix(string(settings), decommissionMarker) {
 		if err := os.WriteFile(s.settingsFile(name), fmt.Append([]byte(decommissionMarker), fileSize(s.LogFile(name))), 0o600); err != nil {
 			return err
 		}
 	}
 	for _, needed := range []string{"postgres-" + strings.TrimPrefix(name, "region-"), name} {
-		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // the user cannot resume a process that topology.yaml no longer lists
+		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // resume it if paused: the user cannot, because topology.yaml no longer lists it
 			return err
 		}
 	}

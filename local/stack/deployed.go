@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// remoteStatusTimeout bounds the status requests to a deployed world, including DNS lookups and TLS handshakes across
-// continents.
+// remoteStatusTimeout bounds the status requests to servers on other machines, including DNS lookups and TLS handshakes
+// across continents.
 const remoteStatusTimeout = 8 * time.Second
 
-// Deployed reports whether the world runs on other machines: topology.yaml names remote hosts, and Up has never started
-// a region in this folder.
+// Deployed reports whether the regions run on other machines: topology.yaml names remote hosts, and Up has never
+// started a region in this folder.
 func (s *Stack) Deployed() bool { return s.topo.IsMultiHost() && !s.startedHere() }
 
 // mayRunAsServices reports whether something other than Up, such as systemd, may be running the processes on this
@@ -77,8 +77,8 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	return all
 }
 
-// server is a process with an HTTP status endpoint: a region, router or witness. In a deployed world it runs as a
-// systemd unit.
+// server describes where to fetch the status of a region, router or witness process. In a remote deployment, the
+// process runs as the given systemd unit.
 type server struct{ name, systemdUnit, address, statusPath string }
 
 const regionStatusPath, routerStatusPath, witnessStatusPath = "/status", "/router/status", "/world"
@@ -104,8 +104,8 @@ func (p server) fetchStatus(ctx context.Context, via *http.Client) (*statusRespo
 	return read, nil
 }
 
-// status returns the server's state, with Problems not yet set, and its status response, which is nil if the request
-// failed.
+// status queries the server and returns a summary of its state, along with the raw response. The caller must fill in
+// the summary's Problems. The response is nil if it could not be fetched.
 func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *statusResponse) {
 	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.systemdUnit}
 	read, err := p.fetchStatus(ctx, via)
@@ -117,7 +117,7 @@ func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *stat
 		status.State, status.Reason = classifyError(err)
 	case p.statusPath == regionStatusPath && !read.Ready:
 		status.State, status.Reason = StateNotReady, read.Reason
-	case p.statusPath == routerStatusPath && read.CurrentRegion != read.Region: // for example, after a drain that was not undone
+	case p.statusPath == routerStatusPath && read.CurrentRegion != read.Region: // the router is bypassing its own region, for example because that region is drained
 		status.Reason = "sends its clients to " + read.CurrentRegion
 	}
 	return status, read

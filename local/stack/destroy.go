@@ -26,7 +26,8 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 // whileKilled kills the named processes and calls do while holding the stack's lock, so that no other command can
 // restart them.
 func (s *Stack) whileKilled(ctx context.Context, names []string, do func() error) error {
-	// Kill before locking, to abort any start of these processes that currently holds the lock.
+	// Kill before locking. Another command may hold the lock while it waits for these processes to start, and killing
+	// them ends that wait.
 	if err := s.killAll(names); err != nil {
 		return err
 	}
@@ -35,7 +36,7 @@ func (s *Stack) whileKilled(ctx context.Context, names []string, do func() error
 		return err
 	}
 	defer lock.Close()
-	if err := s.killAll(names); err != nil { // the previous lock holder may have restarted them
+	if err := s.killAll(names); err != nil { // kill again: the previous lock holder may have restarted the processes
 		return err
 	}
 	return do()

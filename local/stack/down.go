@@ -35,12 +35,12 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
 		return err
 	}
-	for _, region := range s.topo.Names() { // clock faults end with the stack, as link faults do
+	for _, region := range s.topo.Names() { // injected clock skew must not survive a shutdown of the stack
 		if err := s.Unskew(region); err != nil {
 			return err
 		}
 	}
-	return os.RemoveAll(s.statePath("builds")) // undoes SwapBuild
+	return os.RemoveAll(s.statePath("builds")) // regions return to the default executable at the next start
 }
 
 func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
@@ -92,7 +92,7 @@ func (s *Stack) stopPart(ctx context.Context, name string, report ProgressFunc) 
 }
 
 // Clean stops the stack, deletes all data and logs, and undoes EnableTLS. It keeps the executables and the results of
-// fault searches.
+// `pangea nemesis`.
 func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
@@ -111,7 +111,7 @@ func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	return s.removeTrustKey()
 }
 
-// removeState deletes everything in .pangea except the executables, the results of fault searches and the lock file.
+// removeState deletes everything in .pangea except the executables, the results of `pangea nemesis` and the lock file.
 // The caller must hold the lock.
 func (s *Stack) removeState() error {
 	for _, r := range s.topo.Regions {

@@ -17,9 +17,9 @@ import (
 // freshDir is the directory below .pangea in which StartFresh creates its temporary stack.
 const freshDir = "bench"
 
-// StartFresh starts an empty temporary stack for world in .pangea/bench, so that every measurement begins in the same
-// state and leaves the data of s alone. The caller must call Clean on the result. StartFresh fails while s is running,
-// because both use the same ports.
+// StartFresh starts an empty stack with the given topology in .pangea/bench. Every benchmark thus begins in the same
+// state, and leaves the main stack's data alone. It fails while the main stack is running, because both use the same
+// ports. The caller must call Clean on the result.
 func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report ProgressFunc) (*Stack, error) {
 	if err := s.CheckStopped(); err != nil {
 		return nil, err
@@ -53,7 +53,8 @@ func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report
 	return fresh, nil
 }
 
-// CheckStopped returns an error if any process of s is running, and thus holds ports that a measurement needs.
+// CheckStopped returns an error if any of the stack's processes is running. Benchmarks call it because they need the
+// same ports.
 func (s *Stack) CheckStopped() error {
 	if slices.ContainsFunc(s.PartNames(), s.Alive) {
 		return errors.New("the stack is up, and the measurement needs its ports: stop it with `pangea down`, its data is kept")
@@ -61,8 +62,8 @@ func (s *Stack) CheckStopped() error {
 	return nil
 }
 
-// isolateTopology returns a copy of world in which external databases and credentials are replaced by local ones. It
-// fails if world uses an external NATS cluster.
+// isolateTopology returns a copy of the topology in which external databases and credentials are replaced by local
+// ones. It fails if the topology uses an external NATS cluster.
 func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
 		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")

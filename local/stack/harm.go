@@ -37,13 +37,14 @@ func (s *Stack) DamageStream(ctx context.Context, region string, how chaos.Strea
 	})
 }
 
-// changeStream applies change to the content of the newest message block file of a region's stream, if there is one.
+// changeStream rewrites the newest message block file of a region's NATS stream with the given function. It does
+// nothing if there is no such file.
 func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
 	blocks, err := filepath.Glob(s.statePath(region, "stream", "jetstream", "*", "streams", "*", "msgs", "*.blk"))
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
-	newest := slices.MaxFunc(blocks, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }) // 10.blk comes after 9.blk
+	newest := slices.MaxFunc(blocks, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }) // compare lengths first, so that 10.blk sorts after 9.blk
 	content, err := os.ReadFile(newest)
 	if err != nil {
 		return err

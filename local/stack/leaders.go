@@ -14,12 +14,12 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// electionTimeout bounds the wait for the regions to elect the leaders of handles. During a partition they may never
-// succeed.
+// electionTimeout bounds the wait for the regions to elect leaders for handles (unique names). During a partition the
+// election may never finish.
 const electionTimeout = 10 * time.Second
 
-// WaitForLeaders waits until all regions agree on the leaders of handles and accept claims. The regions must already be
-// ready. On a timeout, the error gives the reason.
+// WaitForLeaders waits until all regions agree on the leaders for handles (unique names), so that clients can claim
+// handles. The regions must already be ready. On a timeout, the error gives the reason.
 func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
 	waiting, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
@@ -40,8 +40,8 @@ func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
 	return err
 }
 
-// checkLeaders returns an error if any region might currently refuse a claim of a handle. It returns nil if a region
-// runs an old build without /world, because no election takes place then.
+// checkLeaders returns an error unless all regions agree on the leaders for handles (unique names) and accept claims.
+// It returns nil if a region runs an old build without GET /world, because no election takes place then.
 func (s *Stack) checkLeaders(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
@@ -67,7 +67,8 @@ func (s *Stack) checkLeaders(ctx context.Context) error {
 	return nil
 }
 
-// shardsByHome maps each home region in w to its range of handle shards.
+// shardsByHome returns, by region name, the range of handle (unique name) shards for which that region is the preferred
+// leader.
 func shardsByHome(w region.WorldStatus) map[string]string {
 	homes := map[string]string{}
 	for _, h := range w.Homes {

@@ -13,7 +13,8 @@ import (
 )
 
 // AddRegion adds a region to the topology.yaml in root, or re-adds a removed one, and preserves the file's formatting.
-// It writes nothing if the result would be invalid or would change another region's address, which clients depend on.
+// It writes nothing if the result would be invalid. It also refuses to change another region's address, because clients
+// depend on that address.
 func AddRegion(root, name string) error {
 	if name == region.Witness {
 		return errors.New("nothing was written: that is the name of the witness: for one on this machine write witness: {} into topology.yaml, and run `pangea up`")
@@ -35,8 +36,8 @@ func RemoveRegion(root, name string) error {
 	})
 }
 
-// ForceRemoveRegions marks the lost regions as removed in topology.yaml and increments its generation, so that the
-// remaining regions form a quorum without them.
+// ForceRemoveRegions marks permanently lost regions as removed in topology.yaml. It also increments the file's
+// "generation" setting, which lets the remaining regions form a quorum without them.
 func ForceRemoveRegions(root string, lost []string) error {
 	return changeRegions(root, -len(lost), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost), func(text []byte) []byte {
 		for _, name := range lost {
@@ -46,8 +47,9 @@ func ForceRemoveRegions(root string, lost []string) error {
 	})
 }
 
-// changeRegions applies change to topology.yaml. It writes nothing unless the number of regions changes by n and the
-// remaining regions keep their addresses. For the error message, todo describes how to make the change by hand.
+// changeRegions edits the region list in topology.yaml with the given function. It writes nothing unless the number of
+// regions changes by n and the remaining regions keep their addresses. The text todo appears in the error message, and
+// says how to make the edit by hand.
 func changeRegions(root string, n int, todo string, change func(text []byte) []byte) error {
 	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
 		return change(text)

@@ -14,13 +14,14 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// part is one process of the stack.
+// part describes how to start, check and reload one process of the stack.
 type part struct {
 	name      string
 	addresses []string // the addresses that the process listens on
 	settings  settings
 
-	// command prepares a start and returns the command to run. It calls report before slow steps.
+	// command does any setup that the process needs, and returns the command that starts it. It calls report with a
+	// progress message before slow steps.
 	command func(ctx context.Context, report func(note string)) (*exec.Cmd, error)
 	// checkReady returns nil if the process is ready. It has no side effects.
 	checkReady func(ctx context.Context) error
@@ -87,8 +88,8 @@ func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report
 	return cluster.Command(), nil
 }
 
-// cluster returns the Postgres cluster of region r, which may not exist yet. bin may be zero unless the cluster is to
-// be started.
+// cluster returns the region's Postgres cluster, whose data directory may not exist yet. The binaries in bin are needed
+// only to start the cluster; other callers may pass the zero value.
 func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Cluster {
 	dir := filepath.Join(s.clustersDir(), r.Name)
 	if _, err := os.Stat(s.mountPoint(r.Name)); err == nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// hasAddressConflict reports whether one of parts needs an address that a different process holds. ours maps the
-// stack's running processes to their pids.
+// hasAddressConflict reports whether any of the given processes needs an address on which a different process is
+// listening. The map ours holds the pids of the stack's running processes, by name.
 func hasAddressConflict(ctx context.Context, parts []part, ours map[string]int) bool {
 	return slices.ContainsFunc(parts, func(p part) bool {
 		return slices.ContainsFunc(p.addresses, func(address string) bool {
@@ -24,8 +24,9 @@ func hasAddressConflict(ctx context.Context, parts []part, ours map[string]int) 
 	})
 }
 
-// checkPorts returns an error if an address that parts need is held by a process whose pid is not in ours. The error
-// names only the first conflict and counts the rest, because a second stack would conflict on every port.
+// checkPorts returns an error if any of the given processes needs an address that is in use outside the stack. The map
+// ours holds the stack's own pids. The error names only the first conflict and counts the rest, because a second stack
+// would conflict on every port.
 func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
 	var taken []error
 	for _, p := range parts {

@@ -27,7 +27,7 @@ type statusResponse struct {
 	Upstreams     []upstream `json:"regions"`
 }
 
-// upstream is a region as a router sees it.
+// upstream is a router's view of the health of one region to which it can forward requests.
 type upstream struct {
 	Region, Address, Reason string
 	Failures                int `json:"consecutive_failures"`
@@ -36,14 +36,15 @@ type upstream struct {
 // statusResponses maps process names to their status responses. The value is nil for a process that did not respond.
 type statusResponses map[string]*statusResponse
 
-// problems collects the problems of one process.
+// problems collects the conditions of one process that need an operator's attention.
 type problems []region.Problem
 
 func (p *problems) add(kind, remedy, format string, args ...any) {
 	*p = append(*p, region.Problem{Kind: kind, Detail: fmt.Sprintf(format, args...), Remedy: remedy})
 }
 
-// setProblems records found in p, and changes the state from ready to degraded unless found is empty.
+// setProblems stores the given problems in the status and appends them to its StateReason. A ready process with any
+// problem becomes degraded.
 func (p *PartStatus) setProblems(found problems) {
 	p.Problems = found
 	var reasons []string
@@ -66,7 +67,7 @@ func (p *PartStatus) setProblems(found problems) {
 func (p *statusResponse) ownProblems() problems {
 	found := problems(p.Problems)
 	for _, job := range p.GC {
-		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // erasures_aging normally waits for a day
+		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // the job erasures_aging is exempt, because a delay of a day is normal for it
 			found.add("gc-behind", "Bring back what garbage collection waits for: see PangeaGarbageStays in the runbook.",
 				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
 		}
@@ -74,8 +75,8 @@ func (p *statusResponse) ownProblems() problems {
 	return found
 }
 
-// networkProblems returns the problems that the region or router p has with other regions: unreachable peers,
-// replication lag and unavailable handles.
+// networkProblems returns the cross-region problems in the status response of one region or router: unreachable peers,
+// replication lag, and handles (unique names) that cannot be claimed.
 func (all statusResponses) networkProblems(topo *topology.Topology, p *statusResponse) (found problems) {
 	for _, u := range p.Upstreams {
 		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.Failures > 0 {
@@ -99,7 +100,8 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 	return found
 }
 
-// addPeer adds the problem with a peer, if there is one. responds says whether the peer's HTTP port has responded to this program.
+// addPeer adds a problem if a region reports its peer as unreachable, deregistered or not ready. The parameter responds
+// says whether this program could reach the peer; if so, an unreachable peer suggests a firewall.
 func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, responds bool) {
 	r, _ := topo.Region(peer.Region)
 	stream := r.NATS

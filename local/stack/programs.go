@@ -49,8 +49,8 @@ func sameExecutable(a, b string) bool {
 	return errX == nil && errY == nil && (os.SameFile(x, y) || x.Size() == y.Size() && x.ModTime().Equal(y.ModTime()))
 }
 
-// replaceAtomically calls make to create a temporary file and renames it to file, so that readers never see partial
-// content.
+// replaceAtomically replaces file so that readers never see partial content. The callback creates the new file at a
+// temporary path, which is then renamed.
 func replaceAtomically(file string, make func(next string) error) error {
 	next := file + ".next"
 	if err := os.Remove(next); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -62,8 +62,8 @@ func replaceAtomically(file string, make func(next string) error) error {
 	return os.Rename(next, file)
 }
 
-// linkOrCopy makes file a symlink to program if program is on the PATH, so that the stack follows its upgrades.
-// Otherwise it copies program, because `go run` deletes its executable.
+// linkOrCopy installs the executable program at the path file. An executable on the PATH is symlinked, so that the
+// stack picks up its upgrades. Any other is copied, because `go run` deletes its executable.
 func linkOrCopy(program, file string) error {
 	if found, err := exec.LookPath("pangea"); err == nil && sameExecutable(found, program) {
 		return os.Symlink(program, file)

@@ -31,8 +31,8 @@ func (s *Stack) reloadPart(ctx context.Context, p part, previous map[string]stri
 	return s.saveSettings(p)
 }
 
-// sighupReloader returns a reload function that sends SIGHUP to a process, and then polls path at address until applied
-// returns true for the response.
+// sighupReloader returns a function that makes a process reload its configuration. The function sends SIGHUP, and then
+// polls the given HTTP status endpoint until the callback applied confirms the new configuration.
 func sighupReloader[Page any](s *Stack, part, address, path string, applied func(Page) bool) func(context.Context, map[string]string) error {
 	return func(ctx context.Context, _ map[string]string) error {
 		if err := process.Signal(s.pidFile(part), syscall.SIGHUP); err != nil {
@@ -60,8 +60,8 @@ func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[stri
 	})
 }
 
-// updateLinks creates, recreates or removes the toxiproxy links whose settings differ from previous. Unchanged links
-// keep their injected faults.
+// updateLinks creates, recreates or removes the toxiproxy links whose settings have changed in topology.yaml. Unchanged
+// links keep their injected faults.
 func (s *Stack) updateLinks(ctx context.Context, previous map[string]string) error {
 	var changed []string
 	now := s.linkSettings()

@@ -24,8 +24,8 @@ func (s *Stack) recordRoot() error {
 
 func inode(folder os.FileInfo) uint64 { return folder.Sys().(*syscall.Stat_t).Ino }
 
-// previousRoot returns the folder's path at the last Up, the file now at that path (or nil), and the inode recorded
-// then.
+// previousRoot returns the path and inode that the stack's folder had when Up last ran. The result there describes
+// whatever is at that path now, and is nil if nothing is.
 func (s *Stack) previousRoot() (path string, there os.FileInfo, previous uint64) {
 	note, _ := os.ReadFile(s.rootFile()) // older builds did not write this file
 	number, path, _ := strings.Cut(string(note), " ")
@@ -34,8 +34,8 @@ func (s *Stack) previousRoot() (path string, there os.FileInfo, previous uint64)
 	return path, there, previous
 }
 
-// rootMoved reports whether the stack's folder is not the one at the path of the last Up. Running processes would still
-// use the old path.
+// rootMoved reports whether the stack's folder has been moved or copied since Up last ran. Running processes would
+// still use the old path.
 func (s *Stack) rootMoved() bool {
 	path, there, _ := s.previousRoot()
 	now, err := os.Stat(s.root)

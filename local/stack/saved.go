@@ -42,12 +42,13 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	if err != nil {
 		return err
 	}
-	_ = os.Remove(filepath.Join(next, "database", "postmaster.pid")) // the file refers to the running server's shared memory
+	_ = os.Remove(filepath.Join(next, "database", "postmaster.pid")) // keep postmaster.pid out of the copy: it refers to the running server's shared memory
 	return errors.Join(os.RemoveAll(saved), os.Rename(next, saved))
 }
 
-// Restore restarts a region's Postgres on the copy made by Save, while the region keeps running. If machine is set, it
-// also restores the stream and restarts the region. It does not wait for readiness.
+// Restore restarts a region's Postgres on the copy made by SaveDisks, while the region keeps running. If machine is
+// true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region. It does
+// not wait for readiness.
 func (s *Stack) Restore(ctx context.Context, region string, machine bool) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
@@ -91,7 +92,7 @@ func (s *Stack) restoreStream(ctx context.Context, region string) error {
 	return errors.Join(os.RemoveAll(s.statePath(region)), copyTree(ctx, s.statePath("saved", region, "stream"), s.statePath(region)))
 }
 
-// copyTree copies the directory from recursively, preserving ownership. It does nothing if from does not exist.
+// copyTree copies a directory recursively, preserving ownership. It does nothing if the source does not exist.
 func copyTree(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// localTrustDir is the value of "trust" in topology.yaml that keeps the credentials with the stack's state, where Clean
-// deletes them.
+// localTrustDir is the credentials directory that EnableTLS writes to topology.yaml. It is the stack's state directory,
+// so Clean deletes the credentials too.
 const localTrustDir = ".pangea"
 
 var (
@@ -47,8 +47,8 @@ func (s *Stack) removeTrustKey() error {
 	return rewriteTopology(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
 }
 
-// rewriteTopology applies change to the topology.yaml in root. It writes nothing if the result is invalid, or if one of
-// checks rejects it.
+// rewriteTopology edits the topology.yaml in root with the given function. It writes nothing if the result is invalid,
+// or if any of the check functions rejects it.
 func rewriteTopology(root string, change func([]byte, *topology.Topology) []byte, checks ...func(before, after *topology.Topology) error) error {
 	file := filepath.Join(root, "topology.yaml")
 	text, err := textfile.Read(file)
@@ -76,8 +76,8 @@ func rewriteTopology(root string, change func([]byte, *topology.Topology) []byte
 	return replaceAtomically(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
 }
 
-// MakeCredentials creates the missing certificates and tokens of world, and returns their paths. It does nothing if
-// world has no TLS, or if the CA's key is kept elsewhere.
+// MakeCredentials creates the missing certificates and tokens for the topology, and returns their paths. It does
+// nothing if TLS is not configured, or if the CA's private key is kept elsewhere.
 func MakeCredentials(world *topology.Topology) (made []string, err error) {
 	certificate, key := trust.AuthorityFile(world.TrustDir()), trust.AuthorityKeyFile(world.TrustDir())
 	switch {
@@ -94,19 +94,20 @@ func fileMissing(file string) bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-// tlsSettings holds the TLS keys of topology.yaml.
+// tlsSettings holds the settings of topology.yaml that control TLS.
 type tlsSettings struct {
 	Trust    string `yaml:"trust"`
 	Insecure bool   `yaml:"insecure"`
 }
 
-// rejects reports whether a process with settings a refuses connections from one with settings b, because a requires
-// TLS and b has none.
+// rejects reports whether a process with these settings would refuse connections from a peer with the given settings.
+// That happens if the process requires TLS and the peer has none.
 func (a tlsSettings) rejects(b tlsSettings) bool {
 	return a.Trust != "" && !a.Insecure && b.Trust == ""
 }
 
-// withTLSSettings adds the TLS settings of world to a process's static settings. Without TLS it returns them unchanged.
+// withTLSSettings adds the topology's TLS settings to the settings whose change restarts a process. Without TLS it
+// returns the given settings unchanged.
 func withTLSSettings(fixed any, world *topology.Topology) any {
 	if world.Trust == "" {
 		return fixed

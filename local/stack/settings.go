@@ -19,8 +19,8 @@ type settings struct {
 	reloadable map[string]string // settings that the running process can reload; nil if it cannot reload
 }
 
-// settingsSeparator separates the static from the reloadable settings in a settings file. Older builds, which cannot
-// reload, do not write it.
+// settingsSeparator divides a process's settings file into the settings that require a restart and those that can be
+// reloaded. Older builds, which cannot reload, do not write it.
 const settingsSeparator = "---\n"
 
 func (s settings) staticText() (string, error) {
@@ -42,7 +42,7 @@ func regionSettings(r topology.Region, world topology.Topology) settings {
 	return settings{world.StartupSettings(r.Name), asSingleSetting(peerSettings(world))}
 }
 
-// peerSettings returns the subset of world that a region or witness needs to work with its peers.
+// peerSettings returns the subset of the topology that a region or witness needs to work with its peers.
 func peerSettings(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
 		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin,
@@ -62,7 +62,8 @@ func routerSettings(r topology.Region, world topology.Topology) settings {
 	return settings{withTLSSettings(r.WithListenAddresses().Router, &world), asSingleSetting(needed)}
 }
 
-// asSingleSetting encodes world as one reloadable setting, for a process that reloads its whole configuration at once.
+// asSingleSetting returns a settings map whose only entry is the topology in YAML. It suits processes that reload their
+// whole configuration at once.
 func asSingleSetting(world topology.Topology) map[string]string {
 	text, err := yaml.Marshal(world)
 	if err != nil {
@@ -94,7 +95,7 @@ func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	fixed, reloadable, canReload := strings.Cut(string(then), settingsSeparator)
 	if same, _ := p.settings.staticText(); !canReload || fixed != same {
 		var previous tlsSettings
-		_ = yaml.Unmarshal([]byte(fixed), &previous) // settings that are not a YAML mapping have no TLS keys
+		_ = yaml.Unmarshal([]byte(fixed), &previous) // ignore the error: settings that are not a YAML mapping do not configure TLS
 		now := tlsSettings{Trust: s.topo.Trust, Insecure: s.topo.Insecure}
 		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejects(now) || now.rejects(previous))}, nil
 	}
@@ -108,7 +109,7 @@ func isNewerFile(a, b string) bool {
 	return errX == nil && errY == nil && x.ModTime().After(y.ModTime())
 }
 
-// saveSettings records the settings with which p was started or reloaded, for diffSettings to compare later.
+// saveSettings records the settings with which a process was started or reloaded, for diffSettings to compare later.
 func (s *Stack) saveSettings(p part) error {
 	text, err := p.settings.text()
 	if err != nil {

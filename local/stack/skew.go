@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Skew overrides the configured offset of a region's clock until Unskew or Down is called. The offset applies to a
-// running region, and survives restarts.
+// Skew overrides the configured offset of a region's clock until ResetClockSkew or Down is called. The offset applies
+// to a running region, and survives restarts.
 func (s *Stack) Skew(region string, by time.Duration) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err

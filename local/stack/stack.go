@@ -17,19 +17,20 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stack controls the local processes of the world in one directory. All state is on disk and in the processes, so
-// several programs can open a Stack for the same directory.
+// Stack controls the local processes described by the topology.yaml in one directory. All state is on disk and in the
+// processes, so several programs can open a Stack for the same directory.
 type Stack struct {
 	root          string
 	topologyText  []byte // the content of topology.yaml when the stack was opened
 	topo          *topology.Topology
 	startupStages [][]part // groups of processes, in starting order
 
-	// Template is a Postgres data directory, created on first use, from which StartFresh copies its databases.
-	// SmallDisks makes StartFresh put each database on its own tmpfs, for FillDisk.
+	// PostgresTemplateDir is a data directory, created on first use, from which StartTemporaryStack copies its
+	// databases. UseTmpfsDisks makes StartTemporaryStack put each database on its own small tmpfs, which FillDisk can
+	// fill.
 	Template   string
 	SmallDisks bool
-	// AllProcessors lets each program use all processors, as on a machine of its own, instead of half of them.
+	// AllProcessors lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
 	AllProcessors bool
 
 	installMu sync.Mutex // serializes the search for Postgres, which may install it

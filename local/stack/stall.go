@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
+// Stall blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
 func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
@@ -49,7 +49,7 @@ func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region,
 	if settings == "" && !cluster.HasOverrides() {
 		return nil
 	}
-	if settings != "" { // removing overrides must also work while the server is paused
+	if settings != "" { // check readiness only when adding overrides: removing them must also work while the server is paused
 		if err := cluster.Ready(ctx); err != nil {
 			return err
 		}
@@ -60,8 +60,8 @@ func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region,
 	return process.Signal(s.pidFile("postgres-"+r.Name), syscall.SIGHUP)
 }
 
-// pauseWriterBackend suspends the Postgres backend that serves the region's writer. That backend is the only one that
-// holds an advisory lock.
+// pauseWriterBackend suspends the Postgres backend process through which the region commits its writes. It finds that
+// backend as the only holder of an advisory lock.
 func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -87,7 +87,8 @@ func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 	return process.PausePids(ctx, pid)
 }
 
-// Unstall undoes Stall, in whatever state the region is. It does not resume a Postgres suspended by Pause.
+// Unstall undoes StallCommits, whether or not the region is running. It does not resume a Postgres server suspended by
+// Pause.
 func (s *Stack) Unstall(ctx context.Context, region string) error {
 	r, err := s.topo.Region(region)
 	if err != nil || r.HasExternalDatabase() {
@@ -99,7 +100,7 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 	return errors.Join(err, s.overridePostgresSettings(ctx, r, ""))
 }
 
-// Stalled reports whether Stall is in effect for the region's database.
+// Stalled reports whether StallCommits is blocking or delaying the commits of the region's database.
 func (s *Stack) Stalled(region string) bool {
 	r, err := s.topo.Region(region)
 	return err == nil && !r.HasExternalDatabase() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))

@@ -21,8 +21,8 @@ type PartStatus struct {
 	Address string `json:"address"`       // the first address that the process listens on
 	Pid     int    `json:"pid,omitempty"` // zero unless the process is alive
 	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // why the process is not ready, or the other region that a router uses
-	Log     string `json:"log"`              // the log file or, in a deployed world, the command that prints the log
+	Reason  string `json:"reason,omitempty"` // why the process is not ready or is degraded; for a router, also a failover to another region
+	Log     string `json:"log"`              // path of the log file or, for a remote process, the command that prints its log
 
 	Problems []region.Problem `json:"problems,omitempty"`
 }
@@ -102,7 +102,7 @@ func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
 	return found
 }
 
-// Alive reports whether the part's process runs, ready or not.
+// Alive reports whether the named process exists, ready or not.
 func (s *Stack) Alive(name string) bool {
 	_, alive, err := process.Find(s.pidFile(name))
 	return err == nil && alive

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// ProgressFunc receives a progress message about the process named part. It is never called concurrently.
+// ProgressFunc receives the name of a process and a progress message about it. It is never called concurrently.
 type ProgressFunc func(part, note string)
 
 func discardProgress(string, string) {}
@@ -81,9 +81,11 @@ func (s *Stack) startStage(ctx context.Context, row []part, changes map[string]s
 	return g.Wait()
 }
 
-// prepareUp returns the processes to start, and the settings changes of those that are running. After checking for port
-// conflicts, it stops the processes that were removed from topology.yaml. It stops changed processes only if a rolling
-// restart is impossible: when an address moves between processes, or TLS is switched on or off in one step.
+// prepareUp returns the processes to start, and the settings changes of the running processes. It checks for port
+// conflicts, and then stops the processes that were removed from topology.yaml.
+//
+// Processes with changed settings are normally left for a rolling restart. They are stopped here if that is impossible,
+// because an address moves between processes or TLS is switched on or off.
 func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []part, changes map[string]settingsChange, err error) {
 	if err := s.installExecutable(); err != nil {
 		return nil, nil, err
@@ -128,7 +130,7 @@ func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []par
 		return nil, nil, err
 	}
 	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].incompatibleTLS })
-	if alone { // in a rolling restart, each region would wait for peers that it cannot connect to
+	if alone { // TLS is being switched on or off: restart all regions together, because old and new ones cannot connect
 		maps.DeleteFunc(changes, func(_ string, c settingsChange) bool { return c.needsRestart })
 	}
 	if alone || hasAddressConflict(ctx, parts, pids) {
@@ -143,8 +145,8 @@ func (s *Stack) Start(ctx context.Context, name string) error {
 	return s.startUnderLock(ctx, name, func(s *Stack, p part) error { return s.ensureReady(ctx, p, discardProgress) })
 }
 
-// Launch is like Start, but does not wait for readiness. The exceptions are toxiproxy and a new database, which are
-// unusable until their links or the report role have been created.
+// Launch is like Start, but does not wait for readiness. It still waits for toxiproxy and for a new database, because
+// they need setup after starting: toxiproxy's links and the database's reporting role.
 func (s *Stack) Launch(ctx context.Context, name string) error {
 	return s.startUnderLock(ctx, name, func(s *Stack, p part) error {
 		if p.needsPostStart != nil && p.needsPostStart() {
@@ -180,7 +182,7 @@ func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack,
 	return do(s, p)
 }
 
-// ensureReady starts or resumes p if necessary, waits until it is ready, and runs its postStart hook.
+// ensureReady starts or resumes the process if necessary, waits until it is ready, and runs its postStart hook.
 func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) error {
 	note := func(text string) { report(p.name, text) }
 	logOffset := fileSize(s.LogFile(p.name))
@@ -199,11 +201,11 @@ func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) er
 	return nil
 }
 
-// ensureRunning starts or resumes p if necessary, without waiting for readiness.
+// ensureRunning starts or resumes the process if necessary, without waiting for readiness.
 func (s *Stack) ensureRunning(ctx context.Context, p part, report ProgressFunc) error {
 	_, alive, err := process.Find(s.pidFile(p.name))
 	switch {
-	case s.Paused(p.name): // resuming unconditionally would also wake a backend suspended by Stall
+	case s.Paused(p.name): // resume only a paused process, or this would also wake a Postgres backend suspended by StallCommits
 		err = process.Resume(ctx, s.pidFile(p.name))
 	case err == nil && !alive:
 		err = s.launch(ctx, p, func(text string) { report(p.name, text) })
@@ -226,7 +228,7 @@ func (s *Stack) launch(ctx context.Context, p part, note func(string)) error {
 	return process.Start(cmd, s.pidFile(p.name), s.LogFile(p.name))
 }
 
-// serializeProgress wraps report in a mutex, so that concurrent goroutines can share it.
+// serializeProgress wraps a progress callback in a mutex, so that concurrent goroutines can share it.
 func serializeProgress(report ProgressFunc) ProgressFunc {
 	var mu sync.Mutex
 	return func(part, note string) {

@@ -26,7 +26,7 @@ func setRegionRemoved(text []byte, name string, removed bool) (next []byte, ok b
 			return text, false
 		case mark == nil:
 			return spliceAt(text, at.Key.GetToken().Position, 0, said), true
-		case !removed && bytes.HasPrefix(text[byteOffset(text, mark.Key.GetToken().Position):], []byte(said)): // delete the key, because older builds reject it
+		case !removed && bytes.HasPrefix(text[byteOffset(text, mark.Key.GetToken().Position):], []byte(said)): // delete the "removed" key instead of setting it to false, because older builds reject the key
 			return spliceAt(text, mark.Key.GetToken().Position, len(said), ""), true
 		default:
 			old := mark.Value.GetToken()
@@ -48,8 +48,8 @@ func incrementGeneration(text []byte) []byte {
 	return fmt.Appendf(bytes.TrimRight(text, "\r\n"), "%sgeneration: 1   # raised when regions are lost for good%[1]s", lineEnding(text))
 }
 
-// fieldSeparator returns the text that must follow a field inserted before next: a comma in flow style, or else a
-// newline and indentation.
+// fieldSeparator returns the text that separates a newly inserted YAML field from the next field: a comma in flow
+// style, or else a newline and indentation.
 func fieldSeparator(text []byte, region *ast.MappingNode, next *ast.MappingValueNode) string {
 	if region.IsFlowStyle {
 		return ", "

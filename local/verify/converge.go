@@ -15,7 +15,8 @@ const (
 	pollInterval     = 100 * time.Millisecond
 	progressDelay    = 2 * time.Second
 	progressInterval = 5 * time.Second
-	// idleThreshold is how long a log must not grow before its writers are assumed to have stopped.
+	// idleThreshold is how long a region's replication log must stay unchanged before its clients are assumed to have
+	// stopped writing.
 	idleThreshold = 3 * time.Second
 	// statusTimeout is how long a region may take to respond before it counts as unreachable.
 	statusTimeout = 5 * time.Second

@@ -41,7 +41,7 @@ type Difference struct {
 	Class   string   `json:"class"`
 	Key     string   `json:"key"`
 	Regions []string `json:"regions"`
-	Digests []string `json:"digests"` // one for each of Regions, empty where the key is absent
+	Digests []string `json:"digests"` // the record's digest in each region, in the order of Regions; empty where the record is absent
 }
 
 func summarise(names []string, digests []region.Digest) []Class {

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ErrDiverged means that regions with equal vectors hold different state, which violates I7.
+// ErrDiverged means that regions with equal version vectors hold different data, which violates convergence (I7).
 var ErrDiverged = errors.New("the regions have diverged")
 
-// Compare waits until the regions, given by name and base URL, have equal vectors, and
-// compares the digests of every class. The report says whether they differ, and in which
-// keys. An error means that they could not be compared before ctx ended. Progress goes to out.
+// Compare waits until all regions have equal version vectors, and then compares digests of their data. The map regions
+// holds each region's base URL by name. The report lists the keys that differ. An error means that the comparison could
+// not be completed. Progress messages go to out.
 func Compare(ctx context.Context, tool trust.ToolAccess, regions map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
@@ -51,7 +51,8 @@ func Compare(ctx context.Context, tool trust.ToolAccess, regions map[string]stri
 	return report, nil
 }
 
-// verifier fetches and compares the digests of regions. Its per-region results are in the order of names.
+// verifier fetches and compares the data digests of regions. Its methods return per-region results in the order of
+// regionNames.
 type verifier struct {
 	regions map[string]string
 	names   []string
@@ -66,7 +67,7 @@ func (v *verifier) convergedDigests(ctx context.Context) ([]region.Digest, error
 			return nil, err
 		}
 		digests, err := v.digests(ctx, "/digest")
-		if errors.Is(err, request.NotReady) { // a region detected a database restore while computing its digest
+		if errors.Is(err, request.NotReady) { // retry: a region detected a database restore while computing its digest
 			continue
 		}
 		if err != nil {
@@ -78,12 +79,12 @@ func (v *verifier) convergedDigests(ctx context.Context) ([]region.Digest, error
 	}
 }
 
-// indexOfVectorMismatch returns the index of the first digest computed at a version other than vector, or -1.
+// indexOfVectorMismatch returns the index of the first digest that was not computed at the given version vector, or -1.
 func indexOfVectorMismatch(digests []region.Digest, vector string) int {
 	return slices.IndexFunc(digests, func(d region.Digest) bool { return canonicalVector(d.Vector) != canonicalVector(vector) })
 }
 
-// canonicalVector removes the zero components from a version vector, because only some regions may list them.
+// canonicalVector removes the zero components from a version vector, so that equal vectors compare equal as strings.
 func canonicalVector(vector string) string {
 	v, err := crdt.ParseVector(vector)
 	if err != nil {
@@ -92,8 +93,8 @@ func canonicalVector(vector string) string {
 	return v.Canonical()
 }
 
-// findDifferences returns the keys of class that differ between regions. It compares bucket digests first, and then the
-// keys in each differing bucket.
+// findDifferences returns the keys of one data class whose records differ between regions. It first compares the
+// digests of hash buckets of keys, and then the keys in each differing bucket.
 func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([]Difference, error) {
 	digests, err := v.digestsAt(ctx, vector, "/digest?class="+class)
 	if err != nil {
@@ -116,8 +117,8 @@ func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([
 	return differences, nil
 }
 
-// digestsAt fetches the digests at path from all regions. It fails if a region is no longer at vector, because a
-// concurrent write would look like divergence.
+// digestsAt fetches digests from the given URL path of all regions. It fails if a region has moved past the given
+// version vector, because a concurrent write would look like divergence.
 func (v *verifier) digestsAt(ctx context.Context, vector, path string) ([]region.Digest, error) {
 	digests, err := v.digests(ctx, path)
 	if err != nil {
@@ -153,7 +154,8 @@ func (v *verifier) digests(ctx context.Context, path string) ([]region.Digest, e
 	return digests, errors.Join(errs...)
 }
 
-// fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of v.names.
+// fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of
+// v.regionNames.
 func fetchAll[T any](ctx context.Context, v *verifier, path string) (responses []T, errs []error) {
 	responses, errs = make([]T, len(v.names)), make([]error, len(v.names))
 	var asking sync.WaitGroup

@@ -2,5 +2,6 @@
 // Linux namespaces, and checks their effects. Run it as root with `go tool task test:guide`. Even an interrupted run
 // leaves nothing behind except a Debian root file system in ~/.cache/pangea.
 //
-// The script debian makes a fresh Debian, boot starts a host on an overlay of it, and the program in systemctl stands in for systemd.
+// The script "debian" builds a fresh Debian root file system. The script "boot" starts a simulated host on an overlay
+// of it. The program in the directory "systemctl" stands in for systemd.
 package guide

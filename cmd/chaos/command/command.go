@@ -138,8 +138,8 @@ func layCommand() *cli.Command {
 	}
 }
 
-// withWorld returns a CLI action that opens the running stack and calls do. The action fails with the message usage
-// unless it gets exactly argCount arguments.
+// withWorld returns a CLI action that opens the running stack and calls do. If the number of arguments is not argCount,
+// the action fails with the given usage message.
 func withWorld(argCount int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
 		if c.NArg() != argCount {

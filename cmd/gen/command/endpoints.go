@@ -45,8 +45,9 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	return list, nil
 }
 
-// credentials returns the TLS configuration and token for an https target. A token from the world's trust directory is
-// sent only to servers certified by that world's CA.
+// credentials returns the TLS configuration and bearer token for an https target. If the token comes from the
+// credentials directory named in topology.yaml, only that directory's CA is trusted, so the token cannot leak to other
+// servers.
 func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
 	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.Trust != "" {

@@ -94,7 +94,8 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	return run(ctx, n)
 }
 
-// resignTimeout bounds how long a stopping region waits to transfer its leadership of handles to other regions.
+// resignTimeout bounds how long a stopping region waits for other regions to take over as leader for its handles
+// (unique names).
 const resignTimeout = 2 * time.Second
 
 func run(ctx context.Context, n *node.Node) error {

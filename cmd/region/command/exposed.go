@@ -17,9 +17,11 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// checkExposure returns an error if the region would be reachable from other machines without TLS and credentials, and
-// either the world is new or the region has used TLS before. "insecure: true" in topology.yaml disables the check. An
-// existing world without TLS keeps running and can add regions (I16).
+// checkExposure guards against serving other machines without TLS and credentials by accident. It rejects such a
+// configuration if the deployment is new, or if this region has used TLS before.
+//
+// An existing deployment without TLS only gets a warning, so that it can keep running and add regions (I16). "insecure:
+// true" in topology.yaml disables the check.
 func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 	exposed := cfg.Topology.ExposedAddress()
 	if exposed == "" {
@@ -50,8 +52,8 @@ func writeTLSMarker(world *topology.Topology, data string) error {
 	return os.WriteFile(filepath.Join(data, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
-// worldHasRun reports whether this region or any peer has run before. If neither a stream directory nor a peer shows
-// that, it waits until it can query the database.
+// worldHasRun reports whether this region or any peer has run before. An existing stream directory or a responding peer
+// proves that. Otherwise it checks whether the database is initialized, and waits for the database if necessary.
 func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil
@@ -66,7 +68,7 @@ func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 		}
 		if !waits {
 			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", err)
-			program.NotifySystemd(cfg.Logger) // the wait may outlast the start timeout of systemd
+			program.NotifySystemd(cfg.Logger) // report readiness now, because the wait for the database may outlast systemd's start timeout
 		}
 		if !poll.Sleep(ctx, time.Second) {
 			return false, ctx.Err()

@@ -52,8 +52,8 @@ func (p *routerBuilder) watchReloads(ctx context.Context, next chan<- *router.Ro
 	}
 }
 
-// rebuild returns a router for the reloaded topology top. It fails if top changes the listen address, or drops TLS on a
-// non-loopback address without "insecure: true".
+// rebuild returns a router for a reloaded topology. It fails if the router's listen address has changed. It also fails
+// if TLS was removed from a non-loopback address without "insecure: true".
 func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) {
 	region, err := top.Region(p.region.Name)
 	if err != nil {
@@ -69,7 +69,7 @@ func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) 
 	return p.build(top)
 }
 
-// build returns a router, with its console, for the topology top.
+// build returns a router and its web console, configured for the given topology.
 func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err error) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -84,7 +84,7 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 	shown := console.Config{
 		Title: "router " + p.region.Name, Region: p.region.Name, Links: linkStatusFetcher(top), Listener: p.address, Trust: own,
 		Chaos: p.cmd.String("console-faults"), Root: filepath.Dir(p.cmd.String("topology")), Log: p.log,
-		Pins: func() region.Pins { return r.Pins() }, // r is set before the console serves
+		Pins: func() region.Pins { return r.Pins() }, // the router r is assigned on return, before the console can call this function
 	}
 	if shown.Chaos != "" {
 		shown.Load = demoLoad(top)

@@ -27,7 +27,8 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 	if err != nil {
 		return err
 	}
-	// The console uses the credentials of a router: that of -region, or else that of the first region.
+	// The console has no certificate of its own. It uses the router certificate of the region named by -region, or by
+	// default of the first region.
 	credentials := trust.ConfigFor(top, trust.Identity{Kind: trust.KindRouter, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
 	credentials.Logger = log
 	own, err := trust.Open(credentials)

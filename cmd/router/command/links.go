@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// linkStatusFetcher returns a function that queries toxiproxy for the state of the links, or nil if top does not use
-// toxiproxy.
+// linkStatusFetcher returns a function that queries toxiproxy for the state of the network links. It returns nil if the
+// topology does not use toxiproxy.
 func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.ProxyLink, error) {
 	if len(top.Links.Listeners) == 0 {
 		return nil
@@ -33,7 +33,8 @@ func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.
 	}
 }
 
-// toConsoleLinks converts link states to the console's type. Data flows from a link's target to its dialer.
+// toConsoleLinks converts link states to the web console's type. Regions pull data, so the console draws each link from
+// the dialed region to the dialing region.
 func toConsoleLinks(states []links.LinkState) []console.ProxyLink {
 	var wires []console.ProxyLink
 	for _, s := range states {

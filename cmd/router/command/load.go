@@ -21,7 +21,7 @@ func demoLoad(top *topology.Topology) func(context.Context) error {
 		load, err := gen.New(gen.Config{
 			Workload: workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
 			Rate:     240, MaxInFlight: 500, Targets: gen.Routers(top),
-			Duration: time.Hour, // the console cancels the load earlier
+			Duration: time.Hour, // only an upper bound: the console stops the load by canceling ctx
 		})
 		if err != nil {
 			return err

@@ -34,7 +34,7 @@ func systemctl(args []string) error {
 		return err
 	}
 	words := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, "-") })
-	if len(words) == 0 || slices.Contains(words, "show") { // package scripts tolerate empty output
+	if len(words) == 0 || slices.Contains(words, "show") { // "show" is not implemented: the Debian package scripts that call it accept empty output
 		return nil
 	}
 	verb, names := words[0], words[1:]
