@@ -39,8 +39,8 @@ type ExpiryRank struct {
 // may begin.
 func (d Deletion) Start() Stamp { return max(d.Stamp, d.Expiry) }
 
-// follows reports whether d causally follows e, that is, whether the region that wrote d had applied e.
-func (d Deletion) follows(e Deletion) bool {
+// causallyFollows reports whether d causally follows e, that is, whether the region that wrote d had applied e.
+func (d Deletion) causallyFollows(e Deletion) bool {
 	if d.Origin == e.Origin {
 		return d.Ordinal > e.Ordinal
 	}
@@ -49,22 +49,22 @@ func (d Deletion) follows(e Deletion) bool {
 
 // isUnstampedExpiry reports whether d is a TTL deletion without a timestamp. Such a deletion is ordered against other
 // deletions by its causal dependencies.
-func (d Deletion) unranked() bool { return d.Expiry != 0 && d.Stamp == 0 }
+func (d Deletion) isUnstampedExpiry() bool { return d.Expiry != 0 && d.Stamp == 0 }
 
 // compare orders two deletions of one record; the greater deletion wins. It returns 0 if both stand for the same
 // deletion, as when two regions expire the record independently.
 func (d Deletion) compare(e Deletion) int {
 	switch {
-	case !d.unranked() && !e.unranked():
-		if order := cmp.Or(cmp.Compare(d.Stamp, e.Stamp), cmp.Compare(d.tieBreak(), e.tieBreak())); order != 0 || d.Expired {
+	case !d.isUnstampedExpiry() && !e.isUnstampedExpiry():
+		if order := cmp.Or(cmp.Compare(d.Stamp, e.Stamp), cmp.Compare(d.tieBreakRank(), e.tieBreakRank())); order != 0 || d.Expired {
 			return order
 		}
 		return d.Compare(e.Meta)
-	case !d.unranked():
+	case !d.isUnstampedExpiry():
 		return -e.compare(d)
-	case d.follows(e):
+	case d.causallyFollows(e):
 		return 1
-	case e.follows(d):
+	case e.causallyFollows(d):
 		return -1
 	case e.Expiry != 0 && d.Saw(Meta{Origin: e.Previous.Origin, Seq: e.Previous.Seq}):
 		return 0
@@ -77,7 +77,7 @@ func (d Deletion) compare(e Deletion) int {
 
 // tieBreakRank orders deletions with equal timestamps: first TTL deletions with an ExpiryRank, then other TTL
 // deletions, then deletions that a client requested.
-func (d Deletion) tieBreak() int {
+func (d Deletion) tieBreakRank() int {
 	switch {
 	case d.Expiry != 0:
 		return 0

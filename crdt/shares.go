@@ -28,7 +28,7 @@ func (s Share) Equal(t Share) bool {
 
 // fullDeletionSeenBy reports whether an event causally follows a deletion of this entire counter share. The event is
 // described by its log and its dependencies, deps.
-func (s Share) fullyDeletedFor(log Origin, deps Vector) bool {
+func (s Share) fullDeletionSeenBy(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
 			return true
@@ -94,7 +94,7 @@ func (c Shares) Add(o Origin, by int64) (PN, bool) {
 // is the version vector that the writing region had applied.
 func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	s, known := c[write.Origin]
-	if !known || s.fullyDeletedFor(write.Origin, deps) {
+	if !known || s.fullDeletionSeenBy(write.Origin, deps) {
 		s = Share{Born: write.Seq}
 	}
 	c[write.Origin] = s.join(Share{PN: pn})
@@ -115,7 +115,7 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 // according to the vector stable. It reports whether fully deleted shares remain for a later call.
 func (c Shares) Collect(stable Vector) (remain bool) {
 	for o, s := range c {
-		if s.fullyDeletedFor(Origin{}, stable) {
+		if s.fullDeletionSeenBy(Origin{}, stable) {
 			delete(c, o)
 		} else if s.Ended != nil {
 			remain = true

@@ -11,14 +11,14 @@ import (
 // time.
 type Stamp int64
 
-const counterBits = 16
+const logicalCounterBits = 16
 
 // StampAt returns the first stamp in the millisecond of t. Times before 1970 map to 0: stamps are never negative, so
 // that any write wins against an empty register.
-func StampAt(t time.Time) Stamp { return Stamp(max(0, t.UnixMilli()) << counterBits) }
+func StampAt(t time.Time) Stamp { return Stamp(max(0, t.UnixMilli()) << logicalCounterBits) }
 
 // Time returns the physical part of s.
-func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> counterBits) }
+func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> logicalCounterBits) }
 
 // Next returns the stamp for a write that replaces a write with stamp s. The result is not behind the physical clock,
 // and is greater than s, so a write wins against the writes that it has seen regardless of clock skew.
@@ -28,7 +28,7 @@ func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> counterBits)
 // later overwrite still wins.
 func (s Stamp) Next(physical time.Time) Stamp {
 	const (
-		second        = 1000 << counterBits
+		second        = 1000 << logicalCounterBits
 		wrapMillis    = 1 << 24 // milliseconds until the low bits wrap around: 4.7 hours
 		maxSkewMillis = 10_000  // milliseconds by which the previous writer's clock may have been ahead of the local clock
 	)
@@ -47,16 +47,16 @@ func (s Stamp) Next(physical time.Time) Stamp {
 //
 // The result is greater than s and than all stamps of earlier terms, and depends on no clock. Until the year 4200 it is
 // also greater than every clock-based stamp.
-func (s Stamp) NextInTerm(term uint64) Stamp { return max(s+1, termStamp(term)) }
+func (s Stamp) NextInTerm(term uint64) Stamp { return max(s+1, firstStampOfTerm(term)) }
 
 // After reports whether s belongs to a leader term later than term.
-func (s Stamp) After(term uint64) bool { return s >= termStamp(term+1) }
+func (s Stamp) After(term uint64) bool { return s >= firstStampOfTerm(term+1) }
 
 // Term returns the leader term of a stamp that NextInTerm produced.
-func (s Stamp) Term() uint64 { return uint64(s-termStamp(0)) >> 32 }
+func (s Stamp) Term() uint64 { return uint64(s-firstStampOfTerm(0)) >> 32 }
 
-// termStamp returns the first stamp of a leader term. Each term has 2^32 stamps for each key.
-func termStamp(term uint64) Stamp { return 1<<62 + Stamp(term)<<32 }
+// firstStampOfTerm returns the first stamp of a leader term. Each term has 2^32 stamps for each key.
+func firstStampOfTerm(term uint64) Stamp { return 1<<62 + Stamp(term)<<32 }
 
 // Meta identifies one write and places it in the total order of all writes.
 type Meta struct {

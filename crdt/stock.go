@@ -111,7 +111,7 @@ func (s Stock) String() string {
 func ParseStock(text string) (Stock, error) {
 	s := Stock{}
 	for part := range strings.SplitSeq(text, ",") {
-		line, total, ok := parseLine(strings.Split(part, " "))
+		line, total, ok := parseStockTotal(strings.Split(part, " "))
 		if !ok || s[line] > 0 {
 			return nil, fmt.Errorf("%.64q is not a valid stock total", part)
 		}
@@ -120,7 +120,7 @@ func ParseStock(text string) (Stock, error) {
 	return s, nil
 }
 
-func parseLine(words []string) (line Line, total int64, ok bool) {
+func parseStockTotal(words []string) (line Line, total int64, ok bool) {
 	if len(words) < 4 {
 		return line, 0, false
 	}
