@@ -12,40 +12,40 @@ import (
 // the caller must not modify it.
 func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 	for _, l := range op.Remove {
-		d.remove(l, by.Origin, by.Seq)
+		d.removeRange(l, by.Origin, by.Seq)
 	}
 	if op.Insert != "" {
-		d.integrate(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: seen})
+		d.insertInMergeOrder(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: seen})
 	}
 }
 
-func (d *Document) remove(l CharRange, o crdt.Origin, seq uint64) {
+func (d *Document) removeRange(l CharRange, o crdt.Origin, seq uint64) {
 	end := l.N + uint64(l.Count)
-	d.split(l.ID)
-	d.split(ID{l.Origin, end})
-	runs := d.runs[l.Origin]
-	for _, n := range runs[firstRunAbove(runs, l.N-1):] {
+	d.splitRunAt(l.ID)
+	d.splitRunAt(ID{l.Origin, end})
+	runs := d.runsByOrigin[l.Origin]
+	for _, n := range runs[firstRunAfterChar(runs, l.N-1):] {
 		if n.N >= end {
 			break
 		}
-		n.remove(o, seq)
+		n.markRemoved(o, seq)
 		d.markChanged(n)
 	}
 }
 
 // insertInMergeOrder inserts a new run of characters at the position on which all regions agree. If its anchor
 // character, r.After, was lost permanently with a region's database, the run goes to the start of the text.
-func (d *Document) integrate(r Run) {
+func (d *Document) insertInMergeOrder(r Run) {
 	if r.After != (ID{}) {
-		d.split(ID{r.After.Origin, r.After.N + 1})
+		d.splitRunAt(ID{r.After.Origin, r.After.N + 1})
 	}
-	left := d.find(r.After)
+	left := d.findRun(r.After)
 	if left == nil {
-		left, r.After = d.start, ID{}
+		left, r.After = d.startSentinel, ID{}
 	}
 	n := d.insert(d.findPredecessor(left, &r), r)
-	for n.chars > maxRunChars {
-		d.split(ID{n.Origin, n.N + maxRunChars})
+	for n.charCount > maxRunChars {
+		d.splitRunAt(ID{n.Origin, n.N + maxRunChars})
 		n = n.next
 	}
 }
@@ -58,18 +58,18 @@ func (d *Document) integrate(r Run) {
 // insertion moves with it.
 //
 // The two early returns are fast paths for an author who keeps typing, forwards or backwards, while others type too.
-func (d *Document) findPredecessor(left *node, r *Run) *node {
-	if left.next == nil || !d.descendsFrom(left.next, left) {
+func (d *Document) findPredecessor(left *runNode, r *Run) *runNode {
+	if left.next == nil || !d.isInsertionDescendant(left.next, left) {
 		return left
 	}
-	right := left.nextSeenBy(r)
-	if right != nil && d.descendsFrom(right, left) && !right.prev.authorSaw(&right.Run) {
+	right := left.nextSeenByAuthorOf(r)
+	if right != nil && d.isInsertionDescendant(right, left) && !right.prev.authorSaw(&right.Run) {
 		return right.prev // there is no concurrent insertion directly before right
 	}
 	at, behind := left, false // behind is true while the scanned run tentatively sorts after the new run
-	for n := left.next; n != right && d.descendsFrom(n, left); n = n.next {
+	for n := left.next; n != right && d.isInsertionDescendant(n, left); n = n.next {
 		if n.After == left.lastID() {
-			theirs := n.nextSeenBy(&n.Run)
+			theirs := n.nextSeenByAuthorOf(&n.Run)
 			if theirs == right && r.Compare(n.ID) < 0 {
 				break
 			}
@@ -84,19 +84,19 @@ func (d *Document) findPredecessor(left *node, r *Run) *node {
 
 // isInsertionDescendant reports whether the run n descends from the run left in the insertion tree: following the After
 // references from n leads to the last character of left. n must come after left in the text.
-func (d *Document) descendsFrom(n, left *node) bool {
+func (d *Document) isInsertionDescendant(n, left *runNode) bool {
 	if n.After == n.prev.lastID() || n.After == left.lastID() {
 		return true
 	}
-	after := d.find(n.After)
+	after := d.findRun(n.After)
 	return after != nil && after.Place > left.Place
 }
 
 // nextSeenByAuthorOf returns the first run after n that was already known to the author who inserted the run r, or nil.
-func (n *node) nextSeenBy(r *Run) *node {
+func (n *runNode) nextSeenByAuthorOf(r *Run) *runNode {
 	for n = n.next; n != nil && !r.authorSaw(&n.Run); {
 		switch b := n.block; {
-		case n != b.first || b.maybeSeenBy(r):
+		case n != b.first || b.maybeSeenByAuthorOf(r):
 			n = n.next
 		case b.next == nil:
 			return nil
@@ -109,6 +109,6 @@ func (n *node) nextSeenBy(r *Run) *node {
 
 // maybeSeenByAuthorOf reports whether the author who inserted the run r may have known any run in the block. If not, a
 // search can skip the block.
-func (b *block) maybeSeenBy(r *Run) bool {
-	return slices.ContainsFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
+func (b *runBlock) maybeSeenByAuthorOf(r *Run) bool {
+	return slices.ContainsFunc(b.earliestInsertions, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

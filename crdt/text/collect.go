@@ -19,47 +19,47 @@ import (
 // Adjacent runs with consecutive numbers are merged. They arise when characters are typed one by one, or when the run
 // between them is discarded.
 func (d *Document) Collect(stable crdt.Vector, limit int) (more bool) {
-	if !d.lastStable.Covers(stable) && d.raiseFloor(stable) {
-		d.collectPending = true
+	if !d.lastStableVector.Covers(stable) && d.raiseOldestEditableVersion(stable) {
+		d.gcPending = true
 	}
-	if !d.collectPending {
+	if !d.gcPending {
 		return false
 	}
-	d.collectPending = false
-	for b := d.start.block; b != nil && !d.collectPending; b = b.next {
-		if !b.collected && b.runCount > 0 {
-			d.collectBlock(b)
+	d.gcPending = false
+	for b := d.startSentinel.block; b != nil && !d.gcPending; b = b.next {
+		if !b.garbageFree && b.runCount > 0 {
+			d.garbageCollectBlock(b)
 			b.mergeIntoPrev()
-			d.collectPending = len(d.changed)+len(d.deletedRows) >= limit
+			d.gcPending = len(d.dirtyRuns)+len(d.deletedRows) >= limit
 		}
 	}
-	d.unindexDropped()
-	if !d.collectPending {
-		d.uncollected = 0
+	d.removeDroppedFromIndex()
+	if !d.gcPending {
+		d.changesSinceGC = 0
 	}
-	return d.collectPending
+	return d.gcPending
 }
 
 // raiseOldestEditableVersion advances the oldest version on which an edit may be based, d.startSentinel.Seen. The new
 // version includes all changes of this text that every region has applied, according to the vector stable. It reports
 // whether the version advanced.
-func (d *Document) raiseFloor(stable crdt.Vector) bool {
-	d.lastStable = stable.Clone()
-	floor := d.start.Seen.Clone()
+func (d *Document) raiseOldestEditableVersion(stable crdt.Vector) bool {
+	d.lastStableVector = stable.Clone()
+	floor := d.startSentinel.Seen.Clone()
 	raise := func(o crdt.Origin, seq uint64) {
 		if seq > floor[o] && seq <= stable[o] {
 			floor[o] = seq
 		}
 	}
-	for b := d.start.block; b != nil; b = b.next {
+	for b := d.startSentinel.block; b != nil; b = b.next {
 		switch {
-		case b.collected:
-		case stable.Covers(b.newest):
-			for o, seq := range b.newest {
+		case b.garbageFree:
+		case stable.Covers(b.latestChanges):
+			for o, seq := range b.latestChanges {
 				raise(o, seq)
 			}
 		default:
-			for n := range b.all() {
+			for n := range b.allRuns() {
 				raise(n.Origin, n.Seq)
 				for o, seq := range n.Removed {
 					raise(o, seq)
@@ -67,60 +67,60 @@ func (d *Document) raiseFloor(stable crdt.Vector) bool {
 			}
 		}
 	}
-	if maps.Equal(floor, d.start.Seen) {
+	if maps.Equal(floor, d.startSentinel.Seen) {
 		return false
 	}
-	d.start.Seen = floor
-	d.markChanged(d.start)
+	d.startSentinel.Seen = floor
+	d.markChanged(d.startSentinel)
 	return true
 }
 
-// collectBlock garbage-collects the runs of b and the first run of the next block, whose left neighbour may have
+// garbageCollectBlock garbage-collects the runs of b and the first run of the next block, whose left neighbour may have
 // changed.
-func (d *Document) collectBlock(b *block) {
-	b.collected = true
+func (d *Document) garbageCollectBlock(b *runBlock) {
+	b.garbageFree = true
 	n := b.first
 	for i := b.runCount; i >= 0 && n != nil; i-- {
 		next := n.next
 		switch {
-		case d.isGarbage(n) && d.isLastOfLog(n):
+		case d.isGarbage(n) && d.isLastRunOfOrigin(n):
 			d.shrinkToPlaceholder(n)
-			b.collected = false // revisit the block: the placeholder tombstone can be dropped once its origin inserts another character
+			b.garbageFree = false // revisit the block: the placeholder tombstone can be dropped once its origin inserts another character
 		case d.isGarbage(n) || d.mergeIntoPrev(n):
 			d.dropRun(n)
 		case !d.clearOrderingData(n):
-			b.collected = false
+			b.garbageFree = false
 		}
 		n = next
 	}
 }
 
-// isCollected reports whether the newly loaded block b contains no garbage.
-func (d *Document) isCollected(b *block) bool {
-	for n := range b.all() {
-		if !d.isStable(n) || n.removed() || n != d.start && n.Seen != nil {
+// isFreeOfGarbage reports whether the newly loaded block b contains no garbage.
+func (d *Document) isFreeOfGarbage(b *runBlock) bool {
+	for n := range b.allRuns() {
+		if !d.isInsertedEverywhere(n) || n.isRemoved() || n != d.startSentinel && n.Seen != nil {
 			return false
 		}
 	}
 	return true
 }
 
-func (d *Document) dropRun(n *node) {
-	d.deletedRows, d.dropped = append(d.deletedRows, n.ID), append(d.dropped, n)
-	d.edits++
+func (d *Document) dropRun(n *runNode) {
+	d.deletedRows, d.unlinkedRuns = append(d.deletedRows, n.ID), append(d.unlinkedRuns, n)
+	d.changeCount++
 	n.unlink()
 }
 
 // removeDroppedFromIndex removes the garbage-collected runs from the index d.runsByOrigin. It finds them by binary
 // search, because the index may hold a million runs.
-func (d *Document) unindexDropped() {
+func (d *Document) removeDroppedFromIndex() {
 	gaps := map[crdt.Origin][]int{}
-	for _, n := range d.dropped {
-		gaps[n.Origin] = append(gaps[n.Origin], firstRunAbove(d.runs[n.Origin], n.N)-1)
+	for _, n := range d.unlinkedRuns {
+		gaps[n.Origin] = append(gaps[n.Origin], firstRunAfterChar(d.runsByOrigin[n.Origin], n.N)-1)
 	}
 	for o, at := range gaps {
 		slices.Sort(at)
-		runs := d.runs[o]
+		runs := d.runsByOrigin[o]
 		kept := runs[:at[0]]
 		for i, gap := range at {
 			end := len(runs)
@@ -130,19 +130,19 @@ func (d *Document) unindexDropped() {
 			kept = append(kept, runs[gap+1:end]...)
 		}
 		clear(runs[len(kept):])
-		d.runs[o] = kept
+		d.runsByOrigin[o] = kept
 	}
-	d.dropped = nil
+	d.unlinkedRuns = nil
 }
 
 // shrinkToPlaceholder reduces a deleted run to one blank character that keeps the run's last character ID. The origin
 // needs that ID to number its next character.
-func (d *Document) shrinkToPlaceholder(n *node) {
+func (d *Document) shrinkToPlaceholder(n *runNode) {
 	const char = " "
 	if n.Text == char && n.After == (ID{}) && n.Seen == nil {
 		return
 	}
-	if n.chars > 1 {
+	if n.charCount > 1 {
 		d.deletedRows = append(d.deletedRows, n.ID)
 	}
 	n.ID, n.After, n.Seen = n.lastID(), ID{}, nil
@@ -150,41 +150,43 @@ func (d *Document) shrinkToPlaceholder(n *node) {
 	d.markChanged(n)
 }
 
-// isStable reports whether every region has applied the insertion of n, so that its position among its neighbours is
+// isInsertedEverywhere reports whether every region has applied the insertion of n, so that its position among its neighbours is
 // final.
-func (d *Document) isStable(n *node) bool { return n == nil || d.start.Seen[n.Origin] >= n.Seq }
+func (d *Document) isInsertedEverywhere(n *runNode) bool {
+	return n == nil || d.startSentinel.Seen[n.Origin] >= n.Seq
+}
 
 // isGarbage reports whether n is removed and no future op can refer to it or depend on it for ordering.
-func (d *Document) isGarbage(n *node) bool {
-	return n.removedIn(d.start.Seen) && d.isStable(n) && d.isStable(n.prev) && d.isStable(n.next)
+func (d *Document) isGarbage(n *runNode) bool {
+	return n.isRemovedAtVersion(d.startSentinel.Seen) && d.isInsertedEverywhere(n) && d.isInsertedEverywhere(n.prev) && d.isInsertedEverywhere(n.next)
 }
 
 // isLastRunOfOrigin reports whether the run contains the character that its origin inserted most recently.
-func (d *Document) isLastOfLog(n *node) bool {
-	runs := d.runs[n.Origin]
+func (d *Document) isLastRunOfOrigin(n *runNode) bool {
+	runs := d.runsByOrigin[n.Origin]
 	return n == runs[len(runs)-1]
 }
 
 // mergeIntoPrev appends the run's characters to the preceding run if their character IDs are consecutive, and reports
 // whether it did.
-func (d *Document) mergeIntoPrev(n *node) bool {
+func (d *Document) mergeIntoPrev(n *runNode) bool {
 	p := n.prev
-	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.chars+n.chars > maxRunChars ||
-		p.removed() || n.removed() || !d.isStable(p) || !d.isStable(n) {
+	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.charCount+n.charCount > maxRunChars ||
+		p.isRemoved() || n.isRemoved() || !d.isInsertedEverywhere(p) || !d.isInsertedEverywhere(n) {
 		return false
 	}
-	p.setText(p.Text+n.Text, p.chars+n.chars)
+	p.setText(p.Text+n.Text, p.charCount+n.charCount)
 	d.markChanged(p)
 	return true
 }
 
 // clearOrderingData discards the metadata that orders a run among concurrent insertions, once every region has applied
 // the run. It reports whether the run needs no further garbage collection.
-func (d *Document) clearOrderingData(n *node) bool {
-	if !d.isStable(n) || n.removed() {
+func (d *Document) clearOrderingData(n *runNode) bool {
+	if !d.isInsertedEverywhere(n) || n.isRemoved() {
 		return false
 	}
-	if n != d.start && (n.Seen != nil || n.After != ID{}) {
+	if n != d.startSentinel && (n.Seen != nil || n.After != ID{}) {
 		n.After, n.Seen = ID{}, nil
 		d.markChanged(n)
 	}

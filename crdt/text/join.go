@@ -15,8 +15,8 @@ import (
 // metadata. If the second document has garbage-collected that metadata, Join replays in the opposite direction, and the
 // next call of Changes returns all rows.
 func Join(a, b *Document, av, bv crdt.Vector) *Document {
-	if !av.Covers(b.start.Seen) {
-		b.markReplacing(a)
+	if !av.Covers(b.startSentinel.Seen) {
+		b.markAsReplacementOf(a)
 		a, b, av, bv = b, a, bv, av
 	}
 	var missing []Run
@@ -29,12 +29,12 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 		return cmp.Or(cmp.Compare(r.countSeenEntries(bv), s.countSeenEntries(bv)), r.Compare(s.ID))
 	})
 	for _, r := range missing {
-		a.integrate(r)
+		a.insertInMergeOrder(r)
 	}
 	for r := range b.Runs() {
 		for o, seq := range r.Removed {
 			if av[o] < seq {
-				a.remove(CharRange{r.ID, utf8.RuneCountInString(r.Text)}, o, seq)
+				a.removeRange(CharRange{r.ID, utf8.RuneCountInString(r.Text)}, o, seq)
 			}
 		}
 	}
@@ -42,8 +42,8 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 }
 
 // markAsReplacementOf makes the next call of d.Changes delete all rows of the old document e, and write all rows of d.
-func (d *Document) markReplacing(e *Document) {
-	for n := d.start; n != nil; n = n.next {
+func (d *Document) markAsReplacementOf(e *Document) {
+	for n := d.startSentinel; n != nil; n = n.next {
 		d.markChanged(n)
 	}
 	for r := range e.Runs() {
@@ -64,16 +64,16 @@ func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
 // Replace overwrites the document with the contents of e, which must not be used afterwards. Nothing is merged, so e
 // may be a text that was recreated after a deletion and reuses character IDs.
 func (d *Document) Replace(e *Document) {
-	gone, edits := d.deletedRows, d.edits+1
-	if len(e.runs) > 0 {
-		e.markReplacing(d)
+	gone, edits := d.deletedRows, d.changeCount+1
+	if len(e.runsByOrigin) > 0 {
+		e.markAsReplacementOf(d)
 	} else {
 		for r := range d.Runs() {
 			e.deletedRows = append(e.deletedRows, r.ID)
 		}
 	}
 	*d = *e
-	d.deletedRows, d.edits = append(gone, d.deletedRows...), d.edits+edits
+	d.deletedRows, d.changeCount = append(gone, d.deletedRows...), d.changeCount+edits
 }
 
 // AppliedIn reports whether v covers every insertion and removal that is recorded in d.
@@ -83,5 +83,5 @@ func (d *Document) AppliedIn(v crdt.Vector) bool {
 			return false
 		}
 	}
-	return v.Covers(d.start.Seen)
+	return v.Covers(d.startSentinel.Seen)
 }

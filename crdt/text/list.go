@@ -14,35 +14,35 @@ import (
 const maxBlockRuns = 256
 
 // runNode is an element of the document's doubly linked list. It holds one run of consecutive characters.
-type node struct {
+type runNode struct {
 	Run
-	chars      int // the number of characters in Text
-	prev, next *node
-	block      *block // nil after the run was dropped from the list
-	changed    bool   // true if the run was modified since the last call of Document.Changes
+	charCount  int // the number of characters in Text
+	prev, next *runNode
+	block      *runBlock // nil after the run was dropped from the list
+	dirty      bool      // true if the run was modified since the last call of Document.Changes
 }
 
-// block summarizes a range of adjacent runs, so that edits and garbage collection can skip the whole range.
-type block struct {
-	first      *node
-	runCount   int
-	chars      int         // the number of characters that are not removed
-	bytes      int         // the size of all characters, including removed ones
-	newest     crdt.Vector // a vector that covers every insertion and removal in the block
-	oldest     []crdt.Dot  // for each origin, a lower bound on the sequence numbers of its insertions in this block
-	collected  bool        // true if the block contains no garbage; reset by every change
-	text       string      // the concatenated visible text of the block's runs, unless cachedTextStale is set
-	changed    bool
-	prev, next *block
+// runBlock summarizes a range of adjacent runs, so that edits and garbage collection can skip the whole range.
+type runBlock struct {
+	first              *runNode
+	runCount           int
+	visibleChars       int         // the number of characters that are not removed
+	textBytes          int         // the size of all characters, including removed ones
+	latestChanges      crdt.Vector // a vector that covers every insertion and removal in the block
+	earliestInsertions []crdt.Dot  // for each origin, a lower bound on the sequence numbers of its insertions in this block
+	garbageFree        bool        // true if the block contains no garbage; reset by every change
+	cachedText         string      // the concatenated visible text of the block's runs, unless cachedTextStale is set
+	cachedTextStale    bool
+	prev, next         *runBlock
 }
 
-func newNode(r Run) *node { return &node{Run: r, chars: utf8.RuneCountInString(r.Text)} }
+func newNode(r Run) *runNode { return &runNode{Run: r, charCount: utf8.RuneCountInString(r.Text)} }
 
 // lastID returns the ID of the run's last character.
-func (n *node) lastID() ID { return ID{n.Origin, n.N + uint64(max(n.chars, 1)) - 1} }
+func (n *runNode) lastID() ID { return ID{n.Origin, n.N + uint64(max(n.charCount, 1)) - 1} }
 
 // linkAfter inserts n into the list after prev.
-func (n *node) linkAfter(prev *node) {
+func (n *runNode) linkAfter(prev *runNode) {
 	n.prev, n.next = prev, prev.next
 	prev.next = n
 	if n.next != nil {
@@ -56,17 +56,17 @@ func (n *node) linkAfter(prev *node) {
 }
 
 // unlink removes n from the list. n must not be the first node.
-func (n *node) unlink() {
+func (n *runNode) unlink() {
 	b := n.block
 	n.prev.next = n.next
 	if n.next != nil {
 		n.next.prev = n.prev
 	}
-	if !n.removed() {
-		b.chars -= n.chars
+	if !n.isRemoved() {
+		b.visibleChars -= n.charCount
 	}
-	b.bytes -= len(n.Text)
-	n.block, b.changed = nil, true
+	b.textBytes -= len(n.Text)
+	n.block, b.cachedTextStale = nil, true
 	if b.runCount--; b.runCount == 0 {
 		b.unlink()
 	} else if b.first == n {
@@ -76,12 +76,12 @@ func (n *node) unlink() {
 
 // markRemoved marks the run as deleted by the log entry with the given origin and sequence number. Only the first
 // deletion from each origin is kept.
-func (n *node) remove(o crdt.Origin, seq uint64) {
+func (n *runNode) markRemoved(o crdt.Origin, seq uint64) {
 	if n.Removed[o] > 0 {
 		return
 	}
-	if !n.removed() {
-		n.block.chars -= n.chars
+	if !n.isRemoved() {
+		n.block.visibleChars -= n.charCount
 	}
 	n.Removed = n.Removed.Clone()
 	n.Removed[o] = seq
@@ -92,18 +92,18 @@ func (n *node) remove(o crdt.Origin, seq uint64) {
 }
 
 // setText replaces the text of n, and updates the counts of its block.
-func (n *node) setText(text string, chars int) {
-	if !n.removed() {
-		n.block.chars += chars - n.chars
+func (n *runNode) setText(text string, chars int) {
+	if !n.isRemoved() {
+		n.block.visibleChars += chars - n.charCount
 	}
-	n.block.bytes += len(text) - len(n.Text)
-	n.Text, n.chars, n.block.changed = text, chars, true
+	n.block.textBytes += len(text) - len(n.Text)
+	n.Text, n.charCount, n.block.cachedTextStale = text, chars, true
 }
 
 // splitText splits n.Text after k characters. The parts are copies, so that they do not keep a long string alive.
-func (n *node) splitText(k int) (head, tail string) {
+func (n *runNode) splitText(k int) (head, tail string) {
 	at := k
-	if len(n.Text) != n.chars { // the text contains multi-byte characters
+	if len(n.Text) != n.charCount { // the text contains multi-byte characters
 		for at = 0; k > 0; k-- {
 			_, size := utf8.DecodeRuneInString(n.Text[at:])
 			at += size
@@ -113,22 +113,22 @@ func (n *node) splitText(k int) (head, tail string) {
 }
 
 // recordChange notes that the given log entry changed a run in the block, and invalidates the block's cached text.
-func (b *block) recordChange(o crdt.Origin, seq uint64) {
-	b.newest[o], b.collected, b.changed = max(b.newest[o], seq), false, true
+func (b *runBlock) recordChange(o crdt.Origin, seq uint64) {
+	b.latestChanges[o], b.garbageFree, b.cachedTextStale = max(b.latestChanges[o], seq), false, true
 }
 
 // add makes the run a member of the block, and updates the block's counts and version bounds.
-func (b *block) add(n *node) {
+func (b *runBlock) add(n *runNode) {
 	n.block = b
 	b.runCount++
-	b.bytes += len(n.Text)
-	if !n.removed() {
-		b.chars += n.chars
+	b.textBytes += len(n.Text)
+	if !n.isRemoved() {
+		b.visibleChars += n.charCount
 	}
-	if i := slices.IndexFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == n.Origin }); i < 0 {
-		b.oldest = append(b.oldest, crdt.Dot{Origin: n.Origin, Seq: n.Seq})
+	if i := slices.IndexFunc(b.earliestInsertions, func(d crdt.Dot) bool { return d.Origin == n.Origin }); i < 0 {
+		b.earliestInsertions = append(b.earliestInsertions, crdt.Dot{Origin: n.Origin, Seq: n.Seq})
 	} else {
-		b.oldest[i].Seq = min(b.oldest[i].Seq, n.Seq)
+		b.earliestInsertions[i].Seq = min(b.earliestInsertions[i].Seq, n.Seq)
 	}
 	b.recordChange(n.Origin, n.Seq)
 	for o, seq := range n.Removed {
@@ -137,16 +137,16 @@ func (b *block) add(n *node) {
 }
 
 // rebuild resets b to summarize the given number of runs, starting at first.
-func (b *block) rebuild(first *node, runs int) {
-	*b = block{first: first, newest: crdt.Vector{}, prev: b.prev, next: b.next}
+func (b *runBlock) rebuild(first *runNode, runs int) {
+	*b = runBlock{first: first, latestChanges: crdt.Vector{}, prev: b.prev, next: b.next}
 	for n := first; b.runCount < runs; n = n.next {
 		b.add(n)
 	}
 }
 
 // splitInHalf moves the second half of b's runs to a new block.
-func (b *block) splitInHalf() {
-	rest := &block{prev: b, next: b.next}
+func (b *runBlock) splitInHalf() {
+	rest := &runBlock{prev: b, next: b.next}
 	if b.next != nil {
 		b.next.prev = rest
 	}
@@ -160,27 +160,27 @@ func (b *block) splitInHalf() {
 }
 
 // mergeIntoPrev merges b into the preceding block if both are small.
-func (b *block) mergeIntoPrev() {
+func (b *runBlock) mergeIntoPrev() {
 	p := b.prev
 	if p == nil || b.runCount == 0 || p.runCount+b.runCount > maxBlockRuns/2 {
 		return
 	}
-	settled := p.collected && b.collected
+	settled := p.garbageFree && b.garbageFree
 	p.rebuild(p.first, p.runCount+b.runCount)
-	p.collected = settled
+	p.garbageFree = settled
 	b.unlink()
 }
 
-func (b *block) unlink() {
+func (b *runBlock) unlink() {
 	b.prev.next = b.next
 	if b.next != nil {
 		b.next.prev = b.prev
 	}
 }
 
-// all yields b's runs in order.
-func (b *block) all() iter.Seq[*node] {
-	return func(yield func(*node) bool) {
+// allRuns yields b's runs in order.
+func (b *runBlock) allRuns() iter.Seq[*runNode] {
+	return func(yield func(*runNode) bool) {
 		n := b.first
 		for range b.runCount {
 			if !yield(n) {
@@ -192,31 +192,31 @@ func (b *block) all() iter.Seq[*node] {
 }
 
 // visibleText returns the concatenated text of the runs in b that are not removed.
-func (b *block) visibleText() string {
-	if !b.changed {
-		return b.text
+func (b *runBlock) visibleText() string {
+	if !b.cachedTextStale {
+		return b.cachedText
 	}
 	var text strings.Builder
-	text.Grow(b.chars)
-	for n := range b.all() {
-		if !n.removed() {
+	text.Grow(b.visibleChars)
+	for n := range b.allRuns() {
+		if !n.isRemoved() {
 			text.WriteString(n.Text)
 		}
 	}
-	b.text, b.changed = text.String(), false
-	return b.text
+	b.cachedText, b.cachedTextStale = text.String(), false
+	return b.cachedText
 }
 
 // lenAtVersion returns the number of the block's characters that are visible at the given version. That version must
 // include all changes whose history was garbage-collected.
-func (b *block) lenAt(seen crdt.Vector) int {
-	if b.collected || seen.Covers(b.newest) {
-		return b.chars
+func (b *runBlock) lenAtVersion(seen crdt.Vector) int {
+	if b.garbageFree || seen.Covers(b.latestChanges) {
+		return b.visibleChars
 	}
 	chars := 0
-	for n := range b.all() {
-		if n.visible(seen) {
-			chars += n.chars
+	for n := range b.allRuns() {
+		if n.isVisibleAtVersion(seen) {
+			chars += n.charCount
 		}
 	}
 	return chars

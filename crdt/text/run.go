@@ -42,14 +42,14 @@ type Run struct {
 	Seen  crdt.Vector // the version vector that the inserting region had applied
 }
 
-func (r *Run) removed() bool { return len(r.Removed) > 0 }
+func (r *Run) isRemoved() bool { return len(r.Removed) > 0 }
 
 // isVisibleAtVersion reports whether the given version includes the run's insertion but not its removal.
-func (r *Run) visible(seen crdt.Vector) bool {
-	return seen[r.Origin] >= r.Seq && !r.removedIn(seen)
+func (r *Run) isVisibleAtVersion(seen crdt.Vector) bool {
+	return seen[r.Origin] >= r.Seq && !r.isRemovedAtVersion(seen)
 }
 
-func (r *Run) removedIn(seen crdt.Vector) bool {
+func (r *Run) isRemovedAtVersion(seen crdt.Vector) bool {
 	for o, seq := range r.Removed {
 		if seen[o] >= seq {
 			return true

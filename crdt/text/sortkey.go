@@ -6,7 +6,7 @@ const (
 )
 
 // sortKey returns n.Place, or maxSortKey if n is nil and thus denotes the end of the text.
-func (n *node) sortKey() int64 {
+func (n *runNode) sortKey() int64 {
 	if n == nil {
 		return maxSortKey
 	}
@@ -15,7 +15,7 @@ func (n *node) sortKey() int64 {
 
 // allocateSortKey returns an unused sort key between n and the next run. The key is close to n, because most authors
 // type forwards.
-func (d *Document) allocateSortKey(n *node) int64 {
+func (d *Document) allocateSortKey(n *runNode) int64 {
 	if n.next.sortKey()-n.Place < 2 {
 		d.rebalanceSortKeys(n)
 	}
@@ -24,7 +24,7 @@ func (d *Document) allocateSortKey(n *node) int64 {
 
 // rebalanceSortKeys opens a gap after n by evenly respacing the smallest sufficient range of runs around n. A larger
 // range must yield wider gaps, so that large ranges are rarely rewritten.
-func (d *Document) rebalanceSortKeys(n *node) {
+func (d *Document) rebalanceSortKeys(n *runNode) {
 	first, last, gaps := n, n.next, int64(1)
 	for (last.sortKey()-first.Place)>>20 < gaps*gaps && (first.prev != nil || last != nil) {
 		if first.prev != nil {

@@ -28,10 +28,10 @@ type Op struct {
 // text as of the version vector seen, which the document must have fully applied. origin is the log that will record
 // the edit.
 func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origin crdt.Origin) (Op, error) {
-	if !seen.Covers(d.start.Seen) {
+	if !seen.Covers(d.startSentinel.Seen) {
 		return Op{}, ErrSeen
 	}
-	n, k := d.locate(at, seen)
+	n, k := d.locateOffset(at, seen)
 	if n == nil || remove < 0 {
 		return Op{}, ErrPlace
 	}
@@ -48,26 +48,26 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 
 // locateOffset finds a character offset in the text as of the given version. It returns the run n that contains the
 // position, and the offset k within that run. n is nil if the offset is out of range.
-func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
+func (d *Document) locateOffset(at int, seen crdt.Vector) (n *runNode, k int) {
 	if at < 0 {
 		return nil, 0
 	}
-	b := d.start.block
+	b := d.startSentinel.block
 	for b.next != nil {
-		chars := b.lenAt(seen)
+		chars := b.lenAtVersion(seen)
 		if at <= chars {
 			break
 		}
 		at, b = at-chars, b.next
 	}
 	for n = b.first; n != nil; n = n.next {
-		if !n.visible(seen) {
+		if !n.isVisibleAtVersion(seen) {
 			continue
 		}
-		if at <= n.chars {
+		if at <= n.charCount {
 			return n, at
 		}
-		at -= n.chars
+		at -= n.charCount
 	}
 	return nil, 0
 }
@@ -77,12 +77,12 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 //
 // The result includes characters that other authors have removed since. The edit must remove them too, because the
 // client's next version may include this edit but not those removals.
-func visibleRanges(n *node, k, count int, seen crdt.Vector) (chars []CharRange, ok bool) {
+func visibleRanges(n *runNode, k, count int, seen crdt.Vector) (chars []CharRange, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
-		if !n.visible(seen) {
+		if !n.isVisibleAtVersion(seen) {
 			continue
 		}
-		some := min(count, n.chars-k)
+		some := min(count, n.charCount-k)
 		count -= some
 		if some > 0 {
 			chars = appendRange(chars, CharRange{ID{n.Origin, n.N + uint64(k)}, some})
@@ -116,7 +116,7 @@ func (d *Document) coalesceRanges(chars []CharRange) []CharRange {
 	for _, l := range chars[1:] {
 		last := &few[len(few)-1]
 		count := l.N - last.N + uint64(l.Count)
-		if last.Origin == l.Origin && count <= maxRangeChars && d.allRemoved(l.Origin, last.N+uint64(last.Count), l.N) {
+		if last.Origin == l.Origin && count <= maxRangeChars && d.isRangeRemoved(l.Origin, last.N+uint64(last.Count), l.N) {
 			last.Count = int(count)
 		} else {
 			few = append(few, l)
@@ -125,14 +125,14 @@ func (d *Document) coalesceRanges(chars []CharRange) []CharRange {
 	return few
 }
 
-// allRemoved reports whether all characters of log o with numbers in [from, to) are removed.
-func (d *Document) allRemoved(o crdt.Origin, from, to uint64) bool {
-	runs := d.runs[o]
-	for _, n := range runs[max(firstRunAbove(runs, from)-1, 0):] {
+// isRangeRemoved reports whether all characters of log o with numbers in [from, to) are removed.
+func (d *Document) isRangeRemoved(o crdt.Origin, from, to uint64) bool {
+	runs := d.runsByOrigin[o]
+	for _, n := range runs[max(firstRunAfterChar(runs, from)-1, 0):] {
 		if n.N >= to {
 			break
 		}
-		if n.lastID().N >= from && !n.Run.removed() {
+		if n.lastID().N >= from && !n.Run.isRemoved() {
 			return false
 		}
 	}
@@ -143,12 +143,12 @@ func (d *Document) allRemoved(o crdt.Origin, from, to uint64) bool {
 // not count.
 func (d *Document) Removes(op Op) (chars int) {
 	for _, l := range op.Remove {
-		end, runs := l.N+uint64(l.Count), d.runs[l.Origin]
-		for _, n := range runs[max(firstRunAbove(runs, l.N)-1, 0):] {
+		end, runs := l.N+uint64(l.Count), d.runsByOrigin[l.Origin]
+		for _, n := range runs[max(firstRunAfterChar(runs, l.N)-1, 0):] {
 			if n.N >= end {
 				break
 			}
-			if !n.removed() && n.lastID().N >= l.N {
+			if !n.isRemoved() && n.lastID().N >= l.N {
 				chars += int(min(end, n.lastID().N+1) - max(l.N, n.N))
 			}
 		}
@@ -159,10 +159,10 @@ func (d *Document) Removes(op Op) (chars int) {
 // insertionAnchor returns the character after which an insertion at offset k of the run n is placed: the nearest
 // preceding character that is not deleted. A deleted character cannot be the anchor, because another region may
 // garbage-collect it.
-func insertionAnchor(n *node, k int) ID {
-	for n.removed() {
+func insertionAnchor(n *runNode, k int) ID {
+	for n.isRemoved() {
 		n = n.prev
-		k = n.chars
+		k = n.charCount
 	}
 	return ID{n.Origin, n.N + uint64(max(k, 1)) - 1}
 }
@@ -170,7 +170,7 @@ func insertionAnchor(n *node, k int) ID {
 // nextCharNumber returns the number for the next character that log o inserts. Collect keeps each log's last character
 // for this purpose.
 func (d *Document) nextCharNumber(o crdt.Origin) uint64 {
-	if runs := d.runs[o]; len(runs) > 0 {
+	if runs := d.runsByOrigin[o]; len(runs) > 0 {
 		return runs[len(runs)-1].lastID().N + 1
 	}
 	return 1

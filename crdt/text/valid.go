@@ -14,7 +14,7 @@ func Valid(runs []Run) bool {
 		return true
 	}
 	runs = slices.SortedFunc(slices.Values(runs), func(a, b Run) int { return cmp.Compare(a.Place, b.Place) })
-	if start := &runs[0]; start.ID != (ID{}) || start.Text != "" || start.Seq > 0 || start.removed() {
+	if start := &runs[0]; start.ID != (ID{}) || start.Text != "" || start.Seq > 0 || start.isRemoved() {
 		return false
 	}
 	for i, r := range runs[1:] {
