@@ -90,7 +90,7 @@ func TestApplier_GoesOnWhereASnapshotEnds(t *testing.T) {
 	w.sink.failOn = func(call int) bool {
 		if call == 1 {
 			e := w.us.after(989, 1)[0]
-			w.sink.logs[us] = region.Progress{Stored: e.Seq, Checksum: e.Checksum}
+			w.sink.logs[us] = region.LogProgress{Stored: e.Seq, Checksum: e.Checksum}
 		}
 		return false
 	}

@@ -46,7 +46,7 @@ func (b *batch) add(r region.EncodedEntry) error {
 	if err != nil {
 		return fmt.Errorf("entry after %d of %s: %w", b.end.seq, b.origin, err)
 	}
-	e.Unawaited, e.Traced = r.Unawaited, r.Traced
+	e.NoClientWaiting, e.Traced = r.NoClientWaiting, r.Traced
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errWrongLog, e.Origin, b.origin)
 	}
@@ -71,7 +71,7 @@ func (b *batch) add(r region.EncodedEntry) error {
 func (b *batch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
 	for _, e := range b.entries {
-		trace.LogStage(log, e.Traced, region.Received, b.origin, e.Seq, slog.String("peer", peer))
+		trace.LogStage(log, e.Traced, region.EntryReceived, b.origin, e.Seq, slog.String("peer", peer))
 	}
 	if err := sink.Deliver(ctx, b.entries); err != nil {
 		return fmt.Errorf("%w %d to %d of %s: %w", errDeliver, first, b.end.seq, b.origin, err)

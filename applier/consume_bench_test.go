@@ -99,7 +99,7 @@ func newReader(b *testing.B, address string, sink applier.Sink) *applier.Applier
 // counting is a writer that only notes how far it was brought.
 type counting struct {
 	mu    sync.Mutex
-	end   region.Progress
+	end   region.LogProgress
 	until uint64
 	done  chan struct{}
 }
@@ -118,7 +118,7 @@ func (c *counting) Deliver(_ context.Context, entries []*region.Entry) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := entries[len(entries)-1]
-	c.end = region.Progress{Stored: last.Seq, Checksum: last.Checksum}
+	c.end = region.LogProgress{Stored: last.Seq, Checksum: last.Checksum}
 	if last.Seq == c.until {
 		close(c.done)
 	}

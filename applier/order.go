@@ -24,7 +24,7 @@ func (t logTail) classify(e *region.Entry) entryOrder {
 	switch {
 	case e.Seq > t.seq+1:
 		return entryAfterGap
-	case e.Seq == t.seq+1 && e.Follows(t.checksum):
+	case e.Seq == t.seq+1 && e.ExtendsChecksumChain(t.checksum):
 		return entryNext
 	case e.Seq == t.seq+1, e.Seq == t.seq && e.Checksum != t.checksum:
 		return entryForked

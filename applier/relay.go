@@ -136,7 +136,7 @@ func (r *Relay) deliver(ctx context.Context, holder string, b *batch) error {
 func (r *Relay) markRecovered(log crdt.Origin) {
 	r.metrics.clearStopped(log)
 	if r.loggedFailures[log] != nil {
-		r.cfg.Logger.Info("relaying the log has resumed", region.LogAttr(log))
+		r.cfg.Logger.Info("relaying the log has resumed", region.OriginAttr(log))
 	}
 	delete(r.loggedFailures, log)
 }
@@ -159,7 +159,7 @@ func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
 	cause := causeOf(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
 	if errors.Is(err, region.ErrTrimmed) { // harmless: that region's next status report will show that it no longer has the entries
-		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.LogAttr(log))
+		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.OriginAttr(log))
 		return
 	}
 	r.logFailure(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)

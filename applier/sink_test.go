@@ -17,7 +17,7 @@ import (
 // sink is a database that breaks at whatever is not the continuation of a log (I5).
 type sink struct {
 	mu     sync.Mutex
-	logs   map[crdt.Origin]region.Progress
+	logs   map[crdt.Origin]region.LogProgress
 	broken string
 	calls  int
 	failOn func(call int) bool // such a call stores half and fails
@@ -27,7 +27,7 @@ type sink struct {
 	tracker *position.Tracker
 }
 
-func newSink() *sink { return &sink{logs: map[crdt.Origin]region.Progress{}} }
+func newSink() *sink { return &sink{logs: map[crdt.Origin]region.LogProgress{}} }
 
 func (s *sink) Stored(log crdt.Origin) (uint64, region.Checksum) {
 	s.mu.Lock()
@@ -68,17 +68,17 @@ func (s *sink) store(e *region.Entry) {
 	if e.Seq <= p.Stored && (s.shared || s.tracker != nil) {
 		return
 	}
-	if e.Seq != p.Stored+1 || !e.Follows(p.Checksum) {
+	if e.Seq != p.Stored+1 || !e.ExtendsChecksumChain(p.Checksum) {
 		s.broken = fmt.Sprintf("entry %d of %s was delivered after %d", e.Seq, e.Origin, p.Stored)
 	}
-	s.logs[e.Origin] = region.Progress{Stored: e.Seq, Checksum: e.Checksum}
+	s.logs[e.Origin] = region.LogProgress{Stored: e.Seq, Checksum: e.Checksum}
 }
 
 // restore makes e the last entry of its log.
 func (s *sink) restore(e region.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.logs[e.Origin] = region.Progress{Stored: e.Seq, Checksum: e.Checksum}
+	s.logs[e.Origin] = region.LogProgress{Stored: e.Seq, Checksum: e.Checksum}
 	s.advance()
 }
 

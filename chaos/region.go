@@ -52,7 +52,7 @@ func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) Region
 		Name: r.Name, Ready: response.Ready, Reason: notReadyReason(response), Isolated: response.Isolated,
 		Skew: seconds(response.Clock.SkewSeconds),
 	}
-	s.ClockOffset = cmp.Or(s.Skew, seconds(response.Clock.LeadSeconds).Round(time.Second))
+	s.ClockOffset = cmp.Or(s.Skew, seconds(response.Clock.SecondsAheadOfMedian).Round(time.Second))
 	if s.applied, err = crdt.ParseVector(response.Vector); err != nil {
 		s.Error = err.Error()
 	}
@@ -65,10 +65,10 @@ func seconds(s float64) time.Duration { return time.Duration(math.Round(s * floa
 // notReadyReason returns the region's explanation of why it is not ready. If the region is installing a snapshot, the
 // progress is appended.
 func notReadyReason(s region.Status) string {
-	if s.Ready || s.Bootstrap == nil || s.Bootstrap.Rows == 0 || s.Bootstrap.Donor == "" {
-		return s.Reason
+	if s.Ready || s.Bootstrap == nil || s.Bootstrap.RowsReceived == 0 || s.Bootstrap.Donor == "" {
+		return s.NotReadyReason
 	}
-	text := fmt.Sprintf("%s: %d of about %d rows", s.Reason, s.Bootstrap.Rows, s.Bootstrap.TotalRows)
+	text := fmt.Sprintf("%s: %d of about %d rows", s.NotReadyReason, s.Bootstrap.RowsReceived, s.Bootstrap.TotalRows)
 	if s.Bootstrap.SecondsLeft < 0 {
 		return text
 	}

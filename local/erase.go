@@ -114,12 +114,12 @@ func previewErasures(ctx context.Context, c *cli.Command, topo *topology.Topolog
 		if err != nil {
 			return fmt.Errorf("the dry run has failed, and nothing was erased: %w", err)
 		}
-		showMatched(program.ProgressWriter(c), o.String()+" would match", region.Matched(found[i]))
+		showMatched(program.ProgressWriter(c), o.String()+" would match", region.MatchCounts(found[i]))
 	}
 	return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
 }
 
-func showMatched(out io.Writer, lead string, m region.Matched) {
+func showMatched(out io.Writer, lead string, m region.MatchCounts) {
 	if m.More {
 		lead += " at least"
 	}
@@ -140,7 +140,7 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	for i, id := range ids {
 		show := func(e client.Erasure) {
 			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
-				showMatched(program.ProgressWriter(c), "erasure "+id+" matched", region.Matched(*e.Matched))
+				showMatched(program.ProgressWriter(c), "erasure "+id+" matched", region.MatchCounts(*e.Matched))
 			}
 			if line := describeErasure(e); line != describeErasure(found[i]) {
 				fmt.Fprintln(program.ProgressWriter(c), line)

@@ -60,7 +60,7 @@ func stockCommand() *cli.Command {
 func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	key := c.Args().First()
 	n, err := strconv.ParseInt(c.Args().Get(1), 10, 64)
-	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxUnits {
+	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxUnitsPerWrite {
 		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
 	shop := newStockClient(s.Topology(), program.ProgressWriter(c))

@@ -77,7 +77,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 			troubles = append(troubles, fmt.Errorf("%s does not respond: %w", r.Name, err))
 			continue
 		case !w.AcceptsClaims:
-			troubles = append(troubles, fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason))
+			troubles = append(troubles, fmt.Errorf("claims in %s get 503: %s", r.Name, w.RejectionReason))
 		}
 		responses = append(responses, w)
 	}
@@ -91,9 +91,9 @@ func printWorld(out io.Writer, responses []region.WorldStatus) {
 	if len(responses) == 0 {
 		return
 	}
-	w := slices.MaxFunc(responses, func(a, b region.WorldStatus) int { return int(a.Version) - int(b.Version) })
-	if w.Agreed {
-		fmt.Fprintf(out, "version %d, agreed on by %s\n", w.Version, strings.Join(w.Members, ", "))
+	w := slices.MaxFunc(responses, func(a, b region.WorldStatus) int { return int(a.AssignmentVersion) - int(b.AssignmentVersion) })
+	if w.OwnersElected {
+		fmt.Fprintf(out, "version %d, agreed on by %s\n", w.AssignmentVersion, strings.Join(w.Members, ", "))
 	} else {
 		fmt.Fprintln(out, "as in topology.yaml: regions agree once there are three, and all have started")
 	}

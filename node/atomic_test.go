@@ -89,14 +89,14 @@ func keepLimits(t *testing.T, w *regiontest.World) {
 	puts := func(lines, bytes int, prefix string) string {
 		return numbered(lines, `{"op":"profile.put","key":"`+prefix+`:%d","value":"`+strings.Repeat("v", bytes)+`"}`)
 	}
-	w.OK(t, "us", "POST", atomicBatch, puts(region.MaxBatchLines, 200, "fits"))
-	for _, lines := range []string{puts(region.MaxBatchLines+1, 1, "no"), puts(region.MaxBatchLines, 250, "no"), puts(9, 60_000, "no")} {
+	w.OK(t, "us", "POST", atomicBatch, puts(region.MaxBatchWrites, 200, "fits"))
+	for _, lines := range []string{puts(region.MaxBatchWrites+1, 1, "no"), puts(region.MaxBatchWrites, 250, "no"), puts(9, 60_000, "no")} {
 		wantRefusal(t, w.Do(t, "us", "POST", atomicBatch, lines), 413, "too-large", 0)
 	}
 	w.WaitConverged(t)
 	const count = "select count(%s) from profile where key like '%s:%%'"
 	rows, entries := w.QueryInt(t, "eu", fmt.Sprintf(count, "*", "fits")), w.QueryInt(t, "eu", fmt.Sprintf(count, "distinct seq", "fits"))
-	if refused := w.QueryInt(t, "eu", fmt.Sprintf(count, "*", "no")); rows != region.MaxBatchLines || entries != 1 || refused != 0 {
+	if refused := w.QueryInt(t, "eu", fmt.Sprintf(count, "*", "no")); rows != region.MaxBatchWrites || entries != 1 || refused != 0 {
 		t.Errorf("eu has %d rows of %d entries, and %d of refused batches", rows, entries, refused)
 	}
 }

@@ -87,7 +87,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			w.OK(t, "eu", "PATCH", "/prefs/p", `{"f":2}`)
 			w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
-				if s := w.Status(t, "us"); s.Peers[0].Region != "ap" || s.Peers[0].Applied != s.Head.Seq {
+				if s := w.Status(t, "us"); s.Peers[0].Region != "ap" || s.Peers[0].AppliedSeq != s.Head.Seq {
 					return "ap has not applied the removal, as far as us knows"
 				}
 				return ""

@@ -169,7 +169,7 @@ func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range w.Names() {
 			for _, p := range w.Status(t, name).Peers {
-				if !p.Registered {
+				if !p.RegisteredForRetention {
 					return name + " has not taken " + p.Region + " back"
 				}
 			}
@@ -228,7 +228,7 @@ func servedBySomebody(t *testing.T, w *regiontest.World) func(context.Context) {
 // logsPurged describes a region that still keeps what a peer lacks.
 func logsPurged(t *testing.T, w *regiontest.World, name, peer string) string {
 	for _, p := range w.Status(t, name).Peers {
-		if p.Region == peer && p.Registered {
+		if p.Region == peer && p.RegisteredForRetention {
 			return name + " still has " + peer + " registered"
 		}
 	}
@@ -341,8 +341,8 @@ func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 // bootstrapping describes a region that is not in the middle of a join.
 func bootstrapping(t *testing.T, w *regiontest.World, name string) string {
 	s := w.Status(t, name)
-	if s.Bootstrap == nil || s.Bootstrap.Rows < joinedFirst {
-		return fmt.Sprintf("%s has not the first rows of a snapshot yet: ready %t, %s", name, s.Ready, s.Reason)
+	if s.Bootstrap == nil || s.Bootstrap.RowsReceived < joinedFirst {
+		return fmt.Sprintf("%s has not the first rows of a snapshot yet: ready %t, %s", name, s.Ready, s.NotReadyReason)
 	}
 	return ""
 }

@@ -28,7 +28,7 @@ func TestClock_ThatWasAheadHasNoLastingEffect(t *testing.T) {
 			t.Fatal(err)
 		}
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
-			if lead := w.Status(t, "us").Clock.LeadSeconds; time.Duration(lead*float64(time.Second)).Round(time.Second) != skew {
+			if lead := w.Status(t, "us").Clock.SecondsAheadOfMedian; time.Duration(lead*float64(time.Second)).Round(time.Second) != skew {
 				return fmt.Sprintf("us leads by %v s, and its clock by %v", lead, skew)
 			}
 			return ""

@@ -49,8 +49,8 @@ func TestConflicts_ArePagedAndRestored(t *testing.T) {
 		if i > 0 && c.ID.Number >= all[i-1].ID.Number {
 			t.Errorf("conflict %v comes after %v", c.ID, all[i-1].ID)
 		}
-		if c.Class == region.Profile.String() && string(c.Lost.Value) != lost {
-			t.Errorf("conflict %v lost %s, want %s as it was written", c.ID, c.Lost.Value, lost)
+		if c.Class == region.Profile.String() && string(c.Loser.Value) != lost {
+			t.Errorf("conflict %v lost %s, want %s as it was written", c.ID, c.Loser.Value, lost)
 		}
 		restore := fmt.Sprintf("/conflicts/%v/restore", c.ID)
 		if a := w.Do(t, "eu", "POST", restore, ""); a.Status != 404 { // it may have one of the same number

@@ -177,8 +177,8 @@ func restoreRaced(t *testing.T, w *regiontest.World) {
 		if c.Key != "raced" {
 			continue
 		}
-		if string(c.Lost.Value) != lost[c.Class] || string(c.Won.Value) != "null" || c.Field != "" {
-			t.Errorf("%s: field %q lost %s to %s, want %s to null", c.Class, c.Field, c.Lost.Value, c.Won.Value, lost[c.Class])
+		if string(c.Loser.Value) != lost[c.Class] || string(c.Winner.Value) != "null" || c.Field != "" {
+			t.Errorf("%s: field %q lost %s to %s, want %s to null", c.Class, c.Field, c.Loser.Value, c.Winner.Value, lost[c.Class])
 		}
 		delete(lost, c.Class)
 		w.OK(t, "eu", "POST", "/conflicts/"+c.ID.String()+"/restore", "")

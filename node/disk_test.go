@@ -151,8 +151,8 @@ func TestDisk_AFullStreamHoldsNobodyUp(t *testing.T) {
 // behind describes a peer that has not stored the first entries of a region's log.
 func behind(t *testing.T, w *regiontest.World, name string, entries uint64) string {
 	for _, p := range w.Status(t, name).Peers {
-		if p.Stored < entries {
-			return fmt.Sprintf("%s has stored %d of %d entries of %s", p.Region, p.Stored, entries, name)
+		if p.StoredSeq < entries {
+			return fmt.Sprintf("%s has stored %d of %d entries of %s", p.Region, p.StoredSeq, entries, name)
 		}
 	}
 	return ""

@@ -30,9 +30,9 @@ func TestLogs_FollowOneWriteThroughTheWorld(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	entry := fmt.Sprintf("origin=us epoch=1 seq=%d", vector[us])
 	for name, stages := range map[string][]string{
-		"us": {region.Committed, region.Shipped},
-		"eu": {region.Received, region.Merged},
-		"ap": {region.Received, region.Merged},
+		"us": {region.EntryCommitted, region.EntryShipped},
+		"eu": {region.EntryReceived, region.EntryMerged},
+		"ap": {region.EntryReceived, region.EntryMerged},
 	} {
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			got := strings.Join(grep(ownLines(journals[name]), entry), "")

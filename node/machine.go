@@ -42,7 +42,7 @@ type Store interface {
 	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	Peers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error
-	SaveCompleteness(ctx context.Context, c region.Completeness) error
+	SaveCompleteness(ctx context.Context, c region.WriteWatermarks) error
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	RowCounts(ctx context.Context) (store.RowCounts, error)
 	Sizes(ctx context.Context) (store.Sizes, error)

@@ -83,7 +83,7 @@ func waitMembers(t *testing.T, w *regiontest.World, members ...string) {
 			if name == region.Witness {
 				continue
 			}
-			if s := w.World(t, name); !s.Agreed || !s.AcceptsClaims || !slices.Equal(s.Members, members) {
+			if s := w.World(t, name); !s.OwnersElected || !s.AcceptsClaims || !slices.Equal(s.Members, members) {
 				return fmt.Sprintf("%s says %+v", name, s)
 			}
 		}
@@ -136,7 +136,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	handle := "/handle/" + handleOf(w, "us", 1)
-	regiontest.Eventually(t, regiontest.Timeout, func() string { return w.Status(t, "us").Handles.Reason })
+	regiontest.Eventually(t, regiontest.Timeout, func() string { return w.Status(t, "us").Handles.RejectionReason })
 	release := w.Lock(t, "us", "outbox")
 	first := make(chan regiontest.Response)
 	go func() {

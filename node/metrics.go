@@ -103,9 +103,9 @@ func (c metricsCollector) collectSpace(gauge gaugeFunc) {
 			gauge("space_bytes", "Size of a store in bytes.", float64(s.Size), store)
 		}
 		for peer := range space.heldBytes {
-			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", metric.Bool(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
+			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", metric.Bool(s.CleanupBlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
 		}
-		left := s.RunsOutSeconds
+		left := s.SecondsUntilFull
 		if left < 0 {
 			left = math.Inf(1)
 		}

@@ -39,7 +39,7 @@ type monitor struct {
 
 // spaceUsage is the result of a storage measurement, as shown in /status and the metrics.
 type spaceUsage struct {
-	stores          []region.Space
+	stores          []region.StorageUsage
 	heldBytes       map[string]int64 // log bytes retained for each peer
 	walBytesWritten int64            // total bytes written to the database's write-ahead log
 }

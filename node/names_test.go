@@ -91,9 +91,9 @@ func crossBatches(t *testing.T, w *regiontest.World) {
 }
 
 func claimManyNames(t *testing.T, w *regiontest.World) {
-	w.OK(t, "us", "POST", atomicBatch, numbered(region.MaxBatchLines, `{"op":"handle.put","key":"many:%d","claimant":"many"}`), "Prefer", "wait=30")
+	w.OK(t, "us", "POST", atomicBatch, numbered(region.MaxBatchWrites, `{"op":"handle.put","key":"many:%d","claimant":"many"}`), "Prefer", "wait=30")
 	w.WaitConverged(t)
-	if n := w.QueryInt(t, "ap", "select count(*) from handle where claimant = 'many'"); n != region.MaxBatchLines {
+	if n := w.QueryInt(t, "ap", "select count(*) from handle where claimant = 'many'"); n != region.MaxBatchWrites {
 		t.Errorf("%d names are given", n)
 	}
 }

@@ -56,7 +56,7 @@ func TestWorld_RestartKeepsData(t *testing.T) {
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "us"); !s.Ready {
-			return s.Reason
+			return s.NotReadyReason
 		}
 		return ""
 	})

@@ -69,7 +69,7 @@ func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range w.Names() {
 			world := w.World(t, name)
-			if !world.Agreed || !world.AcceptsClaims || len(world.Homes) != len(h.Owners) {
+			if !world.OwnersElected || !world.AcceptsClaims || len(world.Homes) != len(h.Owners) {
 				return fmt.Sprintf("%s says %+v", name, world)
 			}
 			for _, home := range world.Homes {

@@ -43,7 +43,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 		}
 		n.serveIfReplayBlocked(own, since, err)
 		if !logged && ctx.Err() == nil {
-			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
+			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.OriginAttr(own), "err", err)
 		}
 		if s.numRecovered > found {
 			wait = replayMinBackoff
@@ -52,7 +52,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 		wait = min(2*wait, replayMaxBackoff)
 	}
 	if s.numRecovered > 0 {
-		n.cfg.Logger.Info("stored entries that only the previous stream had", region.LogAttr(own), "entries", s.numRecovered)
+		n.cfg.Logger.Info("stored entries that only the previous stream had", region.OriginAttr(own), "entries", s.numRecovered)
 	}
 }
 
@@ -105,7 +105,7 @@ func continuesRun(run []*region.Entry, e *region.Entry) bool {
 		return true
 	}
 	last := run[len(run)-1]
-	return e.Origin == last.Origin && e.Seq == last.Seq+1 && e.Follows(last.Checksum)
+	return e.Origin == last.Origin && e.Seq == last.Seq+1 && e.ExtendsChecksumChain(last.Checksum)
 }
 
 // deliver passes consecutive entries from the stream to the writer. It drops only entries that can never be stored:
@@ -127,7 +127,7 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	switch {
 	case errors.Is(err, region.ErrFork), errors.Is(err, errGapUnreachable) && !awaited:
 		s.node.cfg.Logger.Error("entries of the previous stream cannot be stored",
-			region.LogAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
+			region.OriginAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
 		return nil
 	case err != nil:
 		return err

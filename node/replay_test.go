@@ -79,8 +79,8 @@ func TestReplay_FollowsTheSnapshot(t *testing.T) {
 	w.LoseDatabase(t, "us")
 	w.Launch(t, "us")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := w.Status(t, "us"); !strings.Contains(s.Reason, "its own stream") {
-			return "us says: " + s.Reason
+		if s := w.Status(t, "us"); !strings.Contains(s.NotReadyReason, "its own stream") {
+			return "us says: " + s.NotReadyReason
 		}
 		return ""
 	})
@@ -142,7 +142,7 @@ func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	has := w.Status(t, "us").Vector
 	last := has[strings.LastIndex(has, ",")+1:] // the present log of us
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := w.Status(t, "eu").Stored; !strings.Contains(s, last) {
+		if s := w.Status(t, "eu").StoredVector; !strings.Contains(s, last) {
 			return "eu stores " + s + ", us has " + has
 		}
 		return ""

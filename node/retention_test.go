@@ -62,7 +62,7 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 			return ""
 		})
 		for _, p := range w.Status(t, name).Peers {
-			if p.Registered != (p.Region != "ap") {
+			if p.RegisteredForRetention != (p.Region != "ap") {
 				t.Errorf("%s says %+v", name, p)
 			}
 		}
@@ -109,7 +109,7 @@ func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 		return ""
 	})
 	regiontest.Throughout(t, time.Second, func() string {
-		if peers := w.Status(t, "us").Peers; !peers[0].Registered {
+		if peers := w.Status(t, "us").Peers; !peers[0].RegisteredForRetention {
 			return fmt.Sprintf("us has de-registered eu: %+v", peers)
 		}
 		return ""

@@ -99,7 +99,7 @@ const streamCheckPollInterval = 20 * time.Millisecond
 //
 // If the stream cannot be read in time, it assumes a rollback. The region then starts a new epoch, and stops selling
 // the stock in its old escrow account.
-func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
+func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, streamCheckTimeout)
 	defer cancel()
 	for {
@@ -145,7 +145,7 @@ func (n *Node) streamTail(ctx context.Context, origin crdt.Origin) (stream.Tail,
 
 // detectRollback returns a description of how the stream's tail shows that the database was rolled back, or "" if it
 // does not. The database's log is origin, and ends at head.
-func detectRollback(tail stream.Tail, origin crdt.Origin, head region.Head) string {
+func detectRollback(tail stream.Tail, origin crdt.Origin, head region.LogHead) string {
 	last := tail.Last.Seq
 	if last == 0 && tail.Damage == "" { // the stream is empty because retention has trimmed all of its entries
 		last = max(tail.Next, 1) - 1

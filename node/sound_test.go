@@ -129,7 +129,7 @@ func waitRegistered(t *testing.T, w *regiontest.World, want bool) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, p := range w.Status(t, "eu").Peers {
-			if p.Region == "ap" && p.Registered == want {
+			if p.Region == "ap" && p.RegisteredForRetention == want {
 				return ""
 			}
 		}

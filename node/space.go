@@ -82,33 +82,33 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err erro
 
 // describeStores returns the size, limit and growth forecast of each kind of storage, such as the logs, the stream and
 // the disk. A time until space runs out is forecast only for the logs and the disk.
-func (k *monitor) describeStores(m *measurement) ([]region.Space, error) {
+func (k *monitor) describeStores(m *measurement) ([]region.StorageUsage, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
 		unsettled = k.node.tracker.View().PeerDelaying(k.lastMeasuredApplied)
 	}
-	stores := []region.Space{
+	stores := []region.StorageUsage{
 		k.describeLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),
 		k.describeLogs(m, "inbox", func(log crdt.Origin) bool { return log != m.ownLog }),
 		{
 			Name: "stream", Size: k.node.stream.Size(), Unit: "bytes", Limit: limits.StreamBytes,
-			BoundedBy: "purging its oldest entries, which the outbox keeps",
+			LimitDescription: "purging its oldest entries, which the outbox keeps",
 		},
 		{
 			Name: "conflicts", Size: m.rows.Conflicts, Unit: "rows", Limit: limits.Conflicts,
-			BoundedBy: "deleting the oldest; the ledger keeps their sums",
+			LimitDescription: "deleting the oldest; the ledger keeps their sums",
 		},
 		{
 			Name: "idempotency", Size: m.rows.Idempotency, Unit: "rows",
-			BoundedBy: fmt.Sprintf("deleting keys after %s", limits.Idempotency),
+			LimitDescription: fmt.Sprintf("deleting keys after %s", limits.Idempotency),
 		},
 		{
-			Name: "tombstones", Size: m.rows.Tombstones, Unit: "rows", BlockedBy: unsettled,
-			BoundedBy: "deleting those that every region has, de-registered ones too; the last field of an object is kept",
+			Name: "tombstones", Size: m.rows.Tombstones, Unit: "rows", CleanupBlockedBy: unsettled,
+			LimitDescription: "deleting those that every region has, de-registered ones too; the last field of an object is kept",
 		},
 		{
 			Name: "database", Size: m.sizes.Database, Unit: "bytes",
-			BoundedBy: "what clients store, and the limits of outbox and inbox, which are part of it",
+			LimitDescription: "what clients store, and the limits of outbox and inbox, which are part of it",
 		},
 	}
 	if dir := k.node.stream.Dir(); dir != "" {
@@ -119,9 +119,9 @@ func (k *monitor) describeStores(m *measurement) ([]region.Space, error) {
 		stores = append(stores, disk)
 	}
 	if m.sizes.WAL >= 0 {
-		stores = append(stores, region.Space{
+		stores = append(stores, region.StorageUsage{
 			Name: "wal", Size: m.sizes.WAL, Unit: "bytes",
-			BoundedBy: "checkpoints, by max_wal_size of Postgres; not while a replication slot or an archiver lags",
+			LimitDescription: "checkpoints, by max_wal_size of Postgres; not while a replication slot or an archiver lags",
 		})
 	}
 	for i := range stores {
@@ -130,26 +130,26 @@ func (k *monitor) describeStores(m *measurement) ([]region.Space, error) {
 	return stores, nil
 }
 
-func diskUsage(dir string) (region.Space, error) {
+func diskUsage(dir string) (region.StorageUsage, error) {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(dir, &s); err != nil {
-		return region.Space{}, fmt.Errorf("measure the disk of %s: %w", dir, err)
+		return region.StorageUsage{}, fmt.Errorf("measure the disk of %s: %w", dir, err)
 	}
 	free, block := int64(s.Bavail), int64(s.Bsize) //nolint:unconvert // differ by system
 	used := (int64(s.Blocks) - int64(s.Bfree)) * block
-	return region.Space{
+	return region.StorageUsage{
 		Name: "disk", Size: used, Unit: "bytes", Limit: used + free*block,
-		BoundedBy: "the file system of the stream; when a disk is full, writes are refused until space is freed",
+		LimitDescription: "the file system of the stream; when a disk is full, writes are refused until space is freed",
 	}, nil
 }
 
 // describeLogs returns the total space used by the logs that the predicate belongs selects. name labels the result, as
 // "outbox" or "inbox".
-func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
+func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
 	limits := k.node.cfg.Topology.Retention
-	s := region.Space{
-		Name: name, Unit: "bytes", Limit: limits.PeerBytes, BlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
-		BoundedBy: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
+	s := region.StorageUsage{
+		Name: name, Unit: "bytes", Limit: limits.PeerBytes, CleanupBlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
+		LimitDescription: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
 			humanize.IBytes(uint64(limits.PeerBytes)), limits.PeerAge),
 	}
 	for log, bytes := range m.logBytes {
@@ -177,15 +177,15 @@ func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin
 }
 
 // forecast fills in the growth rate of the store s, and the time until that store reaches its size limit.
-func (k *monitor) forecast(s *region.Space, m *measurement) {
+func (k *monitor) forecast(s *region.StorageUsage, m *measurement) {
 	growth := k.growth[s.Name]
-	s.GrowthPerSecond, s.RunsOutSeconds = growth.add(time.Now(), s.Size), -1
+	s.GrowthPerSecond, s.SecondsUntilFull = growth.add(time.Now(), s.Size), -1
 	k.growth[s.Name] = growth
 	switch s.Name {
 	case "outbox", "inbox":
-		s.RunsOutSeconds = m.secondsUntilDeregistered(k.node.cfg.Topology.Retention, s.BlockedBy)
+		s.SecondsUntilFull = m.secondsUntilDeregistered(k.node.cfg.Topology.Retention, s.CleanupBlockedBy)
 	case "disk":
-		s.RunsOutSeconds = secondsUntilFull(s.Limit-s.Size, s.GrowthPerSecond)
+		s.SecondsUntilFull = secondsUntilFull(s.Limit-s.Size, s.GrowthPerSecond)
 	}
 }
 

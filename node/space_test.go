@@ -16,14 +16,14 @@ import (
 )
 
 // space is what a region says of one store; the zero Space before it has measured.
-func space(t *testing.T, w *regiontest.World, name, store string) region.Space {
+func space(t *testing.T, w *regiontest.World, name, store string) region.StorageUsage {
 	t.Helper()
-	for _, s := range w.Status(t, name).Space {
+	for _, s := range w.Status(t, name).StorageUsage {
 		if s.Name == store {
 			return s
 		}
 	}
-	return region.Space{}
+	return region.StorageUsage{}
 }
 
 // blockedBy describes a store that is not kept from collection by peer, nobody if that
@@ -31,7 +31,7 @@ func space(t *testing.T, w *regiontest.World, name, store string) region.Space {
 func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runsOut bool) string {
 	t.Helper()
 	s := space(t, w, name, store)
-	if s.BoundedBy == "" || s.BlockedBy != peer || (s.RunsOutSeconds >= 0) != runsOut {
+	if s.LimitDescription == "" || s.CleanupBlockedBy != peer || (s.SecondsUntilFull >= 0) != runsOut {
 		return fmt.Sprintf("%s at %s is not blocked by %q: %+v", store, name, peer, s)
 	}
 	left := metric(t, w, name, fmt.Sprintf(`pangea_space_runs_out_seconds{store=%q}`, store))
@@ -131,18 +131,18 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 		}
 		return p
 	}
-	for n := 0; ap("us").Registered; n++ {
+	for n := 0; ap("us").RegisteredForRetention; n++ {
 		if n > 100 {
 			t.Fatalf("ap is registered after %d writes: %+v", n, ap("us"))
 		}
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value, "X-Ack", "peer", "Prefer", "wait=30") // eu is not behind
 	}
 	regiontest.Throughout(t, time.Second, func() string {
-		if p := ap("us"); p.Registered || !p.Reachable {
+		if p := ap("us"); p.RegisteredForRetention || !p.Reachable {
 			return fmt.Sprintf("ap at us: %+v", p)
 		}
 		for _, p := range w.Status(t, "us").Peers {
-			if p.Registered != (p.Region == "eu") {
+			if p.RegisteredForRetention != (p.Region == "eu") {
 				return fmt.Sprintf("us has de-registered the wrong peer: %+v", p)
 			}
 		}
@@ -157,7 +157,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	w.Start(t, "ap")
 	w.WaitConverged(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if p := ap("us"); !p.Registered || p.HeldBytes != 0 {
+		if p := ap("us"); !p.RegisteredForRetention || p.RetainedLogBytes != 0 {
 			return fmt.Sprintf("ap at us: %+v", p)
 		}
 		return ""
@@ -182,7 +182,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	w.HealAll(t)
 	w.WaitConverged(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := space(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.RunsOutSeconds != -1 {
+		if s := space(t, w, "us", "conflicts"); s.Size != keep || s.Limit != keep || s.Unit != "rows" || s.SecondsUntilFull != -1 {
 			return fmt.Sprintf("us says %+v", s)
 		}
 		return blockedBy(t, w, "us", "conflicts", "", false)
@@ -266,7 +266,7 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 		}
 		return blockedBy(t, w, "us", "stream", "", false)
 	})
-	if s := space(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.BoundedBy == "" {
+	if s := space(t, w, "us", "disk"); s.Size == 0 || s.Limit < s.Size || s.LimitDescription == "" {
 		t.Errorf("the disk: %+v", s)
 	}
 	w.Start(t, "eu")

@@ -19,32 +19,32 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		permitted &^= recovery.Lead
 	}
 	s := region.Status{
-		Region: n.cfg.Region, Ready: r.Ready, Reason: r.Reason, Isolated: r.Ready && r.Isolated, Since: n.started, Instance: n.instance,
-		Recovery: region.RecoveryStatus{Log: string(r.Log), Data: string(r.Data), Permits: permitted.Names()},
+		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.started, Instance: n.instance,
+		Recovery: region.RecoveryStatus{LogState: string(r.Log), DataState: string(r.Data), PermittedActions: permitted.Names()},
 		Clock: region.Clock{
-			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), LeadSeconds: view.ClockLead().Seconds(),
+			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockLead().Seconds(),
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
-		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{}, // never null in JSON
+		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // never null in JSON
 		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Disabled(), GC: n.gc.Status(), Problems: n.problems(),
 	}
 	local := view.Local()
 	if local == nil {
 		return s, nil
 	}
-	s.Epoch, s.Vector, s.Stored = local.Origin.Epoch, local.Applied.String(), local.Stored.String()
+	s.Epoch, s.Vector, s.StoredVector = local.Origin.Epoch, local.Applied.String(), local.Stored.String()
 	s.Head = region.HeadStatus{Seq: local.Head.Seq, Ordinal: local.Head.Ordinal, Checksum: local.Head.Checksum.String()}
 	for origin, w := range local.Waiting {
 		s.BlockedOn[origin.String()] = fmt.Sprintf("%s=%d for %s", w.On.Origin, w.On.Seq, time.Since(w.Since).Round(time.Millisecond))
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
-			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, Via: lag.Via,
+			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, RelayPeer: lag.RelayPeer,
 		}
 	}
 	s.Bootstrap = n.bootstrapper.Status()
 	space := n.monitor.space.Load()
-	s.Space = append(s.Space, space.stores...)
+	s.StorageUsage = append(s.StorageUsage, space.stores...)
 	for _, p := range view.Peers() {
 		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.heldBytes[p.Region]))
 	}
@@ -58,13 +58,13 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 func (n *Node) WorldStatus() region.WorldStatus {
 	world := n.tracker.View().World()
 	s := region.WorldStatus{
-		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
-		Reason: n.whyHandlesUnavailable(), Homes: n.election.Homes(),
+		Region: n.cfg.Region, Members: world.Regions, TopologyDigest: world.Digest,
+		RejectionReason: n.whyHandlesUnavailable(), Homes: n.election.Homes(),
 	}
 	if a := n.election.Assignment(); a != nil {
-		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
+		s.OwnersElected, s.AssignmentVersion, s.Members = a.HasLeaders() && !a.NeedsUnanimity, a.Version, a.Members
 	}
-	s.AcceptsClaims = s.Reason == ""
+	s.AcceptsClaims = s.RejectionReason == ""
 	return s
 }
 
@@ -73,8 +73,8 @@ func (n *Node) DatabaseAddress() string { return n.store.Address() }
 
 func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerStatus {
 	s := region.PeerStatus{
-		Region: p.Region, Registered: p.Registered, Reachable: p.Reachable, Ready: p.Ready,
-		LastReportSeconds: -1, Stored: p.Stored[own], Applied: p.Applied[own], HeldBytes: held,
+		Region: p.Region, RegisteredForRetention: p.Registered, Reachable: p.Reachable, Ready: p.Ready,
+		LastReportSeconds: -1, StoredSeq: p.Stored[own], AppliedSeq: p.Applied[own], RetainedLogBytes: held,
 	}
 	if p.HasReported {
 		s.LastReportSeconds = p.SinceReport.Seconds()
@@ -84,9 +84,9 @@ func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerSt
 
 func (n *Node) handleStatus() region.HandleStatus {
 	s := region.HandleStatus{
-		Shards: n.topology.Load().Handles.Shards, Owned: n.election.OwnedShards(), Durability: "peer", Reason: n.whyHandlesUnavailable(),
+		Shards: n.topology.Load().Handles.Shards, OwnedShards: n.election.OwnedShards(), Durability: "peer", RejectionReason: n.whyHandlesUnavailable(),
 	}
-	s.AcceptsClaims = s.Reason == ""
+	s.AcceptsClaims = s.RejectionReason == ""
 	if n.tracker.View().NumRegistered() == 0 && !n.election.UsesLeaders() {
 		s.Durability = "local"
 	}

@@ -160,7 +160,7 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 	ok := t.Run(h.name, func(t *testing.T) {
 		s.journal.Clear()
 		stop := s.leaveBehind(t)
-		since, before := s.w.Status(t, "us").Since, metric(t, s.w, "us", rebuilds)
+		since, before := s.w.Status(t, "us").StartedAt, metric(t, s.w, "us", rebuilds)
 		through(t)
 		stop()
 		s.w.WaitConverged(t)
@@ -168,7 +168,7 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 		if h.cause == "" {
 			return
 		}
-		if s.w.Status(t, "us").Since != since {
+		if s.w.Status(t, "us").StartedAt != since {
 			before = 0 // it counts from its start
 		}
 		if n := metric(t, s.w, "us", rebuilds) - before; n != 1 {

@@ -64,7 +64,7 @@ func TestRelay_SurvivorsOfALostRegionCompleteEachOther(t *testing.T) {
 // stored is what a region has in its database of each log.
 func stored(t *testing.T, w *regiontest.World, name string) crdt.Vector {
 	t.Helper()
-	v, err := crdt.ParseVector(w.Status(t, name).Stored)
+	v, err := crdt.ParseVector(w.Status(t, name).StoredVector)
 	if err != nil {
 		t.Fatalf("stored at %s: %v", name, err)
 	}

@@ -48,7 +48,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 	w.Heal(t, "us", "eu")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if s := w.Status(t, "us"); s.Peers[0].Applied != s.Head.Seq {
+		if s := w.Status(t, "us"); s.Peers[0].AppliedSeq != s.Head.Seq {
 			return "eu has not applied the removal, as far as us knows"
 		}
 		return ""

@@ -135,7 +135,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 		}
 		return ""
 	})
-	if reason := w.Status(t, "us").Reason; !strings.Contains(reason, want) {
+	if reason := w.Status(t, "us").NotReadyReason; !strings.Contains(reason, want) {
 		t.Errorf("/status says %q", reason)
 	}
 	w.QueryInt(t, "us", fmt.Sprintf("update schema_version set version = %d returning version", was))

@@ -13,8 +13,8 @@ import (
 //	peer                 the other region concerned
 //	origin, epoch, seq   the entry; without seq the log
 
-// LogAttr returns the slog attributes that identify a log: origin=us epoch=1.
-func LogAttr(o crdt.Origin) slog.Attr {
+// OriginAttr returns the slog attributes that identify a log: origin=us epoch=1.
+func OriginAttr(o crdt.Origin) slog.Attr {
 	return slog.Group("", slog.String("origin", o.Region), slog.Uint64("epoch", uint64(o.Epoch)))
 }
 
@@ -24,15 +24,15 @@ func EntryAttr(o crdt.Origin, seq uint64) slog.Attr {
 	if o == (crdt.Origin{}) {
 		return slog.Attr{}
 	}
-	return slog.Group("", LogAttr(o), slog.Uint64("seq", seq))
+	return slog.Group("", OriginAttr(o), slog.Uint64("seq", seq))
 }
 
 // The stages of an entry's replication, for trace.LogStage.
 const (
-	Committed = "committed" // committed in the region that wrote it (I1)
-	Shipped   = "shipped"   // published to the writing region's stream
-	Received  = "received"  // received by a peer, from a stream or from GET /log
-	Merged    = "merged"    // applied to the peer's state, and thus visible there
+	EntryCommitted = "committed" // committed in the region that wrote it (I1)
+	EntryShipped   = "shipped"   // published to the writing region's stream
+	EntryReceived  = "received"  // received by a peer, from a stream or from GET /log
+	EntryMerged    = "merged"    // applied to the peer's state, and thus visible there
 )
 
 // DecommissionedMessage is logged by a removed region once all other regions have stored its whole log.

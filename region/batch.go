@@ -8,18 +8,18 @@ import (
 	"strings"
 )
 
-// MaxBatchLines is the maximum number of writes in an atomic batch.
-const MaxBatchLines = 2000
+// MaxBatchWrites is the maximum number of writes in an atomic batch.
+const MaxBatchWrites = 2000
 
-// Each yields each write in w if w is an atomic batch, and otherwise w itself.
-func (w *Write) Each() iter.Seq[*Write] {
+// SingleWrites yields each write in w if w is an atomic batch, and otherwise w itself.
+func (w *Write) SingleWrites() iter.Seq[*Write] {
 	return func(yield func(*Write) bool) {
-		if w.Op != Atomic {
+		if w.Op != AtomicBatch {
 			yield(w)
 			return
 		}
-		for i := range w.Lines {
-			if !yield(&w.Lines[i]) {
+		for i := range w.BatchWrites {
+			if !yield(&w.BatchWrites[i]) {
 				return
 			}
 		}
@@ -28,15 +28,15 @@ func (w *Write) Each() iter.Seq[*Write] {
 
 // HasHandles reports whether the write changes a handle (unique name), either directly or as part of an atomic batch.
 func (w *Write) HasHandles() bool {
-	return w.Class() == Handle || slices.ContainsFunc(w.Lines, func(line Write) bool { return line.Class() == Handle })
+	return w.Class() == Handle || slices.ContainsFunc(w.BatchWrites, func(line Write) bool { return line.Class() == Handle })
 }
 
 // TextsReusedAfterEdit returns the keys of the text records that an atomic batch first edits and then writes again. It
 // returns nil if there are none.
-func (w *Write) ReeditedTexts() (keys map[string]bool) {
+func (w *Write) TextsReusedAfterEdit() (keys map[string]bool) {
 	edited := map[string]bool{}
-	for i := range w.Lines {
-		line := &w.Lines[i]
+	for i := range w.BatchWrites {
+		line := &w.BatchWrites[i]
 		if line.Class() != Text {
 			continue
 		}
@@ -53,10 +53,10 @@ func (w *Write) ReeditedTexts() (keys map[string]bool) {
 
 // JoinBatchValues encodes the result values of a batch's writes as one comma-separated Result.Value. Only writes to
 // counters and stock return a value; other writes contribute "".
-func JoinValues(values []string) string { return strings.Join(values, ",") }
+func JoinBatchValues(values []string) string { return strings.Join(values, ",") }
 
-// Values returns the value of each write in an atomic batch. It is the inverse of JoinValues.
-func (r *Result) Values() []string { return strings.Split(r.Value, ",") }
+// BatchValues returns the value of each write in an atomic batch. It is the inverse of JoinBatchValues.
+func (r *Result) BatchValues() []string { return strings.Split(r.Value, ",") }
 
 // BatchLineError reports that one write of an atomic batch was rejected. Nothing was written.
 type BatchLineError struct {
@@ -68,7 +68,7 @@ func (e *BatchLineError) Error() string { return fmt.Sprintf("line %d: %v", e.Li
 func (e *BatchLineError) Unwrap() error { return e.Err }
 
 // ErrBatchHandleConflict rejects an atomic batch whose writes to one handle (unique name) contradict each other.
-var ErrInconsistentLines = errors.New("the line conflicts with an earlier line for the same handle")
+var ErrBatchHandleConflict = errors.New("the line conflicts with an earlier line for the same handle")
 
 // HandleDeniedError reports that a batch claims a handle (unique name) that is not free, or releases a handle that the
 // claimant does not hold.

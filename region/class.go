@@ -57,39 +57,39 @@ func ClassNamed(name string) Class {
 }
 
 // MinFormat returns the version of the log format that introduced the data class, or 0 if the class is unknown.
-func (c Class) Format() format.Version { return classInfo[c].since }
+func (c Class) MinFormat() format.Version { return classInfo[c].since }
 
 // Pinnable reports whether keys of the class can be pinned to one region; see Pins.
 func (c Class) Pinnable() bool { return c != Handle && c != Erasures }
 
 // Deletable reports whether records of the class can be deleted and can expire. Handles (unique names) and stock
 // counters cannot.
-func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.Format() > 0 }
+func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.MinFormat() > 0 }
 
 // Op is the operation of a Write. The comment on each constant names the fields of Write that the operation uses.
 type Op uint8
 
 const (
-	PutProfile         Op = iota + 1 // sets the profile Key to Value
-	IncrCounter                      // adds Amount, which may be negative, to the counter Key
-	AddTag                           // adds Member to the set Key
-	RemoveTag                        // removes Member from the set Key
-	PatchPrefs                       // merges Write.Fields into the preferences object Write.Key
-	ClaimHandle                      // claims the unique name Write.Key for the claimant in Write.Value
-	ReleaseHandle                    // releases the unique name Write.Key if the claimant in Write.Value holds it
-	SpliceText                       // edits a text: replaces the character range Write.Text with the string Write.Value
-	DeleteRecord                     // deletes the record Key of RecordClass
-	ExpireRecord                     // deletes an expired record, if its expiry still equals Write.Value and was set within Write.BaseVersion
-	UnreserveHandle                  // cancels the reservation that an atomic batch holds on the unique name Write.Key
-	Atomic                           // commits all of Write.BatchWrites, or none
-	StartErasure                     // starts erasing the data that Write.Erasure selects; Write.Key is the erasure's ID
-	FinishErasureStage               // records that this region has finished its work for one stage of the erasure with the ID Write.Key
-	BeginErasureStage                // advances the erasure with the ID Write.Key to its next stage, after all regions have finished the previous one
-	AddStock                         // adds Write.Amount units to the stock counter Write.Key
-	TakeStock                        // sells Write.Amount units of the stock counter Write.Key
-	TransferStock                    // gives a peer half of this region's stock units, capped by StockArgs.MaxTransfer but at least Write.Amount
-	ReleaseStock                     // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
-	ReclaimExpiry                    // removes the expiry that a deleted or emptied record left behind, if Write.BaseVersion includes the emptying write
+	PutProfile           Op = iota + 1 // sets the profile Key to Value
+	IncrCounter                        // adds Amount, which may be negative, to the counter Key
+	AddTag                             // adds Member to the set Key
+	RemoveTag                          // removes Member from the set Key
+	PatchPrefs                         // merges Write.Fields into the preferences object Write.Key
+	ClaimHandle                        // claims the unique name Write.Key for the claimant in Write.Value
+	ReleaseHandle                      // releases the unique name Write.Key if the claimant in Write.Value holds it
+	SpliceText                         // edits a text: replaces the character range Write.Text with the string Write.Value
+	DeleteRecord                       // deletes the record Key of RecordClass
+	ExpireRecord                       // deletes an expired record, if its expiry still equals Write.Value and was set within Write.BaseVersion
+	UnreserveHandle                    // cancels the reservation that an atomic batch holds on the unique name Write.Key
+	AtomicBatch                        // commits all of Write.BatchWrites, or none
+	StartErasure                       // starts erasing the data that Write.Erasure selects; Write.Key is the erasure's ID
+	FinishErasureStage                 // records that this region has finished its work for one stage of the erasure with the ID Write.Key
+	BeginErasureStage                  // advances the erasure with the ID Write.Key to its next stage, after all regions have finished the previous one
+	AddStock                           // adds Write.Amount units to the stock counter Write.Key
+	TakeStock                          // sells Write.Amount units of the stock counter Write.Key
+	TransferStock                      // gives a peer half of this region's stock units, capped by StockArgs.MaxTransfer but at least Write.Amount
+	ReleaseFrozenStock                 // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
+	RemoveOrphanedExpiry               // removes the expiry that a deleted or emptied record left behind, if Write.BaseVersion includes the emptying write
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.
@@ -105,11 +105,11 @@ func (op Op) Class() Class {
 		return Prefs
 	case SpliceText:
 		return Text
-	case AddStock, TakeStock, TransferStock, ReleaseStock:
+	case AddStock, TakeStock, TransferStock, ReleaseFrozenStock:
 		return Stock
 	case StartErasure, FinishErasureStage, BeginErasureStage:
 		return Erasures
-	case DeleteRecord, ExpireRecord, ReclaimExpiry, Atomic:
+	case DeleteRecord, ExpireRecord, RemoveOrphanedExpiry, AtomicBatch:
 		return 0
 	default:
 		return Handle

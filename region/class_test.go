@@ -11,7 +11,7 @@ import (
 func TestKind_EveryClassHasOne(t *testing.T) {
 	has := map[region.Class]bool{}
 	for _, k := range kinds {
-		if k != region.Withheld {
+		if k != region.PinnedPlaceholder {
 			has[k.Class()] = true
 		}
 	}
@@ -54,8 +54,8 @@ func TestClasses_AreThoseWithAFormatAndAnOp(t *testing.T) {
 	}
 	for c := range region.Class(255) {
 		listed := slices.Contains(region.Classes(), c) || c == region.Erasures
-		if listed != (c.Format() > 0) || listed != written[c] || c.Format() > format.Newest {
-			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.Format(), format.Newest)
+		if listed != (c.MinFormat() > 0) || listed != written[c] || c.MinFormat() > format.Newest {
+			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.MinFormat(), format.Newest)
 		}
 	}
 }

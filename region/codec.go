@@ -45,7 +45,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 	b = binary.AppendUvarint(b, uint64(len(e.Events)))
 	last := ""
 	for i := range e.Events {
-		b = e.Events[i].append(b, table, last)
+		b = e.Events[i].appendEncoded(b, table, last)
 		last = e.Events[i].Key
 	}
 	e.Checksum = prev.Next(b)
@@ -56,7 +56,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 func (e *Entry) requiredFormat() format.Version {
 	oldest := format.Initial
 	for i := range e.Events {
-		oldest = max(oldest, e.Events[i].Format())
+		oldest = max(oldest, e.Events[i].MinFormat())
 	}
 	return oldest
 }
@@ -80,7 +80,7 @@ func appendOriginIndex(b []byte, o crdt.Origin, table []crdt.Origin) []byte {
 }
 
 // Decode parses an encoded entry. The entry's strings share one copy of payload, and its Payload is payload itself.
-// Decode does not verify the checksum; use Entry.Follows for that.
+// Decode does not verify the checksum; use Entry.ExtendsChecksumChain for that.
 func Decode(payload []byte) (*Entry, error) {
 	if len(payload) == 0 {
 		return nil, fmt.Errorf("%w: empty", ErrCorrupt)
@@ -128,28 +128,28 @@ func (e *Entry) decode(r *wire.Reader) {
 	r.Expect(e.Format >= e.requiredFormat())
 }
 
-// Format returns the oldest format that can represent the event.
-func (ev *Event) Format() format.Version {
+// MinFormat returns the oldest format that can represent the event.
+func (ev *Event) MinFormat() format.Version {
 	switch ev.Kind {
-	case Withheld:
-		return max(format.Text, ev.RecordClass.Format())
+	case PinnedPlaceholder:
+		return max(format.Text, ev.RecordClass.MinFormat())
 	case RecordDelete, ExpirySet:
-		if ev.Generational {
+		if ev.UsesGenerationFormat {
 			return format.Generation
 		}
-		return max(format.Deletion, ev.RecordClass.Format())
+		return max(format.Deletion, ev.RecordClass.MinFormat())
 	case HandleReserve:
 		return format.Atomic
 	}
-	return ev.Class().Format()
+	return ev.Class().MinFormat()
 }
 
-func (ev *Event) append(b []byte, table []crdt.Origin, last string) []byte {
+func (ev *Event) appendEncoded(b []byte, table []crdt.Origin, last string) []byte {
 	b = append(b, byte(ev.Kind))
-	if ev.Generational {
+	if ev.UsesGenerationFormat {
 		b[len(b)-1] += generationalKindOffset
 	}
-	if ev.Kind == Withheld {
+	if ev.Kind == PinnedPlaceholder {
 		return append(b, byte(ev.RecordClass), 0, 0) // padded to the minimum event size that Entry.decode assumes
 	}
 	if ev.Key == last {
@@ -169,13 +169,13 @@ func (ev *Event) appendNullable(b []byte) []byte {
 }
 
 func (ev *Event) decode(r *wire.Reader, table []crdt.Origin, last string) {
-	if ev.Kind = Kind(r.Byte()); ev.Kind == Withheld {
+	if ev.Kind = Kind(r.Byte()); ev.Kind == PinnedPlaceholder {
 		ev.RecordClass = Class(r.Byte())
 		r.Expect(slices.Contains(Classes(), ev.RecordClass) && r.Byte() == 0 && r.Byte() == 0)
 		return
 	}
 	if kind := ev.Kind - generationalKindOffset; kind == RecordDelete || kind == ExpirySet {
-		ev.Kind, ev.Generational = kind, true
+		ev.Kind, ev.UsesGenerationFormat = kind, true
 	}
 	ev.Key = r.Text()
 	if ev.Key == "" {

@@ -47,7 +47,7 @@ func BenchmarkEntry_Follows(b *testing.B) {
 			b.SetBytes(int64(len(e.Payload)))
 			b.ReportAllocs()
 			for b.Loop() {
-				if !e.Follows(region.Checksum{}) {
+				if !e.ExtendsChecksumChain(region.Checksum{}) {
 					b.Fatal("does not follow")
 				}
 			}

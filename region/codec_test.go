@@ -29,7 +29,7 @@ func TestEntry_RoundTrip(t *testing.T) {
 		if diff := cmp.Diff(want, got, sameEntry); diff != "" {
 			t.Fatalf("want -, got +:\n%s", diff)
 		}
-		if !got.Follows(prev) {
+		if !got.ExtendsChecksumChain(prev) {
 			t.Fatal("does not follow the entry before it")
 		}
 		first := bytes.Clone(want.Payload)
@@ -145,7 +145,7 @@ func TestDecode_FlippedBits(t *testing.T) {
 			payload := bytes.Clone(e.Payload)
 			payload[at] ^= 1 << bit
 			got, err := region.Decode(payload)
-			if err == nil && got.Follows(region.Checksum{7}) {
+			if err == nil && got.ExtendsChecksumChain(region.Checksum{7}) {
 				t.Fatalf("bit %d of byte %d is not noticed", bit, at)
 			}
 			if err != nil && !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewerFormat) {
@@ -160,7 +160,7 @@ func TestDecode_Truncated(t *testing.T) {
 	e.Encode(nil, region.Checksum{})
 	for n := range e.Payload {
 		got, err := region.Decode(e.Payload[:n])
-		if err == nil && got.Follows(region.Checksum{}) {
+		if err == nil && got.ExtendsChecksumChain(region.Checksum{}) {
 			t.Fatalf("the first %d of %d bytes follow", n, len(e.Payload))
 		}
 		if err != nil && !errors.Is(err, region.ErrCorrupt) {
@@ -253,21 +253,21 @@ func TestEntry_ChecksumChain(t *testing.T) {
 	for i := range 4 {
 		e := sample(i + 1)
 		e.Encode(nil, prev)
-		if !e.Follows(prev) {
+		if !e.ExtendsChecksumChain(prev) {
 			t.Fatalf("entry %d does not follow", i)
 		}
 		log, prev = append(log, e), e.Checksum
 	}
-	if log[3].Follows(log[1].Checksum) {
+	if log[3].ExtendsChecksumChain(log[1].Checksum) {
 		t.Error("an entry was left out, and it is not noticed")
 	}
-	if log[2].Follows(log[2].Checksum) {
+	if log[2].ExtendsChecksumChain(log[2].Checksum) {
 		t.Error("an entry follows itself")
 	}
 	other := sample(2)
 	other.Events[0].Value += " "
 	other.Encode(nil, log[0].Checksum)
-	if log[2].Follows(other.Checksum) {
+	if log[2].ExtendsChecksumChain(other.Checksum) {
 		t.Error("one history continues another")
 	}
 }

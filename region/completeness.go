@@ -6,10 +6,10 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Completeness holds a watermark for each region: the time up to which all of that region's writes are applied in a
+// WriteWatermarks holds a watermark for each region: the time up to which all of that region's writes are applied in a
 // database.
-type Completeness struct {
-	Applied crdt.Vector          // a database must have applied this version vector for the watermarks to hold
-	Until   map[string]time.Time // for each region, the time up to which all of its writes are applied; zero if there is no new information
-	Leaving []string             // regions that were removed from the deployment, and whose writes may still arrive
+type WriteWatermarks struct {
+	Applied        crdt.Vector          // a database must have applied this version vector for the watermarks to hold
+	CompleteUntil  map[string]time.Time // for each region, the time up to which all of its writes are applied; zero if there is no new information
+	LeavingRegions []string             // regions that were removed from the deployment, and whose writes may still arrive
 }

@@ -17,8 +17,8 @@ type ConflictID struct {
 	Number int64 // the conflict's serial number in its region; each database epoch starts at FirstConflictNumber; below math.MaxInt64
 }
 
-// FirstConflict returns the number of the first conflict in an epoch.
-func FirstConflict(epoch uint32) int64 {
+// FirstConflictNumber returns the number of the first conflict in an epoch.
+func FirstConflictNumber(epoch uint32) int64 {
 	if epoch == 1 {
 		return 1
 	}
@@ -48,7 +48,7 @@ func ParseConflictID(text string) (ConflictID, error) {
 	log, err := crdt.ParseOrigin(text[:at])
 	bits, before := 63, int64(0)
 	if log.Epoch > 1 {
-		bits, before = 32, FirstConflict(log.Epoch)-1
+		bits, before = 32, FirstConflictNumber(log.Epoch)-1
 	}
 	n, malformed := strconv.ParseUint(strings.TrimPrefix(text[at:], "-"), 10, bits)
 	id := ConflictID{log.Region, before + int64(n)}

@@ -29,7 +29,7 @@ func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
 		b = binary.AppendUvarint(appendOriginIndex(b, o, table), uint64(ev.DeletedShares[o].P))
 		b = binary.AppendUvarint(b, uint64(ev.DeletedShares[o].N))
 	}
-	if ev.Generational {
+	if ev.UsesGenerationFormat {
 		return appendExpiryRank(b, ev.ExpiryRank, table)
 	}
 	return b
@@ -57,7 +57,7 @@ func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
 		ev.DeletedShares[o] = crdt.PN{P: r.Part(), N: r.Part()}
 	}
 	r.Expect(ev.RecordClass.Deletable() && len(ev.DeletedShares) == n && (n == 0 || ev.RecordClass == Counter))
-	if !ev.Generational || !r.Bool() {
+	if !ev.UsesGenerationFormat || !r.Bool() {
 		return
 	}
 	s := &crdt.ExpiryRank{Expiry: r.Stamp(), Previous: crdt.Dot{Seq: r.Uint()}}

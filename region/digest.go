@@ -13,10 +13,10 @@ type Digest struct {
 // ClassDigest is the hash of the rows of one class. A difference between regions is narrowed down from the class to a
 // bucket, and then to a key.
 type ClassDigest struct {
-	Rows    int64             `json:"rows"`
-	Digest  string            `json:"digest"`            // the hash of all rows, in hexadecimal
-	Buckets []string          `json:"buckets,omitempty"` // the hash of each bucket; set only if the request names the class
-	Keys    map[string]string `json:"keys,omitzero"`     // the hash of each key; set only if the request names a bucket
+	Rows         int64             `json:"rows"`
+	Digest       string            `json:"digest"`            // the hash of all rows, in hexadecimal
+	BucketHashes []string          `json:"buckets,omitempty"` // the hash of each bucket; set only if the request names the class
+	KeyHashes    map[string]string `json:"keys,omitzero"`     // the hash of each key; set only if the request names a bucket
 }
 
 // DigestBuckets is the number of buckets into which the keys of a class are hashed.

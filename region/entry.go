@@ -60,13 +60,13 @@ type Entry struct {
 	// Checksum is the log's hash chain at this entry, as recorded in Payload.
 	Checksum Checksum
 
-	// Unawaited is true if no client waits for other regions to store the entry. It is not encoded.
-	Unawaited bool
+	// NoClientWaiting is true if no client waits for other regions to store the entry. It is not encoded.
+	NoClientWaiting bool
 	// Traced is true if the entry contains a write of a traced request. It is not encoded.
 	Traced bool
 	// PinnedRecords lists the records that this commit changed but that must not leave this region. Events holds only
 	// placeholders for those changes. The list is set only in the writing region.
-	Pinned []Ref
+	PinnedRecords []Ref
 }
 
 // LastOrdinal returns the number of the entry's last event.
@@ -93,8 +93,8 @@ func (e *Entry) RequiredDeps() crdt.Vector {
 	return v
 }
 
-// Follows reports whether e continues, byte for byte, the log whose checksum is prev.
-func (e *Entry) Follows(prev Checksum) bool {
+// ExtendsChecksumChain reports whether e continues, byte for byte, the log whose checksum is prev.
+func (e *Entry) ExtendsChecksumChain(prev Checksum) bool {
 	return prev.Next(e.Payload[:len(e.Payload)-len(e.Checksum)]) == e.Checksum
 }
 
@@ -106,8 +106,8 @@ var (
 
 // EncodedEntry is an entry in its encoded form, as the log stores it.
 type EncodedEntry struct {
-	Seq       uint64
-	Payload   []byte
-	Unawaited bool // true if it is known that no client waits for other regions to store the entry
-	Traced    bool // true if the entry is known to contain a write of a traced request
+	Seq             uint64
+	Payload         []byte
+	NoClientWaiting bool // true if it is known that no client waits for other regions to store the entry
+	Traced          bool // true if the entry is known to contain a write of a traced request
 }

@@ -13,32 +13,32 @@ import (
 // ErrErased rejects a write to a key that is being erased. Nothing was written.
 var ErrErased = errors.New("the key is being erased")
 
-// ErrStageChanged rejects work for an erasure that is no longer in the stage that the caller observed.
-var ErrStageChanged = fmt.Errorf("%w: the erasure is in another stage, or the database was replaced", ErrUnavailable)
+// ErrErasureStageChanged rejects work for an erasure that is no longer in the stage that the caller observed.
+var ErrErasureStageChanged = fmt.Errorf("%w: the erasure is in another stage, or the database was replaced", ErrUnavailable)
 
-// Stage is the progress of an erasure. An erasure advances when every region has finished the current stage (I17).
-type Stage uint8
+// ErasureStage is the progress of an erasure. An erasure advances when every region has finished the current stage (I17).
+type ErasureStage uint8
 
 const (
-	Deleting Stage = iota + 1 // regions reject writes to the erased keys, and delete their records
-	Aging                     // regions wait until retention has removed the erased data from logs, streams and stored responses
-	Erased                    // the erasure is complete; only its ID and the counts of matched records remain
+	StageDeleting ErasureStage = iota + 1 // regions reject writes to the erased keys, and delete their records
+	StageAgingOut                         // regions wait until retention has removed the erased data from logs, streams and stored responses
+	StageErased                           // the erasure is complete; only its ID and the counts of matched records remain
 )
 
 // Erasure is the replicated state of a request to erase personal data from all regions. The same type holds an update
 // (a step) to that state; Join merges updates in any order. An Erasure is immutable, and nil stands for an unknown
 // erasure.
 type Erasure struct {
-	Stage           Stage         `json:"stage"`
+	Stage           ErasureStage  `json:"stage"`
 	Subject                       // the keys and prefixes to erase; discarded once the records are deleted
 	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // an upper bound on the log entries that may contain the erased data; set only in StageAgingOut
-	Finished        []crdt.Origin `json:"finished,omitempty"` // the logs of the regions that have finished the current stage, sorted
-	Matched         *Matched      `json:"matched,omitempty"`  // how much data matched when the erasure was requested; the older build 528b526a drops this field
+	StageFinishedIn []crdt.Origin `json:"finished,omitempty"` // the logs of the regions that have finished the current stage, sorted
+	Matched         *MatchCounts  `json:"matched,omitempty"`  // how much data matched when the erasure was requested; the older build 528b526a drops this field
 }
 
 // MatchCounts counts the records and handles (unique names) that matched an erasure request, or its preview, in the
 // region that received the request.
-type Matched struct {
+type MatchCounts struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
@@ -48,11 +48,11 @@ type Matched struct {
 }
 
 // Warning returns a human-readable warning if a prefix or key matched nothing, and otherwise "".
-func (m *Matched) Warning() string {
+func (m *MatchCounts) Warning() string {
 	const advice = " in the region that received the request, which may lack the latest writes of others. Unless they were deleted before, check the spelling: a prefix ends with /."
 	switch {
 	case m == nil:
-	case *m == Matched{}:
+	case *m == MatchCounts{}:
 		return "No record or handle matched" + advice
 	case m.Unmatched > 0:
 		return fmt.Sprintf("%d of the prefixes and keys matched nothing%s", m.Unmatched, advice)
@@ -61,11 +61,11 @@ func (m *Matched) Warning() string {
 }
 
 // InStage reports whether e is non-nil and in stage s.
-func (e *Erasure) InStage(s Stage) bool { return e != nil && e.Stage == s }
+func (e *Erasure) InStage(s ErasureStage) bool { return e != nil && e.Stage == s }
 
 // FinishedBy reports whether the named region has recorded, in any of its logs, that it finished the current stage.
 func (e *Erasure) FinishedBy(name string) bool {
-	return slices.ContainsFunc(e.Finished, func(log crdt.Origin) bool { return log.Region == name })
+	return slices.ContainsFunc(e.StageFinishedIn, func(log crdt.Origin) bool { return log.Region == name })
 }
 
 // Join merges two states of one erasure. The state with the later stage wins, and states in the same stage are united.
@@ -81,9 +81,9 @@ func (e *Erasure) Join(f *Erasure) *Erasure {
 	case f.Stage < e.Stage:
 		f = &Erasure{Matched: f.Matched}
 	}
-	both := &Erasure{Stage: e.Stage, Subject: e.Subject.Join(f.Subject), Finished: slices.Concat(e.Finished, f.Finished), Matched: cmp.Or(e.Matched, f.Matched)}
-	slices.SortFunc(both.Finished, crdt.Origin.Compare)
-	both.Finished = slices.Compact(both.Finished)
+	both := &Erasure{Stage: e.Stage, Subject: e.Subject.Join(f.Subject), StageFinishedIn: slices.Concat(e.StageFinishedIn, f.StageFinishedIn), Matched: cmp.Or(e.Matched, f.Matched)}
+	slices.SortFunc(both.StageFinishedIn, crdt.Origin.Compare)
+	both.StageFinishedIn = slices.Compact(both.StageFinishedIn)
 	if len(e.AffectedEntries)+len(f.AffectedEntries) > 0 {
 		both.AffectedEntries = e.AffectedEntries.Clone()
 		both.AffectedEntries.Join(f.AffectedEntries)
@@ -110,7 +110,7 @@ func ParseErasure(text string) (*Erasure, error) {
 	if err := json.Unmarshal([]byte(text), &e); err != nil {
 		return nil, err
 	}
-	if e.Stage < Deleting || e.Stage > Erased || slices.ContainsFunc(e.Prefixes, func(p string) bool { return !IsErasurePrefix(p) }) {
+	if e.Stage < StageDeleting || e.Stage > StageErased || slices.ContainsFunc(e.Prefixes, func(p string) bool { return !IsErasurePrefix(p) }) {
 		return nil, errors.New("the erasure has an unknown stage, or a prefix that does not end with a slash")
 	}
 	return &e, nil
@@ -118,11 +118,11 @@ func ParseErasure(text string) (*Erasure, error) {
 
 // ErasureStatus is the response of GET /erasures/{id}.
 type ErasureStatus struct {
-	ID       string   `json:"id"`
-	Status   string   `json:"status"`              // "waiting" or "done"
-	Stage    string   `json:"stage,omitempty"`     // "deleting" or "aging"; empty once the erasure is done
-	WaitsFor []string `json:"waits_for,omitempty"` // the regions that delay the erasure
-	Detail   string   `json:"detail,omitempty"`    // a human-readable explanation of the status
-	Matched  *Matched `json:"matched,omitempty"`   // nil if the counts are unknown
-	Warning  string   `json:"warning,omitempty"`
+	ID       string       `json:"id"`
+	Status   string       `json:"status"`              // "waiting" or "done"
+	Stage    string       `json:"stage,omitempty"`     // "deleting" or "aging"; empty once the erasure is done
+	WaitsFor []string     `json:"waits_for,omitempty"` // the regions that delay the erasure
+	Detail   string       `json:"detail,omitempty"`    // a human-readable explanation of the status
+	Matched  *MatchCounts `json:"matched,omitempty"`   // nil if the counts are unknown
+	Warning  string       `json:"warning,omitempty"`
 }

@@ -16,9 +16,9 @@ func TestSubject_Takes(t *testing.T) {
 	index.Add("other", region.Subject{Prefixes: subject.Prefixes})
 	index.Add("e", subject)
 	index.Remove("other", region.Subject{Prefixes: subject.Prefixes})
-	spans := subject.Spans()
-	within := func(spans []region.Span, s string) bool {
-		return slices.ContainsFunc(spans, func(in region.Span) bool { return in.From <= s && s < in.Below })
+	spans := subject.KeyRanges()
+	within := func(spans []region.KeyRange, s string) bool {
+		return slices.ContainsFunc(spans, func(in region.KeyRange) bool { return in.From <= s && s < in.Below })
 	}
 	for _, c := range []struct {
 		class         region.Class
@@ -38,9 +38,9 @@ func TestSubject_Takes(t *testing.T) {
 		{region.Handle, "ada", "person/42", false},
 		{region.Handle, "cart:4", "cart:4", false},
 	} {
-		ids, searched := index.Matching(c.class, c.key, c.claimant), within(spans.Keys, c.key)
+		ids, searched := index.MatchingIDs(c.class, c.key, c.claimant), within(spans.Keys, c.key)
 		if c.class == region.Handle {
-			searched = within(spans.Names, c.key) || within(spans.Claimants, c.claimant)
+			searched = within(spans.HandleNames, c.key) || within(spans.Claimants, c.claimant)
 		}
 		if searched != c.want || (len(ids) > 0) != c.want || slices.Contains(ids, "other") {
 			t.Errorf("%+v: the index has %q, and the spans say %t", c, ids, searched)
@@ -53,11 +53,11 @@ func TestErasure_JoinLaws(t *testing.T) {
 	us, eu := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 2}
 	steps := []*region.Erasure{
 		nil,
-		{Stage: region.Deleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.Matched{Records: 2}},
-		{Stage: region.Deleting, Subject: region.Subject{Keys: []string{"k"}}, Finished: []crdt.Origin{us}},
-		{Stage: region.Aging, AffectedEntries: crdt.Vector{us: 3}, Finished: []crdt.Origin{eu}},
-		{Stage: region.Aging, AffectedEntries: crdt.Vector{us: 2, eu: 1}, Finished: []crdt.Origin{us}},
-		{Stage: region.Erased},
+		{Stage: region.StageDeleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.MatchCounts{Records: 2}},
+		{Stage: region.StageDeleting, Subject: region.Subject{Keys: []string{"k"}}, StageFinishedIn: []crdt.Origin{us}},
+		{Stage: region.StageAgingOut, AffectedEntries: crdt.Vector{us: 3}, StageFinishedIn: []crdt.Origin{eu}},
+		{Stage: region.StageAgingOut, AffectedEntries: crdt.Vector{us: 2, eu: 1}, StageFinishedIn: []crdt.Origin{us}},
+		{Stage: region.StageErased},
 	}
 	for _, a := range steps {
 		for _, b := range steps {
@@ -67,7 +67,7 @@ func TestErasure_JoinLaws(t *testing.T) {
 					t.Errorf("%v, %v and %v have the counts %v", a, b, c, one.Matched)
 				}
 				parsed, err := region.ParseErasure(one.String())
-				if !reflect.DeepEqual(one, other) || !reflect.DeepEqual(parsed, one) || one.Stage > region.Deleting && len(one.Prefixes)+len(one.Keys) > 0 {
+				if !reflect.DeepEqual(one, other) || !reflect.DeepEqual(parsed, one) || one.Stage > region.StageDeleting && len(one.Prefixes)+len(one.Keys) > 0 {
 					t.Errorf("%v, %v and %v make %v, in another order %v, and parsed %v, %v", a, b, c, one, other, parsed, err)
 				}
 			}

@@ -14,14 +14,14 @@ import (
 type Kind uint8
 
 const (
-	ProfilePut Kind = 1 // sets the profile Key to Value at Stamp
-	CounterSet Kind = 2 // sets the writing origin's running totals of a counter to Event.PN
-	TagAdd     Kind = 3 // adds the tag Event.Member to a set, superseding the tag's earlier additions in Event.Dots
-	TagRemove  Kind = 4 // removes the tag Event.Member from a set, by cancelling the observed additions in Event.Dots
-	PrefSet    Kind = 5 // sets the field Event.Member of a preferences object to Event.Value, or removes it if Event.Null
-	HandleSet  Kind = 6 // assigns a unique name to the claimant in Event.Value, or releases the name if Event.Null
-	TextSplice Kind = 7 // applies Splice to the text Key
-	Withheld   Kind = 8 // replaces an event whose key must not leave its region; only RecordClass is set (I11)
+	ProfilePut        Kind = 1 // sets the profile Key to Value at Stamp
+	CounterSet        Kind = 2 // sets the writing origin's running totals of a counter to Event.PN
+	TagAdd            Kind = 3 // adds the tag Event.Member to a set, superseding the tag's earlier additions in Event.Dots
+	TagRemove         Kind = 4 // removes the tag Event.Member from a set, by cancelling the observed additions in Event.Dots
+	PrefSet           Kind = 5 // sets the field Event.Member of a preferences object to Event.Value, or removes it if Event.Null
+	HandleSet         Kind = 6 // assigns a unique name to the claimant in Event.Value, or releases the name if Event.Null
+	TextSplice        Kind = 7 // applies Splice to the text Key
+	PinnedPlaceholder Kind = 8 // replaces an event whose key must not leave its region; only RecordClass is set (I11)
 
 	RecordDelete Kind = 9  // deletes the whole record identified by Event.RecordClass and Event.Key
 	ExpirySet    Kind = 10 // sets a record's expiry time to Event.Value, or removes the expiry if Event.Null
@@ -84,7 +84,7 @@ type Event struct {
 	//   - A deletion that a TTL caused also removes concurrent writes to a counter or a set.
 	//
 	// On an ExpirySet event the flag only signals to each database that the format is in use.
-	Generational bool
+	UsesGenerationFormat bool
 }
 
 // Class returns the data class that ev changes.

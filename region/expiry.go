@@ -6,8 +6,8 @@ import "time"
 // chronological, and NeverExpires sorts last. The empty string means no expiry.
 type Expiry string
 
-// Never is the Expiry with which a write removes a record's expiry.
-const Never Expiry = "never"
+// NeverExpires is the Expiry with which a write removes a record's expiry.
+const NeverExpires Expiry = "never"
 
 const expiryLayout = "2006-01-02T15:04:05.000Z"
 

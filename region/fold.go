@@ -8,17 +8,17 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Fold returns the canonical form in which a handle's name is stored and compared: Unicode normalization form C without
+// NormalizeHandleName returns the canonical form in which a handle's name is stored and compared: Unicode normalization form C without
 // invisible characters, except those that affect the shape of adjacent emoji or script. It folds neither case nor
 // look-alike characters of different alphabets.
-func Fold(name string) string {
-	for folded := foldOnce(name); folded != name; folded = foldOnce(name) { // normalization may change which character precedes an invisible one
+func NormalizeHandleName(name string) string {
+	for folded := normalizeOnce(name); folded != name; folded = normalizeOnce(name) { // normalization may change which character precedes an invisible one
 		name = folded
 	}
 	return name
 }
 
-func foldOnce(name string) string {
+func normalizeOnce(name string) string {
 	if !strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return name
 	}

@@ -24,10 +24,10 @@ func TestFold(t *testing.T) {
 		"nothing that can be seen":      {"\u200b", "\u200b"},
 		"wide characters are different": {"\uff4a", "\uff4a"},
 	} {
-		if got := region.Fold(c.spelled); got != c.want {
+		if got := region.NormalizeHandleName(c.spelled); got != c.want {
 			t.Errorf("%s: got %+q, want %+q", name, got, c.want)
 		}
-		if got := region.Fold(c.want); got != c.want {
+		if got := region.NormalizeHandleName(c.want); got != c.want {
 			t.Errorf("%s: folded again it is %+q", name, got)
 		}
 	}

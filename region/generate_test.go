@@ -20,7 +20,7 @@ var origins = []crdt.Origin{
 }
 
 var kinds = []region.Kind{
-	region.ProfilePut, region.CounterSet, region.TagAdd, region.TagRemove, region.PrefSet, region.HandleSet, region.TextSplice, region.Withheld,
+	region.ProfilePut, region.CounterSet, region.TagAdd, region.TagRemove, region.PrefSet, region.HandleSet, region.TextSplice, region.PinnedPlaceholder,
 	region.HandleReserve, region.StockSet,
 }
 
@@ -53,7 +53,7 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 	return rapid.Custom(func(t *rapid.T) region.Event {
 		ev := region.Event{Kind: k, Key: rapid.SampledFrom([]string{"a", "b", "käse/%2F"}).Draw(t, "key")}
 		switch k {
-		case region.Withheld:
+		case region.PinnedPlaceholder:
 			return region.Event{Kind: k, RecordClass: rapid.SampledFrom(region.Classes()).Draw(t, "class")}
 		case region.CounterSet:
 			part := rapid.Int64Range(0, crdt.MaxPN)
@@ -70,11 +70,11 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 			ev.Splice = aSplice().Draw(t, "splice")
 			return ev
 		case region.ExpirySet:
-			ev.RecordClass, ev.Value, ev.Generational = region.Tags, "2026-12-24T00:00:00.000Z", rapid.Bool().Draw(t, "generational")
+			ev.RecordClass, ev.Value, ev.UsesGenerationFormat = region.Tags, "2026-12-24T00:00:00.000Z", rapid.Bool().Draw(t, "generational")
 			return ev
 		case region.RecordDelete:
-			ev.RecordClass, ev.Expired, ev.Generational = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
-			if ev.Expired && ev.Generational {
+			ev.RecordClass, ev.Expired, ev.UsesGenerationFormat = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
+			if ev.Expired && ev.UsesGenerationFormat {
 				after := crdt.Dot{Origin: rapid.SampledFrom(origins).Draw(t, "origin"), Seq: rapid.Uint64Min(1).Filter(func(n uint64) bool { return n < 1<<63 }).Draw(t, "after")}
 				ev.ExpiryRank = rapid.SampledFrom([]*crdt.ExpiryRank{nil, {Expiry: 1 << 50}, {Expiry: 7, Previous: after}}).Draw(t, "succession")
 			}
@@ -150,7 +150,7 @@ func sample(n int) *region.Entry {
 func ofKind(ev region.Event) region.Event {
 	only := region.Event{Kind: ev.Kind, Key: ev.Key}
 	switch ev.Kind {
-	case region.Withheld:
+	case region.PinnedPlaceholder:
 		only = region.Event{Kind: ev.Kind, RecordClass: region.Tags}
 	case region.CounterSet:
 		only.PN = ev.PN

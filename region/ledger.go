@@ -31,8 +31,8 @@ type Conflict struct {
 	Key    string       `json:"key"`
 	Field  string       `json:"field,omitempty"` // the prefs field; empty if the write lost to a deletion
 	Reason string       `json:"reason"`          // why the write lost, such as "concurrent"; see crdt.Verdict
-	Lost   ConflictSide `json:"lost"`
-	Won    ConflictSide `json:"won"`
+	Loser  ConflictSide `json:"lost"`
+	Winner ConflictSide `json:"won"`
 }
 
 // ConflictSide is one of the two writes in a Conflict.

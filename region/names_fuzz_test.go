@@ -25,8 +25,8 @@ func FuzzNames(f *testing.F) {
 		if sum := (region.Checksum{}); sum.UnmarshalText([]byte(name)) == nil && sum.String() != strings.ToLower(name) {
 			t.Errorf("the checksum %q becomes %q", name, sum)
 		}
-		if folded := region.Fold(name); region.Fold(folded) != folded || (folded == "") != (name == "") {
-			t.Errorf("the handle %q becomes %q, and then %q", name, folded, region.Fold(folded))
+		if folded := region.NormalizeHandleName(name); region.NormalizeHandleName(folded) != folded || (folded == "") != (name == "") {
+			t.Errorf("the handle %q becomes %q, and then %q", name, folded, region.NormalizeHandleName(folded))
 		}
 		if prefix, home := (region.Pins{"é:": "eu"}).Find(name); !strings.HasPrefix(name, prefix) || (home != "") != (strings.HasPrefix(name, "é:") || strings.HasPrefix(name, "e\u0301:")) {
 			t.Errorf("%q is pinned to %q, by the prefix %q", name, home, prefix)

@@ -21,7 +21,7 @@ type Item struct {
 	Exists bool
 	// Members holds the fields of a prefs record or the tags of a set, sorted by name. A record of any other class has
 	// one unnamed member, which holds its value.
-	Parts []Field
+	Members []Field
 	// Expires is the record's expiry. The other fields are filled even if it has passed.
 	Expires Expiry
 }
@@ -29,16 +29,16 @@ type Item struct {
 // Value returns the value of a single-valued record, such as a profile or a counter. It returns "" if there is no
 // value.
 func (i *Item) Value() string {
-	if len(i.Parts) == 0 {
+	if len(i.Members) == 0 {
 		return ""
 	}
-	return i.Parts[0].Value
+	return i.Members[0].Value
 }
 
 // MemberNames returns the record's field names or tags.
-func (i *Item) Names() []string {
-	names := make([]string, len(i.Parts))
-	for n, part := range i.Parts {
+func (i *Item) MemberNames() []string {
+	names := make([]string, len(i.Members))
+	for n, part := range i.Members {
 		names[n] = part.Name
 	}
 	return names
@@ -63,7 +63,7 @@ type Range struct {
 	// MaxSkippedRows bounds the work for one page. It limits how many rows the scan may skip, such as those of expired
 	// or deleted records that await garbage collection. At the limit the page ends, even if it is empty. The limit must
 	// be at least 1.
-	MaxSkipped int
+	MaxSkippedRows int
 }
 
 // Bounds returns the keys of r as an interval: from <= key < below. below is "" if there is no upper bound.

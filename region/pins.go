@@ -45,7 +45,7 @@ func (p Pins) With(more Pins) Pins {
 
 // MergeKeepingHomes returns the union of two sets of pins, but omits any newer pin that would move an already pinned
 // key to another region. A shorter prefix never moves a key, because the longest matching prefix wins.
-func (p Pins) Adopt(newer Pins) Pins {
+func (p Pins) MergeKeepingHomes(newer Pins) Pins {
 	all := p.With(nil)
 	for prefix, home := range newer {
 		if _, present := p.Find(prefix); present == "" || present == home {

@@ -13,29 +13,29 @@ import (
 //
 // The JSON member names are part of the protocol between regions. Package stream adds the vectors, as strings.
 type Report struct {
-	Origin           crdt.Origin     `json:"origin"`              // the sending region and its current epoch
-	Instance         string          `json:"instance"`            // the ID of the sending process, which reveals a restart and thus a possibly restored database (I14)
-	Head             Head            `json:"head"`                // the last entry of the sender's current log
-	Stored           crdt.Vector     `json:"-"`                   // the log entries that the sender has durably stored, applied or not; peers treat this as an acknowledgement
-	Applied          crdt.Vector     `json:"-"`                   // the entries that are visible to the sender's readers
-	MissingDeps      crdt.Vector     `json:"-"`                   // the entries that the sender lacks and on which its stored entries depend
-	Ordinals         crdt.Vector     `json:"-"`                   // for each log, the number of events that the sender has applied
-	FirstRetained    crdt.Vector     `json:"-"`                   // the first entry of each log that the sender still retains
-	Ready            bool            `json:"ready"`               // the sender serves clients
-	NeedsSnapshot    bool            `json:"needs,omitempty"`     // the sender needs a snapshot and can install one; it may still be serving
-	Leaving          bool            `json:"leaving,omitempty"`   // the sender was removed from topology.yaml, and waits until its peers store all of its entries
-	Unverified       bool            `json:"unproven,omitempty"`  // the sender has not yet confirmed with its peers that its database has the end of its own log (I14)
-	Replaying        bool            `json:"salvaging,omitempty"` // the sender is still reading its own NATS stream to recover log entries that its database may have lost
-	MayLackDecisions bool            `json:"doubtful,omitempty"`  // the sender's database may lack claims or releases of handles (unique names) that a peer stores
-	Unsynced         bool            `json:"unmet,omitempty"`     // the sender may have been restored from a backup, and may lack deletions whose tombstones its peers have purged
-	Stalled          bool            `json:"stalled,omitempty"`   // the sender's latest attempt to merge remote entries failed
-	EscrowEpoch      uint32          `json:"till,omitempty"`      // the epoch in which the sender opened the escrow account from which it sells stock; older builds send 0
-	Round            uint64          `json:"round"`               // incremented whenever the sender asks its peers for fresh reports, to check that it has caught up (I13)
-	Format           format.Version  `json:"format,omitempty"`    // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
-	SentAt           time.Time       `json:"sent_at"`             // the send time, by the sender's physical clock
-	Heartbeat        time.Time       `json:"beat,omitzero"`       // a watermark: the reported log head includes all writes begun before this time on the sender's clock; zero from older builds
-	Echoes           map[string]Echo `json:"echoes,omitempty"`
-	Decommissioning  []string        `json:"parting,omitempty"` // regions that were removed from the sender's topology.yaml, but whose log entries the sender may still store
+	Origin              crdt.Origin           `json:"origin"`              // the sending region and its current epoch
+	Instance            string                `json:"instance"`            // the ID of the sending process, which reveals a restart and thus a possibly restored database (I14)
+	Head                LogHead               `json:"head"`                // the last entry of the sender's current log
+	Stored              crdt.Vector           `json:"-"`                   // the log entries that the sender has durably stored, applied or not; peers treat this as an acknowledgement
+	Applied             crdt.Vector           `json:"-"`                   // the entries that are visible to the sender's readers
+	MissingDeps         crdt.Vector           `json:"-"`                   // the entries that the sender lacks and on which its stored entries depend
+	AppliedEventCounts  crdt.Vector           `json:"-"`                   // for each log, the number of events that the sender has applied
+	FirstRetained       crdt.Vector           `json:"-"`                   // the first entry of each log that the sender still retains
+	Ready               bool                  `json:"ready"`               // the sender serves clients
+	NeedsSnapshot       bool                  `json:"needs,omitempty"`     // the sender needs a snapshot and can install one; it may still be serving
+	Leaving             bool                  `json:"leaving,omitempty"`   // the sender was removed from topology.yaml, and waits until its peers store all of its entries
+	LogUnverified       bool                  `json:"unproven,omitempty"`  // the sender has not yet confirmed with its peers that its database has the end of its own log (I14)
+	ReplayingOwnStream  bool                  `json:"salvaging,omitempty"` // the sender is still reading its own NATS stream to recover log entries that its database may have lost
+	MayLackHandleWrites bool                  `json:"doubtful,omitempty"`  // the sender's database may lack claims or releases of handles (unique names) that a peer stores
+	MayLackDeletions    bool                  `json:"unmet,omitempty"`     // the sender may have been restored from a backup, and may lack deletions whose tombstones its peers have purged
+	ApplyStalled        bool                  `json:"stalled,omitempty"`   // the sender's latest attempt to merge remote entries failed
+	EscrowEpoch         uint32                `json:"till,omitempty"`      // the epoch in which the sender opened the escrow account from which it sells stock; older builds send 0
+	FreshnessRound      uint64                `json:"round"`               // incremented whenever the sender asks its peers for fresh reports, to check that it has caught up (I13)
+	Format              format.Version        `json:"format,omitempty"`    // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
+	SentAt              time.Time             `json:"sent_at"`             // the send time, by the sender's physical clock
+	Heartbeat           time.Time             `json:"beat,omitzero"`       // a watermark: the reported log head includes all writes begun before this time on the sender's clock; zero from older builds
+	Echoes              map[string]ReportEcho `json:"echoes,omitempty"`
+	Decommissioning     []string              `json:"parting,omitempty"` // regions that were removed from the sender's topology.yaml, but whose log entries the sender may still store
 
 	// Checksums holds the running checksum of each peer's current log, up to the last entry that the sender has stored.
 	// A mismatch shows that the log has forked.
@@ -47,33 +47,33 @@ type Report struct {
 	// topology.yaml may be omitted. Older builds send none.
 	Pins Pins `json:"pins,omitempty"`
 
-	Vote         *Vote             `json:"vote,omitempty"`     // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
-	VoteWithheld bool              `json:"withheld,omitempty"` // the sender cannot confirm its Paxos state right now, so a nil Vote does not mean that the state was lost
-	Proposal     *Proposal         `json:"proposes,omitempty"` // the sender's current Paxos proposal, or nil
-	Eligible     bool              `json:"able,omitempty"`     // the sender can be elected as a leader for handles (unique names)
-	Resigned     map[string]uint64 `json:"resigned,omitempty"` // the latest term in which the sender gave up leading a group of shards, keyed by the group's home region
-	FoldsNames   bool              `json:"folds,omitempty"`    // the sender's build applies Unicode normalization to handles (unique names)
-	Probe        uint64            `json:"ask,omitempty"`      // a number that peers send back at once, to confirm that they still accept the sender as leader; 0 from older builds
+	Vote                  *Vote             `json:"vote,omitempty"`     // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
+	VoteWithheld          bool              `json:"withheld,omitempty"` // the sender cannot confirm its Paxos state right now, so a nil Vote does not mean that the state was lost
+	Proposal              *Proposal         `json:"proposes,omitempty"` // the sender's current Paxos proposal, or nil
+	EligibleToLead        bool              `json:"able,omitempty"`     // the sender can be elected as a leader for handles (unique names)
+	ResignedTerms         map[string]uint64 `json:"resigned,omitempty"` // the latest term in which the sender gave up leading a group of shards, keyed by the group's home region
+	NormalizesHandleNames bool              `json:"folds,omitempty"`    // the sender's build applies Unicode normalization to handles (unique names)
+	LeadershipProbe       uint64            `json:"ask,omitempty"`      // a number that peers send back at once, to confirm that they still accept the sender as leader; 0 from older builds
 }
 
-// Feature reports whether the build that sent a report supports a capability that older builds lack. Regions use a
+// FeatureCheck reports whether the build that sent a report supports a capability that older builds lack. Regions use a
 // capability only once all of them support it; see position.View.PeersWithout.
-type Feature func(*Report) bool
+type FeatureCheck func(*Report) bool
 
 // ReadsFormat returns a FeatureCheck that reports whether the sender can read entries of the given version.
-func ReadsFormat(version format.Version) Feature {
+func ReadsFormat(version format.Version) FeatureCheck {
 	return func(r *Report) bool { return r.Format >= version }
 }
 
 // NormalizesHandleNames reports whether the build that sent the status report applies Unicode normalization to handles
 // (unique names).
-func FoldsNames(r *Report) bool { return r.FoldsNames }
+func NormalizesHandleNames(r *Report) bool { return r.NormalizesHandleNames }
 
 // SupportsElections reports whether the sender of r takes part in leader elections for handles.
-func SupportsElections(r *Report) bool { return r.Probe > 0 }
+func SupportsElections(r *Report) bool { return r.LeadershipProbe > 0 }
 
-// Head identifies the last entry of a log.
-type Head struct {
+// LogHead identifies the last entry of a log.
+type LogHead struct {
 	Seq      uint64   `json:"seq"`
 	Ordinal  uint64   `json:"ordinal"`
 	Checksum Checksum `json:"checksum"`
@@ -81,15 +81,15 @@ type Head struct {
 
 // ReportEcho acknowledges a peer's latest status report. It carries that report's send and arrival times back to the
 // peer, which estimates the clock offset from them as NTP does (RFC 5905, section 8).
-type Echo struct {
-	Instance      string    `json:"instance"`          // the ID of the peer process whose status report is acknowledged; "" if none can be acknowledged yet
-	Round         uint64    `json:"round"`             // copied from the acknowledged status report, so that the peer can recognize a fresh response
-	Epoch         uint32    `json:"epoch,omitempty"`   // the peer's highest known epoch; 0 if unknown
-	PreviousEpoch uint32    `json:"former,omitempty"`  // the peer's highest database epoch that was known before the peer's latest restart
-	Probe         uint64    `json:"ask,omitempty"`     // copied from the peer's latest status report, so that the peer can confirm that it is still the leader
-	Promised      Ballot    `json:"promised,omitzero"` // reminds the peer of a Paxos promise that it has lost, as after a restore; zero if it has lost none
-	SentAt        time.Time `json:"sent_at"`           // when the report was sent, by the clock of its sender
-	ReceivedAt    time.Time `json:"received_at"`       // when the report arrived, by the clock of its receiver
+type ReportEcho struct {
+	Instance        string    `json:"instance"`          // the ID of the peer process whose status report is acknowledged; "" if none can be acknowledged yet
+	FreshnessRound  uint64    `json:"round"`             // copied from the acknowledged status report, so that the peer can recognize a fresh response
+	Epoch           uint32    `json:"epoch,omitempty"`   // the peer's highest known epoch; 0 if unknown
+	PreviousEpoch   uint32    `json:"former,omitempty"`  // the peer's highest database epoch that was known before the peer's latest restart
+	LeadershipProbe uint64    `json:"ask,omitempty"`     // copied from the peer's latest status report, so that the peer can confirm that it is still the leader
+	Promised        Ballot    `json:"promised,omitzero"` // reminds the peer of a Paxos promise that it has lost, as after a restore; zero if it has lost none
+	SentAt          time.Time `json:"sent_at"`           // when the report was sent, by the clock of its sender
+	ReceivedAt      time.Time `json:"received_at"`       // when the report arrived, by the clock of its receiver
 }
 
 // Lag is how far a region is behind one log.
@@ -103,7 +103,7 @@ type Lag struct {
 	OriginUnreachable bool
 	// RelayPeer is the peer from which this region learns the log's latest position while the region that writes the
 	// log is not directly reachable.
-	Via string
+	RelayPeer string
 	// TimeToCatchUp estimates when the lag will reach zero, from the recent write and apply rates. It is negative while
 	// unknown: during the first second, and while the lag is not shrinking.
 	TimeToCatchUp time.Duration

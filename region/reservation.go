@@ -24,7 +24,7 @@ func (b BatchID) Region() string {
 type HandleState struct {
 	Claimant    string   // the current holder; "" if the handle is free
 	ReservedFor BatchID  // the batch for which the handle is reserved; "" if it is not reserved
-	At          Position // the log entry that wrote the row; zero if there is no row
+	WrittenAt   Position // the log entry that wrote the row; zero if there is no row
 }
 
 // ParseHandleState decodes the holder and the reservation of a handle (unique name) from its stored register.
@@ -33,8 +33,8 @@ func ParseHandleState(r crdt.Register) HandleState {
 	return HandleState{claimant, BatchID(batch), Position{r.Origin, r.Seq}}
 }
 
-// Value encodes h as the value of the handle's register. It returns "" for a free, unreserved handle.
-func (h HandleState) Value() string {
+// Encode encodes h as the value of the handle's register. It returns "" for a free, unreserved handle.
+func (h HandleState) Encode() string {
 	if h.ReservedFor == "" {
 		return h.Claimant
 	}
@@ -44,13 +44,13 @@ func (h HandleState) Value() string {
 // Reservation describes a handle (unique name) that an atomic batch has locked for its two-phase commit. It is also the
 // error for a claim or release that the lock prevented, and wraps ErrUnavailable.
 type Reservation struct {
-	Name string
-	For  BatchID
-	At   Position // the log entry that made the reservation
+	Name       string
+	Batch      BatchID
+	ReservedAt Position // the log entry that made the reservation
 }
 
 func (r *Reservation) Error() string {
-	return fmt.Sprintf("handle %q is reserved for a batch of %s", r.Name, r.For.Region())
+	return fmt.Sprintf("handle %q is reserved for a batch of %s", r.Name, r.Batch.Region())
 }
 
 func (r *Reservation) Unwrap() error { return ErrUnavailable }
@@ -61,7 +61,7 @@ func (h HandleState) Reservation(name string) *Reservation {
 	if h.ReservedFor == "" {
 		return nil
 	}
-	return &Reservation{name, h.ReservedFor, h.At}
+	return &Reservation{name, h.ReservedFor, h.WrittenAt}
 }
 
 // ErrContended reports contention on a handle (unique name). Either an atomic batch lost its reservation before it

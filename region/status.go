@@ -4,29 +4,29 @@ import "time"
 
 // Status is the response of GET /status: an overview of a region for operators and for `pangea verify`.
 type Status struct {
-	Region   string         `json:"region"`
-	Epoch    uint32         `json:"epoch"`
-	Ready    bool           `json:"ready"`
-	Reason   string         `json:"reason,omitempty"` // why the region is not ready
-	Isolated bool           `json:"isolated"`         // the region serves clients although it has received no status report from any peer (I13)
-	Since    time.Time      `json:"since"`            // when the process started
-	Instance string         `json:"instance"`         // the ID of the process, as in Report.Instance
-	Clock    Clock          `json:"clock"`
-	Vector   string         `json:"version_vector"` // the version vector of the applied entries
-	Stored   string         `json:"stored"`         // the version vector of the entries in the database, applied or not
-	Head     HeadStatus     `json:"head"`
-	Recovery RecoveryStatus `json:"recovery,omitzero"` // absent in the responses of older builds
+	Region         string         `json:"region"`
+	Epoch          uint32         `json:"epoch"`
+	Ready          bool           `json:"ready"`
+	NotReadyReason string         `json:"reason,omitempty"` // why the region is not ready
+	Isolated       bool           `json:"isolated"`         // the region serves clients although it has received no status report from any peer (I13)
+	StartedAt      time.Time      `json:"since"`            // when the process started
+	Instance       string         `json:"instance"`         // the ID of the process, as in Report.Instance
+	Clock          Clock          `json:"clock"`
+	Vector         string         `json:"version_vector"` // the version vector of the applied entries
+	StoredVector   string         `json:"stored"`         // the version vector of the entries in the database, applied or not
+	Head           HeadStatus     `json:"head"`
+	Recovery       RecoveryStatus `json:"recovery,omitzero"` // absent in the responses of older builds
 
-	Peers     []PeerStatus         `json:"peers"`
-	Links     []LinkStatus         `json:"links"`      // this region's connections to its peers' streams
-	BlockedOn map[string]string    `json:"blocked_on"` // for each log, the dependency for which its next entry waits (I6)
-	Lag       map[string]LagStatus `json:"lag"`        // for each log, how far this region is behind its known head
-	Handles   HandleStatus         `json:"handles"`
-	GuardsOff []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
-	Space     []Space              `json:"space"`
-	GC        []JobStatus          `json:"gc,omitempty"`
-	Bootstrap *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
-	Problems  []Problem            `json:"problems,omitempty"`
+	Peers        []PeerStatus         `json:"peers"`
+	Links        []LinkStatus         `json:"links"`      // this region's connections to its peers' streams
+	BlockedOn    map[string]string    `json:"blocked_on"` // for each log, the dependency for which its next entry waits (I6)
+	Lag          map[string]LagStatus `json:"lag"`        // for each log, how far this region is behind its known head
+	Handles      HandleStatus         `json:"handles"`
+	GuardsOff    []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
+	StorageUsage []StorageUsage       `json:"space"`
+	GC           []JobStatus          `json:"gc,omitempty"`
+	Bootstrap    *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
+	Problems     []Problem            `json:"problems,omitempty"`
 }
 
 // Problem is a condition of a region or router that lasts until an operator acts. `pangea status` prints it, and fails.
@@ -38,9 +38,9 @@ type Problem struct {
 
 // Clock describes the clock from which the region takes its stamps.
 type Clock struct {
-	Mode        string  `json:"mode"`         // "hlc" (hybrid logical clock) or "wall"
-	SkewSeconds float64 `json:"skew_seconds"` // the artificial skew that an experiment has injected
-	LeadSeconds float64 `json:"lead_seconds"` // how far this clock is ahead of the median of all regions' clocks
+	Mode                 string  `json:"mode"`         // "hlc" (hybrid logical clock) or "wall"
+	SkewSeconds          float64 `json:"skew_seconds"` // the artificial skew that an experiment has injected
+	SecondsAheadOfMedian float64 `json:"lead_seconds"` // how far this clock is ahead of the median of all regions' clocks
 }
 
 // HeadStatus identifies the last entry of the region's own log.
@@ -52,14 +52,14 @@ type HeadStatus struct {
 
 // PeerStatus is the state of a peer according to its latest report.
 type PeerStatus struct {
-	Region            string  `json:"region"`
-	Registered        bool    `json:"registered"` // log entries are retained until this peer has applied them (I4)
-	Reachable         bool    `json:"reachable"`
-	Ready             bool    `json:"ready"`
-	LastReportSeconds float64 `json:"last_report_seconds"` // the age of the latest report; -1 if the peer never reported
-	Stored            uint64  `json:"stored"`              // the last entry of this region's log that the peer has stored
-	Applied           uint64  `json:"applied"`
-	HeldBytes         int64   `json:"held_bytes"` // the estimated size of the log entries retained for this peer
+	Region                 string  `json:"region"`
+	RegisteredForRetention bool    `json:"registered"` // log entries are retained until this peer has applied them (I4)
+	Reachable              bool    `json:"reachable"`
+	Ready                  bool    `json:"ready"`
+	LastReportSeconds      float64 `json:"last_report_seconds"` // the age of the latest report; -1 if the peer never reported
+	StoredSeq              uint64  `json:"stored"`              // the last entry of this region's log that the peer has stored
+	AppliedSeq             uint64  `json:"applied"`
+	RetainedLogBytes       int64   `json:"held_bytes"` // the estimated size of the log entries retained for this peer
 }
 
 // LinkStatus is this region's connection to a peer's stream.
@@ -75,31 +75,31 @@ type LagStatus struct {
 	Seconds           float64 `json:"seconds"`
 	SecondsLeft       float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
 	OriginUnreachable bool    `json:"silent,omitempty"` // the log's region is unreachable, and Seconds is the time since the last contact
-	Via               string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
+	RelayPeer         string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
 }
 
 // HandleStatus reports which shards of handles (unique names) this region owns (I10), and how durable an acknowledged
 // claim is.
 type HandleStatus struct {
-	Shards        int    `json:"shards"`           // the total number of shards across all regions
-	Owned         string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
-	Durability    string `json:"durability"`       // where a claim is stored before it is acknowledged: "peer", or "local" while the region replicates to no peer
-	AcceptsClaims bool   `json:"decides"`          // if false, requests to claim a handle (unique name) are rejected with 503
-	Reason        string `json:"reason,omitempty"` // why requests to claim a handle (unique name) are rejected
+	Shards          int    `json:"shards"`           // the total number of shards across all regions
+	OwnedShards     string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
+	Durability      string `json:"durability"`       // where a claim is stored before it is acknowledged: "peer", or "local" while the region replicates to no peer
+	AcceptsClaims   bool   `json:"decides"`          // if false, requests to claim a handle (unique name) are rejected with 503
+	RejectionReason string `json:"reason,omitempty"` // why requests to claim a handle (unique name) are rejected
 }
 
 // StorageUsage reports the size of one kind of growing data, such as the logs. It includes the size limit, any peer
 // that delays cleanup, and when the limit will be reached. It is measured every ten seconds.
-type Space struct {
-	Name      string `json:"name"`
-	Size      int64  `json:"size"`
-	Unit      string `json:"unit"`       // the unit of Size and Limit: "bytes" or "rows"
-	Limit     int64  `json:"limit"`      // 0 if the store has no size limit
-	BoundedBy string `json:"bounded_by"` // a human-readable description of what limits the store
-	BlockedBy string `json:"blocked_by"` // the lagging peer that prevents old data from being deleted; empty if none
+type StorageUsage struct {
+	Name             string `json:"name"`
+	Size             int64  `json:"size"`
+	Unit             string `json:"unit"`       // the unit of Size and Limit: "bytes" or "rows"
+	Limit            int64  `json:"limit"`      // 0 if the store has no size limit
+	LimitDescription string `json:"bounded_by"` // a human-readable description of what limits the store
+	CleanupBlockedBy string `json:"blocked_by"` // the lagging peer that prevents old data from being deleted; empty if none
 
-	GrowthPerSecond float64 `json:"growth_per_second"` // the average over the last five minutes; negative if the store shrinks
-	RunsOutSeconds  float64 `json:"runs_out_seconds"`  // the time until Limit is reached at this growth rate; -1 if never
+	GrowthPerSecond  float64 `json:"growth_per_second"` // the average over the last five minutes; negative if the store shrinks
+	SecondsUntilFull float64 `json:"runs_out_seconds"`  // the time until Limit is reached at this growth rate; -1 if never
 }
 
 // JobStatus is the state of a garbage collection job after its latest step.
@@ -112,7 +112,7 @@ type JobStatus struct {
 
 // RecoveryStatus is the state of a region's recovery. Package recovery defines the values.
 type RecoveryStatus struct {
-	Log     string   `json:"log"`
-	Data    string   `json:"data"`
-	Permits []string `json:"permits"`
+	LogState         string   `json:"log"`
+	DataState        string   `json:"data"`
+	PermittedActions []string `json:"permits"`
 }

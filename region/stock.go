@@ -11,24 +11,24 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// MaxUnits is the maximum number of stock units that one write may add, take or release.
-const MaxUnits = 1_000_000_000_000
+// MaxUnitsPerWrite is the maximum number of stock units that one write may add, take or release.
+const MaxUnitsPerWrite = 1_000_000_000_000
 
 // EscrowAccount is the account from which a region's database sells stock without coordination (I18).
 type EscrowAccount struct {
 	Name crdt.Origin
 	// BalanceVerified is true if the database is known to contain all sales and transfers of the escrow account.
 	// Otherwise the balance may be too high, so the region opens a new account when it starts a new log.
-	Verified bool
+	BalanceVerified bool
 }
 
 // ForNewLog returns the escrow account to sell from when the database starts a new log. It keeps the current account if
 // the balance is verified, and otherwise opens a new account named after the log.
 func (t EscrowAccount) ForNewLog(log crdt.Origin) EscrowAccount {
-	if t.Verified {
+	if t.BalanceVerified {
 		return t
 	}
-	return EscrowAccount{Name: log, Verified: true}
+	return EscrowAccount{Name: log, BalanceVerified: true}
 }
 
 // EscrowAccounts is a region's knowledge of the current escrow account of every region.
@@ -49,39 +49,39 @@ type PeerAccount struct {
 // IsFrozen reports whether an escrow account is abandoned, so that no region can sell its units. That happens when its
 // region opens another account or is removed from topology.yaml. An account that is newer than its region's latest
 // status report is not frozen.
-func (t EscrowAccounts) Frozen(account crdt.Origin) bool {
+func (t EscrowAccounts) IsFrozen(account crdt.Origin) bool {
 	return account != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool {
 		return p.Name == account || p.Name.Region == account.Region && p.Epoch < account.Epoch
 	})
 }
 
-// Reported reports whether account is a peer's current account according to that peer's latest report. Only such an
+// IsCurrentPeerAccount reports whether account is a peer's current account according to that peer's latest report. Only such an
 // account may receive transfers (I18): after losing its database, a region could reuse the name of an unreported
 // account and sell its units twice.
-func (t EscrowAccounts) Reported(account crdt.Origin) bool {
+func (t EscrowAccounts) IsCurrentPeerAccount(account crdt.Origin) bool {
 	return slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Name == account })
 }
 
-// Level computes the stock level from the balance of each escrow account.
-func (t EscrowAccounts) Level(units map[crdt.Origin]int64) StockLevel {
-	l := StockLevel{Here: units[t.Own]}
+// StockLevel computes the stock level from the balance of each escrow account.
+func (t EscrowAccounts) StockLevel(units map[crdt.Origin]int64) StockLevel {
+	l := StockLevel{LocalUnits: units[t.Own]}
 	for account, n := range units {
-		if l.Left += n; t.Frozen(account) {
-			l.Frozen += n
+		if l.UnsoldUnits += n; t.IsFrozen(account) {
+			l.FrozenUnits += n
 		}
 	}
 	return l
 }
 
 // NewShortageError returns the error for a purchase of more units than this region's escrow account holds.
-func (t EscrowAccounts) Shortage(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
-	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(units)}
+func (t EscrowAccounts) NewShortageError(key string, requested int64, units map[crdt.Origin]int64) *ShortageError {
+	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.StockLevel(units)}
 	for _, blames := range []func(crdt.Origin) bool{
-		func(account crdt.Origin) bool { return !t.Frozen(account) },
+		func(account crdt.Origin) bool { return !t.IsFrozen(account) },
 		func(account crdt.Origin) bool {
-			return !t.Frozen(account) && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Available && p.Name == account })
+			return !t.IsFrozen(account) && !slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Available && p.Name == account })
 		},
-		func(account crdt.Origin) bool { return t.Frozen(account) && s.NeedsFrozen() },
+		func(account crdt.Origin) bool { return t.IsFrozen(account) && s.NeedsFrozenUnits() },
 	} {
 		var largest int64
 		for _, account := range slices.SortedFunc(maps.Keys(units), crdt.Origin.Compare) {
@@ -96,14 +96,14 @@ func (t EscrowAccounts) Shortage(key string, requested int64, units map[crdt.Ori
 // StockLevel counts the unsold units of a stock: UnsoldUnits in all regions, LocalUnits in this region's escrow
 // account, and FrozenUnits in abandoned accounts from which no region can sell.
 type StockLevel struct {
-	Left   int64 `json:"left"`
-	Here   int64 `json:"here"`
-	Frozen int64 `json:"frozen"`
+	UnsoldUnits int64 `json:"left"`
+	LocalUnits  int64 `json:"here"`
+	FrozenUnits int64 `json:"frozen"`
 }
 
 // String encodes l as the Result.Value of a write to a stock.
 func (l StockLevel) String() string {
-	return strconv.FormatInt(l.Left, 10) + " " + strconv.FormatInt(l.Here, 10) + " " + strconv.FormatInt(l.Frozen, 10)
+	return strconv.FormatInt(l.UnsoldUnits, 10) + " " + strconv.FormatInt(l.LocalUnits, 10) + " " + strconv.FormatInt(l.FrozenUnits, 10)
 }
 
 // ParseStockLevel parses the output of StockLevel.String.
@@ -130,16 +130,16 @@ type ShortageError struct {
 }
 
 // SoldOut reports whether all regions together have fewer units than requested.
-func (s *ShortageError) SoldOut() bool { return s.Left < s.Requested }
+func (s *ShortageError) SoldOut() bool { return s.UnsoldUnits < s.Requested }
 
 // NeedsFrozenUnits reports whether the purchase asks for more units than remain outside abandoned (frozen) escrow
 // accounts.
-func (s *ShortageError) NeedsFrozen() bool { return s.Left-s.Frozen < s.Requested }
+func (s *ShortageError) NeedsFrozenUnits() bool { return s.UnsoldUnits-s.FrozenUnits < s.Requested }
 
 func (s *ShortageError) Error() string {
-	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Requested, s.Here, s.Left)
+	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Requested, s.LocalUnits, s.UnsoldUnits)
 }
 
 // ErrTooFewFrozenUnits rejects a request to put more units back on sale than the abandoned (frozen) escrow accounts
 // hold.
-var ErrNotFrozen = errors.New("fewer units are frozen")
+var ErrTooFewFrozenUnits = errors.New("fewer units are frozen")

@@ -45,32 +45,32 @@ func (s Subject) withUnicodeForms() Subject {
 	return s.Join(more)
 }
 
-// Span is the half-open range of strings [From, Below).
-type Span struct{ From, Below string }
+// KeyRange is the half-open range of strings [From, Below).
+type KeyRange struct{ From, Below string }
 
 // ErasureRanges holds the ranges to scan for an erasure: of record keys, of handles (unique names), and of the handles'
 // holders. Each list is sorted and free of overlaps.
-type Spans struct{ Keys, Names, Claimants []Span }
+type ErasureRanges struct{ Keys, HandleNames, Claimants []KeyRange }
 
-// Spans returns the ranges that a database must scan to find the data of s.
-func (s Subject) Spans() Spans {
+// KeyRanges returns the ranges that a database must scan to find the data of s.
+func (s Subject) KeyRanges() ErasureRanges {
 	s = s.withUnicodeForms()
 	var persons []string
 	for _, prefix := range s.Prefixes {
 		persons = append(persons, strings.TrimSuffix(prefix, "/"))
 	}
-	return Spans{disjointSpans(s.Prefixes, s.Keys), disjointSpans(s.Prefixes, nil), disjointSpans(s.Prefixes, persons)}
+	return ErasureRanges{disjointKeyRanges(s.Prefixes, s.Keys), disjointKeyRanges(s.Prefixes, nil), disjointKeyRanges(s.Prefixes, persons)}
 }
 
-func disjointSpans(prefixes, keys []string) (apart []Span) {
-	var all []Span
+func disjointKeyRanges(prefixes, keys []string) (apart []KeyRange) {
+	var all []KeyRange
 	for _, prefix := range prefixes {
-		all = append(all, Span{prefix, prefixEnd(prefix)})
+		all = append(all, KeyRange{prefix, prefixEnd(prefix)})
 	}
 	for _, key := range keys {
-		all = append(all, Span{key, key + "\x01"}) // keys have no control characters
+		all = append(all, KeyRange{key, key + "\x01"}) // keys have no control characters
 	}
-	slices.SortFunc(all, func(a, b Span) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.Below, a.Below)) })
+	slices.SortFunc(all, func(a, b KeyRange) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.Below, a.Below)) })
 	for _, s := range all {
 		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // otherwise the previous span contains s
 			apart = append(apart, s)
@@ -79,24 +79,24 @@ func disjointSpans(prefixes, keys []string) (apart []Span) {
 	return apart
 }
 
-// Remnant is a record or handle that matches an erasure and still has rows in the database.
-type Remnant struct {
-	Key      string
-	Claimant string // the holder of a matching handle (unique name); "" for other records
-	Live     bool   // true if the record still exists; false if only its tombstone remains, awaiting garbage collection
+// ErasureMatch is a record or handle that matches an erasure and still has rows in the database.
+type ErasureMatch struct {
+	Key           string
+	Claimant      string // the holder of a matching handle (unique name); "" for other records
+	NeedsDeletion bool   // true if the record still exists; false if only its tombstone remains, awaiting garbage collection
 }
 
 // ErasureIndex finds the erasures whose Subject matches a key. The zero value is an empty index.
 type ErasureIndex struct {
-	prefixes, keys map[string][]string // the IDs of the erasures for each prefix and each key
-	count          int
+	idsByPrefix, idsByKey map[string][]string // the IDs of the erasures for each prefix and each key
+	count                 int
 }
 
 // Len returns the number of erasures in the index.
 func (x *ErasureIndex) Len() int { return x.count }
 
 // PatternCount returns the number of distinct prefixes and keys in the index.
-func (x *ErasureIndex) PatternCount() int { return len(x.prefixes) + len(x.keys) }
+func (x *ErasureIndex) PatternCount() int { return len(x.idsByPrefix) + len(x.idsByKey) }
 
 // Add indexes the keys and prefixes that the erasure with the given ID removes.
 func (x *ErasureIndex) Add(id string, s Subject) {
@@ -113,8 +113,8 @@ func (x *ErasureIndex) Remove(id string, s Subject) {
 }
 
 func (x *ErasureIndex) updateIDs(s Subject, change func(ids []string) []string) {
-	if x.prefixes == nil {
-		x.prefixes, x.keys = map[string][]string{}, map[string][]string{}
+	if x.idsByPrefix == nil {
+		x.idsByPrefix, x.idsByKey = map[string][]string{}, map[string][]string{}
 	}
 	each := func(index map[string][]string, terms []string) {
 		for _, term := range terms {
@@ -124,26 +124,26 @@ func (x *ErasureIndex) updateIDs(s Subject, change func(ids []string) []string) 
 		}
 	}
 	s = s.withUnicodeForms()
-	each(x.prefixes, s.Prefixes)
-	each(x.keys, s.Keys)
+	each(x.idsByPrefix, s.Prefixes)
+	each(x.idsByKey, s.Keys)
 }
 
-// Matching returns the IDs of the erasures that match a record, or a handle with the given claimant. The result may
+// MatchingIDs returns the IDs of the erasures that match a record, or a handle with the given claimant. The result may
 // contain duplicates.
-func (x *ErasureIndex) Matching(class Class, key, claimant string) []string {
+func (x *ErasureIndex) MatchingIDs(class Class, key, claimant string) []string {
 	switch {
 	case x.count == 0:
 		return nil
 	case class == Handle:
-		return append(x.matchingPrefixes(key), x.matchingPrefixes(claimant+"/")...)
+		return append(x.idsMatchingByPrefix(key), x.idsMatchingByPrefix(claimant+"/")...)
 	}
-	return append(x.matchingPrefixes(key), x.keys[key]...)
+	return append(x.idsMatchingByPrefix(key), x.idsByKey[key]...)
 }
 
-func (x *ErasureIndex) matchingPrefixes(key string) (ids []string) {
+func (x *ErasureIndex) idsMatchingByPrefix(key string) (ids []string) {
 	for i := range len(key) {
 		if key[i] == '/' {
-			ids = append(ids, x.prefixes[key[:i+1]]...)
+			ids = append(ids, x.idsByPrefix[key[:i+1]]...)
 		}
 	}
 	return ids

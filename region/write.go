@@ -21,11 +21,11 @@ type Write struct {
 	Key         string
 	Member      string // the tag to add or remove
 	Value       string
-	By          int64 // the amount by which a counter or a stock changes
+	Amount      int64 // the amount by which a counter or a stock changes
 	Fields      []Field
-	Lines       []Write // the writes of an atomic batch, which commit together or not at all
-	// Seen is the version on which the caller has based the write. For a text edit, nil means the current version.
-	Seen crdt.Vector
+	BatchWrites []Write // the writes of an atomic batch, which commit together or not at all
+	// BaseVersion is the version on which the caller has based the write. For a text edit, nil means the current version.
+	BaseVersion crdt.Vector
 
 	Text   TextArgs
 	Handle HandleArgs
@@ -40,7 +40,7 @@ type Write struct {
 	MustExist bool
 	// AwaitsReplication is true if the caller waits until other regions have stored the write. For writes to handles
 	// (unique names), that is assumed even if the flag is false.
-	Awaited bool
+	AwaitsReplication bool
 
 	// Idempotency makes the write take effect at most once in this region, if its Key is set.
 	Idempotency Idempotency
@@ -49,8 +49,8 @@ type Write struct {
 // TextArgs is the range that a text edit replaces. Its offset and length are in Unicode code points, and refer to the
 // text as the client read it (Write.BaseVersion).
 type TextArgs struct {
-	At     int // the offset at which characters are removed and inserted, or EndOfText
-	Remove int // the number of characters to remove
+	Offset      int // the offset at which characters are removed and inserted, or EndOfText
+	RemoveCount int // the number of characters to remove
 }
 
 // HandleArgs are the arguments of a claim, a release or a reservation of a handle (unique name).
@@ -66,7 +66,7 @@ type HandleArgs struct {
 	OnlyIfHeld bool
 	// RewriteInCurrentTerm makes the leader write an existing claim from an earlier term again in its own term, so that
 	// a delayed write of a deposed leader cannot override the claim.
-	Reconfirm bool
+	RewriteInCurrentTerm bool
 	// ReserveFor, if set, makes the write the prepare phase of the given atomic batch: the handle is locked for the
 	// batch, but not yet claimed or released. Preparing a claim requires a free handle.
 	ReserveFor BatchID
@@ -76,20 +76,20 @@ type HandleArgs struct {
 
 // StockArgs are the arguments of a transfer of stock from this region's escrow account to another region's.
 type StockArgs struct {
-	Recipient crdt.Origin // the escrow account that receives the units
-	Received  int64       // the number of units that Recipient has received from this account so far
-	Limit     int64       // the maximum number of units that Recipient needs; 0 means no limit
+	Recipient            crdt.Origin // the escrow account that receives the units
+	UnitsAlreadyReceived int64       // the number of units that Recipient has received from this account so far
+	MaxTransfer          int64       // the maximum number of units that Recipient needs; 0 means no limit
 }
 
 // Class returns the data class that w changes.
 func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.RecordClass) }
 
-// Deletes reports whether w deletes a record, or sets or removes an expiry. Such a write needs format.Deletion.
-func (w *Write) Deletes() bool {
-	return w.Op.Deletes() || w.Op == ReclaimExpiry || w.Expires != ""
+// DeletesOrChangesExpiry reports whether w deletes a record, or sets or removes an expiry. Such a write needs format.Deletion.
+func (w *Write) DeletesOrChangesExpiry() bool {
+	return w.Op.Deletes() || w.Op == RemoveOrphanedExpiry || w.Expires != ""
 }
 
-// EndOfText is the value of TextArgs.At that denotes the position after the last character.
+// EndOfText is the value of TextArgs.Offset that denotes the position after the last character.
 const EndOfText = -1
 
 // Idempotency holds a client's idempotency key and a hash of the request. Reusing the key for a different request is an
@@ -112,7 +112,7 @@ func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
 	switch expires {
 	case "":
 		terms = keepsExpiry
-	case Never:
+	case NeverExpires:
 		terms = removesExpiry
 	}
 	if mustExist {
@@ -125,11 +125,11 @@ func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
 type Outcome uint8
 
 const (
-	Done        Outcome = iota + 1 // the write committed, or was a no-op such as removing an absent tag
-	Created                        // a handle was claimed
-	AlreadyHeld                    // the claimant holds the handle already
-	Taken                          // another claimant holds the handle
-	Free                           // the handle to release is not claimed
+	Done              Outcome = iota + 1 // the write committed, or was a no-op such as removing an absent tag
+	HandleClaimed                        // a handle was claimed
+	HandleAlreadyHeld                    // the claimant holds the handle already
+	HandleTaken                          // another claimant holds the handle
+	HandleFree                           // the handle to release is not claimed
 )
 
 // Result is the result of a write.

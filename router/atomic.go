@@ -74,7 +74,7 @@ func (f *proxyRequest) isGuardedByClaim() bool {
 	f.anyLine(func(text []byte) bool {
 		if op := handleOp(text); op != "" {
 			name, ok := api.BatchLineKey(text)
-			name = data.Fold(name)
+			name = data.NormalizeHandleName(name)
 			_, again := claimed[name]
 			claimed[name] = ok && !again && op == "handle.put"
 		}

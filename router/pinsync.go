@@ -53,7 +53,7 @@ func (w *regionTable) mergePins() {
 	for _, r := range w.regions {
 		upheld := maps.Clone(r.pins)
 		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.Unpin[prefix] == home && home != r.name })
-		all = all.Adopt(upheld)
+		all = all.MergeKeepingHomes(upheld)
 	}
-	w.pins.Store(new(all.Adopt(w.topology.Pins)))
+	w.pins.Store(new(all.MergeKeepingHomes(w.topology.Pins)))
 }

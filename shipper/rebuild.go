@@ -92,5 +92,5 @@ func (s *Shipper) logRebuild(first, head uint64) {
 		return
 	}
 	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()
-	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.LogAttr(s.log.Origin), "from", first, "to", head, "because", f.why)
+	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.OriginAttr(s.log.Origin), "from", first, "to", head, "because", f.why)
 }

@@ -81,7 +81,7 @@ const failuresBeforeWarning = 4
 func (s *Shipper) backOff(ctx context.Context, err error) {
 	s.metrics.errors.Inc()
 	if s.failures++; s.failures == failuresBeforeWarning {
-		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.LogAttr(s.log.Origin), "err", err)
+		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.OriginAttr(s.log.Origin), "err", err)
 	}
 	poll.Sleep(ctx, s.backoff)
 	s.backoff = min(2*s.backoff, s.cfg.RetryMax)
@@ -89,7 +89,7 @@ func (s *Shipper) backOff(ctx context.Context, err error) {
 
 func (s *Shipper) resetBackoff() {
 	if s.failures >= failuresBeforeWarning {
-		s.cfg.Logger.Info("shipping the log again", region.LogAttr(s.log.Origin))
+		s.cfg.Logger.Info("shipping the log again", region.OriginAttr(s.log.Origin))
 	}
 	s.failures, s.backoff = 0, s.cfg.RetryMin
 }
@@ -192,7 +192,7 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 	}
 	for _, r := range records {
 		s.metrics.bytes.Add(float64(len(r.Payload)))
-		trace.LogStage(s.cfg.Logger, r.Traced, region.Shipped, s.log.Origin, r.Seq)
+		trace.LogStage(s.cfg.Logger, r.Traced, region.EntryShipped, s.log.Origin, r.Seq)
 	}
 	s.metrics.entries.Add(float64(len(records)))
 	next += uint64(len(records))

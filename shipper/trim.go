@@ -59,7 +59,7 @@ func (s *Shipper) trim(ctx context.Context, tail stream.Tail, bounds Bounds) (st
 	}
 	err := s.log.Stream.Trim(ctx, min(bounds.FirstRetained, tail.Next))
 	if err != nil && !s.trimFailed && ctx.Err() == nil {
-		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.LogAttr(s.log.Origin), "err", err)
+		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.OriginAttr(s.log.Origin), "err", err)
 	}
 	s.trimFailed = err != nil
 	return s.log.Stream.Tail(ctx)

@@ -83,7 +83,7 @@ func (c comparison) compareClass(ctx context.Context, class region.Class) (share
 func (c comparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
 	digests, written, ok := c.digestsAndWrites(ctx, class, "?class="+name)
-	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].Buckets) != region.DigestBuckets }) {
+	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].BucketHashes) != region.DigestBuckets }) {
 		return nil, nil, false
 	}
 	var touched [region.DigestBuckets]bool
@@ -92,7 +92,7 @@ func (c comparison) compareBuckets(ctx context.Context, class region.Class) (dif
 	}
 	for b := range region.DigestBuckets {
 		switch {
-		case allEqual(digests, func(d region.Digest) string { return d.Classes[name].Buckets[b] }):
+		case allEqual(digests, func(d region.Digest) string { return d.Classes[name].BucketHashes[b] }):
 		case touched[b]:
 			busy = append(busy, b)
 		default:
@@ -124,10 +124,10 @@ func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket 
 	}
 	keys := map[string]string{}
 	for _, d := range digests {
-		maps.Copy(keys, d.Classes[name].Keys)
+		maps.Copy(keys, d.Classes[name].KeyHashes)
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if !written[key] && !allEqual(digests, func(d region.Digest) string { return d.Classes[name].Keys[key] }) {
+		if !written[key] && !allEqual(digests, func(d region.Digest) string { return d.Classes[name].KeyHashes[key] }) {
 			found = append(found, Difference{name, key})
 		}
 	}

@@ -28,8 +28,8 @@ const (
 func displayConflict(in string, c region.Conflict) Conflict {
 	return Conflict{
 		ID: c.ID.String(), Region: in, At: c.At, Class: c.Class, Key: c.Key, Field: c.Field, Reason: c.Reason,
-		Lost: ConflictSide{c.Lost.Origin, truncate(string(c.Lost.Value))}, Won: ConflictSide{c.Won.Origin, truncate(string(c.Won.Value))},
-		Fields: differingFields(c.Lost.Value, c.Won.Value),
+		Lost: ConflictSide{c.Loser.Origin, truncate(string(c.Loser.Value))}, Won: ConflictSide{c.Winner.Origin, truncate(string(c.Winner.Value))},
+		Fields: differingFields(c.Loser.Value, c.Winner.Value),
 	}
 }
 

@@ -203,7 +203,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 		return s.Regions[0].Ready && s.Regions[1].Ready && s.Regions[2].Ready
 	})
 	page.until("the recovery state of eu is shown", func(s console.Snapshot) bool {
-		return s.Regions[1].Recovery.Log == "verified" && s.Regions[1].Recovery.Data == "ready"
+		return s.Regions[1].Recovery.LogState == "verified" && s.Regions[1].Recovery.DataState == "ready"
 	})
 	w.Stop(t, "eu")
 	w.OK(t, "us", "POST", "/counter/a/incr", "")

@@ -85,11 +85,11 @@ func (s *regionPoller) summarize(a pollResult) Region {
 		r.Error = shortReason(a.err)
 		return r
 	}
-	r.Ready, r.Reason, r.Isolated, r.Recovery = a.status.Ready, a.status.Reason, a.status.Isolated, a.status.Recovery
+	r.Ready, r.Reason, r.Isolated, r.Recovery = a.status.Ready, a.status.NotReadyReason, a.status.Isolated, a.status.Recovery
 	r.Vector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
 	for _, p := range a.status.Peers {
-		behind := a.status.Head.Seq - min(p.Applied, a.status.Head.Seq)
-		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, Entries: behind, HeldBytes: p.HeldBytes})
+		behind := a.status.Head.Seq - min(p.AppliedSeq, a.status.Head.Seq)
+		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, Entries: behind, HeldBytes: p.RetainedLogBytes})
 	}
 	if a.hasMetrics {
 		s.samples.setTraffic(&r)
@@ -157,8 +157,8 @@ func (l *Link) setBacklog(ends crdt.Vector, written *headHistory, from, to pollR
 	case from.err == nil:
 		for _, p := range from.status.Peers {
 			if p.Region == l.To {
-				l.Entries = from.status.Head.Seq - min(p.Applied, from.status.Head.Seq)
-				l.Writes = max(l.Entries, written.writesAfter(p.Applied))
+				l.Entries = from.status.Head.Seq - min(p.AppliedSeq, from.status.Head.Seq)
+				l.Writes = max(l.Entries, written.writesAfter(p.AppliedSeq))
 			}
 		}
 	}

@@ -96,7 +96,7 @@ func (l *Link) setLag(to region.Status, relay topology.Relay) {
 		if name, _, _ := strings.Cut(origin, "."); name != l.From {
 			continue
 		}
-		l.Via = cmp.Or(l.Via, lag.Via)
+		l.Via = cmp.Or(l.Via, lag.RelayPeer)
 		if lag.Seconds > *l.LagSeconds {
 			*l.LagSeconds, l.NoContact = lag.Seconds, lag.OriginUnreachable
 		}

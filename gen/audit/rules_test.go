@@ -33,7 +33,7 @@ func TestStock_ChecksBalance(t *testing.T) {
 		for f, by := range c.taken {
 			a.Begin(false, by)(WriteOutcome(f))
 		}
-		l := region.StockLevel{Left: c.left, Frozen: c.frozen}
+		l := region.StockLevel{UnsoldUnits: c.left, FrozenUnits: c.frozen}
 		if err := a.CheckBalance(l); !breaksPromise(err, c.broken) || a.Releasable(l) != c.counted {
 			t.Errorf("%s: got %v and %d releasable, want %q and %d", name, err, a.Releasable(l), c.broken, c.counted)
 		}
@@ -54,14 +54,14 @@ func TestStockAndErasure_EachRuleFails(t *testing.T) {
 	s.Begin(false, 1)(Durable)
 	s.Begin(true, 1)(Durable) // a later addition does not make up for the sale
 	frozen := func(in map[string]int64) error {
-		return s.CheckFrozen(StockLevel{StockLevel: region.StockLevel{Frozen: 2}, FrozenIn: in}, func(name string) bool { return name == "eu" })
+		return s.CheckFrozen(StockLevel{StockLevel: region.StockLevel{FrozenUnits: 2}, FrozenIn: in}, func(name string) bool { return name == "eu" })
 	}
 	for promise, errs := range map[string][]error{
-		"":             {frozen(map[string]int64{"eu": 2}), s.CheckReleased(region.StockLevel{Left: 2}, 2), CheckSoldOut("a", 2, Units{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
+		"":             {frozen(map[string]int64{"eu": 2}), s.CheckReleased(region.StockLevel{UnsoldUnits: 2}, 2), CheckSoldOut("a", 2, Units{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
 		"I18":          {s.CheckBalance(region.StockLevel{})},
 		"harmed":       {frozen(map[string]int64{"us": 2})},
 		"attributed":   {frozen(nil)},
-		"a release":    {s.CheckReleased(region.StockLevel{Left: 1}, 2), s.CheckReleased(region.StockLevel{Left: 2, Frozen: 1}, 2)},
+		"a release":    {s.CheckReleased(region.StockLevel{UnsoldUnits: 1}, 2), s.CheckReleased(region.StockLevel{UnsoldUnits: 2, FrozenUnits: 1}, 2)},
 		"sold, once":   {CheckSoldOut("a", 2, Units{Losable: 3}, 0), CheckSoldOut("a", 2, Units{Durable: 1}, 0), CheckSoldOut("a", 2, Units{Durable: 2}, 1)},
 		"is not lost":  {Erasure{LostID: "x"}.Check()},
 		"erasure ends": {Erasure{Overdue: "x"}.Check()},

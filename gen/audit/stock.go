@@ -76,12 +76,12 @@ func (s *Stock) String() string {
 // If a sale was lost with a region's disks, its units may reappear as frozen (withheld from sale), but never on sale.
 func (s *Stock) CheckBalance(l region.StockLevel) error {
 	switch {
-	case l.Left+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
-		return Brokenf("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.Left, l.Frozen)
+	case l.UnsoldUnits+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
+		return Brokenf("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
 	case s.MayOversell.Load():
 		return nil
-	case s.oversold == nil && l.Left+max(s.Taken.Acknowledged()-l.Frozen, s.Taken[Durable]) > s.Added.upperBound():
-		return Brokenf("no unit of a stock appears without a cause", "%v; %d left, %d frozen", s, l.Left, l.Frozen)
+	case s.oversold == nil && l.UnsoldUnits+max(s.Taken.Acknowledged()-l.FrozenUnits, s.Taken[Durable]) > s.Added.upperBound():
+		return Brokenf("no unit of a stock appears without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
 	}
 	return s.oversold
 }
@@ -95,8 +95,8 @@ func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) er
 			return Brokenf("stock is frozen only where disks were harmed", "%s: %d units of %s are frozen", s.Key, n, name)
 		}
 	}
-	if attributed != l.Frozen {
-		return Brokenf("frozen units are attributed to regions", "%s: %d units are frozen, by region %v", s.Key, l.Frozen, l.FrozenIn)
+	if attributed != l.FrozenUnits {
+		return Brokenf("frozen units are attributed to regions", "%s: %d units are frozen, by region %v", s.Key, l.FrozenUnits, l.FrozenIn)
 	}
 	return nil
 }
@@ -104,14 +104,14 @@ func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) er
 // ReleasableUnits returns how many of the frozen (withheld) units in the stock level can safely go on sale, assuming
 // that every sale of unknown outcome happened.
 func (s *Stock) Releasable(l region.StockLevel) int64 {
-	return max(0, min(l.Frozen, s.Added.Acknowledged()-s.Taken.upperBound()-(l.Left-l.Frozen)))
+	return max(0, min(l.FrozenUnits, s.Added.Acknowledged()-s.Taken.upperBound()-(l.UnsoldUnits-l.FrozenUnits)))
 }
 
 // CheckLevelAfterRelease checks the stock level after an operator has put frozen units back on sale. Exactly onSale
 // units must be left, and none may be frozen.
 func (s *Stock) CheckReleased(l region.StockLevel, onSale int64) error {
-	if l.Left != onSale || l.Frozen > 0 {
-		return Brokenf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.Left, l.Frozen, onSale)
+	if l.UnsoldUnits != onSale || l.FrozenUnits > 0 {
+		return Brokenf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.UnsoldUnits, l.FrozenUnits, onSale)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration,
 		if err := p.append(e, shift); err != nil {
 			return nil, err
 		}
-		if err := p.server.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited}}); err != nil {
+		if err := p.server.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting}}); err != nil {
 			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
 		late = append(late, time.Since(e.CommittedAt))
@@ -61,7 +61,7 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 		}
 	}
 	e.Encode(nil, r.Head.Checksum)
-	r.Head = region.Head{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum}
+	r.Head = region.LogHead{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum}
 	r.Applied.Join(e.Deps)
 	p.apply(e)
 	return nil
@@ -69,7 +69,7 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 
 // apply records in the peer's next status report that it has applied the log entry e. The caller must hold mu.
 func (p *player) apply(e *region.Entry) {
-	p.report.Applied[e.Origin], p.report.Ordinals[e.Origin] = e.Seq, e.LastOrdinal()
+	p.report.Applied[e.Origin], p.report.AppliedEventCounts[e.Origin] = e.Seq, e.LastOrdinal()
 }
 
 // followLog reads the log of the region under test from the last position read, until the connection fails or ctx ends.
@@ -99,7 +99,7 @@ func (p *player) receiveEntry(e *region.Entry) {
 	defer p.mu.Unlock()
 	p.apply(e)
 	p.received, p.report.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
-	if !e.Unawaited {
+	if !e.NoClientWaiting {
 		p.requestReport()
 	}
 }
@@ -110,10 +110,10 @@ func (p *player) receiveReport(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	echo := p.report.Echoes[r.Origin.Region]
-	if echo.Round != r.Round || echo.Probe != r.Probe {
+	if echo.FreshnessRound != r.FreshnessRound || echo.LeadershipProbe != r.LeadershipProbe {
 		p.requestReport()
 	}
-	echo.Round, echo.Probe, echo.SentAt, echo.ReceivedAt = r.Round, r.Probe, r.SentAt, time.Now()
+	echo.FreshnessRound, echo.LeadershipProbe, echo.SentAt, echo.ReceivedAt = r.FreshnessRound, r.LeadershipProbe, r.SentAt, time.Now()
 	p.report.Echoes[r.Origin.Region] = echo
 }
 
@@ -145,7 +145,7 @@ func (p *player) currentReport() region.Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r := p.report
-	r.SentAt, r.Applied, r.Ordinals = time.Now(), r.Applied.Clone(), r.Ordinals.Clone()
+	r.SentAt, r.Applied, r.AppliedEventCounts = time.Now(), r.Applied.Clone(), r.AppliedEventCounts.Clone()
 	r.Stored, r.Checksums, r.Echoes = r.Applied, maps.Clone(r.Checksums), maps.Clone(r.Echoes)
 	return r
 }

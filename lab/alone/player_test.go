@@ -16,7 +16,7 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 			Events: []region.Event{{Kind: region.ProfilePut, Key: "a", Value: "1", Stamp: crdt.StampAt(recorded) + 3}},
 		}
 	}
-	p := &player{report: region.Report{Origin: eu, Applied: crdt.Vector{}, Ordinals: crdt.Vector{}, Checksums: map[crdt.Origin]region.Checksum{}}}
+	p := &player{report: region.Report{Origin: eu, Applied: crdt.Vector{}, AppliedEventCounts: crdt.Vector{}, Checksums: map[crdt.Origin]region.Checksum{}}}
 	first, second := entry(1), entry(2)
 	if err := p.append(first, time.Hour); err != nil {
 		t.Fatal(err)
@@ -33,8 +33,8 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 	if now := recorded.Add(time.Hour); !got.CommittedAt.Equal(now) || got.Events[0].Stamp != crdt.StampAt(now)+3 {
 		t.Errorf("committed at %v with a stamp of %v, want %v", got.CommittedAt, got.Events[0].Stamp.Time(), now)
 	}
-	if got.Deps[us] != 7 || !got.Follows(first.Checksum) {
-		t.Errorf("it depends on %s, and follows the first entry: %t", got.Deps, got.Follows(first.Checksum))
+	if got.Deps[us] != 7 || !got.ExtendsChecksumChain(first.Checksum) {
+		t.Errorf("it depends on %s, and follows the first entry: %t", got.Deps, got.ExtendsChecksumChain(first.Checksum))
 	}
 	if r := p.currentReport(); r.Head.Checksum != got.Checksum || r.Stored.String() != "eu=2,us=7" || r.Checksums[us] != (region.Checksum{7}) {
 		t.Errorf("the report is %+v", r)

@@ -104,7 +104,7 @@ func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 		}
 		e, err := region.Decode(m.Payload)
 		if err == nil {
-			e.Unawaited = m.Unawaited
+			e.NoClientWaiting = m.NoClientWaiting
 		}
 		return e, err
 	}

@@ -149,7 +149,7 @@ func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 		return err.Error()
 	}
 	if !world.AcceptsClaims {
-		return "it refuses claims of handles: " + world.Reason
+		return "it refuses claims of handles: " + world.RejectionReason
 	}
 	for _, h := range world.Homes {
 		if h.Owner != h.Home {

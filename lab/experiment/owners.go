@@ -39,7 +39,7 @@ func (w *World) checkOwners(homes []string) error {
 			return fmt.Errorf("read the owners of handles from %s: %w", name, err)
 		}
 		if !world.AcceptsClaims {
-			return fmt.Errorf("%s is not the leader for any handle: %s", name, world.Reason)
+			return fmt.Errorf("%s is not the leader for any handle: %s", name, world.RejectionReason)
 		}
 		for _, h := range world.Homes {
 			if h.Owner != h.Home && slices.Contains(homes, h.Home) {

@@ -67,7 +67,7 @@ func Stored(c *client.Client) (crdt.Vector, error) {
 	if err := c.Get("/status", &s); err != nil {
 		return nil, err
 	}
-	return crdt.ParseVector(s.Stored)
+	return crdt.ParseVector(s.StoredVector)
 }
 
 // FilterByRegion returns the components of the version vector v that belong to the given region's own logs (one per

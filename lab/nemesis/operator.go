@@ -114,7 +114,7 @@ func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*s
 		var now region.Status
 		taking, asked := o.shop.stocksBeingTaken(), time.Now()
 		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
-			stored, _ := crdt.ParseVector(now.Stored) // an unparsable vector is treated as "rollback not detected"
+			stored, _ := crdt.ParseVector(now.StoredVector) // an unparsable vector is treated as "rollback not detected"
 			later := first.Epoch > 0 && now.Epoch != first.Epoch && stored[crdt.Origin{Region: name, Epoch: first.Epoch}] > first.Head.Seq
 			return pending, later && time.Since(unready) < detectionWindow
 		}

@@ -104,7 +104,7 @@ func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
 			e.lines = append(e.lines, stockLine{s.stocks[i], "take", 1 + r.Int64N(3)})
 		}
 		result := s.send(ctx, e)
-		if first := e.lines[0]; len(e.lines) == 1 && result.insufficient && result.Left-result.Frozen < first.units && r.IntN(2) == 0 {
+		if first := e.lines[0]; len(e.lines) == 1 && result.insufficient && result.UnsoldUnits-result.FrozenUnits < first.units && r.IntN(2) == 0 {
 			add := stockLine{first.shopStock, "add", first.maxRestock/2 + r.Int64N(first.maxRestock/2)}
 			s.send(ctx, &stockRequest{region: at, ack: s.plan.load.ack, lines: []stockLine{add}})
 		}

@@ -65,10 +65,10 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	}
 	err := awaitOrFail(ctx, "a restored region recovers writes from its stream", func() (string, error) {
 		s := o.status(name)
-		if stored, _ := crdt.ParseVector(s.Stored); s.Epoch > now.Epoch && stored[log] > b.after.Head.Seq {
+		if stored, _ := crdt.ParseVector(s.StoredVector); s.Epoch > now.Epoch && stored[log] > b.after.Head.Seq {
 			return "", nil
 		}
-		return fmt.Sprintf("%v had %d entries after the backup and %d before the restore, and %s now has %q", log, b.after.Head.Seq, now.Head.Seq, name, s.Stored), nil
+		return fmt.Sprintf("%v had %d entries after the backup and %d before the restore, and %s now has %q", log, b.after.Head.Seq, now.Head.Seq, name, s.StoredVector), nil
 	})
 	o.violation = cmp.Or(o.violation, err)
 	return err

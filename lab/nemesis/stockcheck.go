@@ -94,12 +94,12 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
 		return err
 	}
-	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.Frozen, Released: t.Releasable(l.StockLevel)}
+	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.FrozenUnits, Released: t.Releasable(l.StockLevel)}
 	if t.MayOversell.Load() {
 		sum.MayOversell = 1
 	}
-	onSale := l.Left - l.Frozen + sum.Released
-	if l.Frozen > 0 {
+	onSale := l.UnsoldUnits - l.FrozenUnits + sum.Released
+	if l.FrozenUnits > 0 {
 		if err := t.release(ctx, sum.Released, onSale); err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	}
 	l, err = t.agreedLevel(ctx)
 	t.MayLoseUnits = true // unfreezing may have written off units that could not be accounted for
-	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.StockLevel))
+	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.UnsoldUnits), t.CheckBalance(l.StockLevel))
 }
 
 // agreedLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
@@ -126,7 +126,7 @@ func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err e
 			if err := c.Get(request.Read(region.Stock.String(), t.Key).Path, &l); err != nil {
 				return fmt.Sprintf("%s: %v", name, err), nil
 			}
-			text := fmt.Sprintf("%d left, %d frozen %v", l.Left, l.Frozen, l.FrozenIn)
+			text := fmt.Sprintf("%d left, %d frozen %v", l.UnsoldUnits, l.FrozenUnits, l.FrozenIn)
 			said[text] = append(said[text], name)
 		}
 		t.shop.log.Printf("%s: %v", t.Key, said)
@@ -174,12 +174,12 @@ func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) 
 		regions.Go(func() error {
 			var result reply
 			return awaitOrFail(ctx, "what is on sale can be sold", func() (string, error) {
-				by := max(1, result.Here)
+				by := max(1, result.LocalUnits)
 				result = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
-				if result.soldOut && result.Left == 0 {
+				if result.soldOut && result.UnsoldUnits == 0 {
 					return "", nil
 				}
-				return fmt.Sprintf("%s: %s has %d of %d left", t.Key, at, result.Here, result.Left), nil
+				return fmt.Sprintf("%s: %s has %d of %d left", t.Key, at, result.LocalUnits, result.UnsoldUnits), nil
 			})
 		})
 	}

@@ -82,8 +82,8 @@ func (t *trial) bootstrapOnce(ctx context.Context) error {
 	if err := t.Regions["ap"].Get("/status", &status); err != nil {
 		return err
 	}
-	if status.Bootstrap != nil && status.Bootstrap.Last != nil {
-		t.Donors = append(t.Donors, status.Bootstrap.Last.Donor)
+	if status.Bootstrap != nil && status.Bootstrap.LastResult != nil {
+		t.Donors = append(t.Donors, status.Bootstrap.LastResult.Donor)
 	}
 	return nil
 }

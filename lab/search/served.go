@@ -49,7 +49,7 @@ func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
 	if err := c.Get("/status", &status); err != nil {
 		return err
 	}
-	stored, err := crdt.ParseVector(status.Stored)
+	stored, err := crdt.ParseVector(status.StoredVector)
 	for log, last := range stored {
 		err = errors.Join(err, t.searchLogRange(c, log, 1, last, found))
 	}

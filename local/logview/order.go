@@ -50,7 +50,7 @@ func (l line) stageRank() int {
 	if text == trace.Responded && l.attr("router") != "" {
 		text = routerResponded
 	}
-	return slices.Index([]string{trace.Routed, trace.Requested, region.Committed, trace.Responded, routerResponded, region.Shipped, region.Received, region.Merged}, text)
+	return slices.Index([]string{trace.Routed, trace.Requested, region.EntryCommitted, trace.Responded, routerResponded, region.EntryShipped, region.EntryReceived, region.EntryMerged}, text)
 }
 
 // orderStages adjusts sort times so that each replication log entry appears as committed, shipped, received and merged,
@@ -58,16 +58,16 @@ func (l line) stageRank() int {
 func orderStages(all []sortableLine) {
 	type reached struct{ entry, stage, part string }
 	first := map[reached]time.Time{}
-	for _, stage := range []string{region.Committed, region.Shipped, region.Received, region.Merged} {
+	for _, stage := range []string{region.EntryCommitted, region.EntryShipped, region.EntryReceived, region.EntryMerged} {
 		for i := range all {
 			p := &all[i]
 			if p.text != stage {
 				continue
 			}
 			entry, origin := p.entryID(), "region-"+p.attr("origin")
-			p.moveAfter(first[reached{entry, region.Committed, origin}])
-			p.moveAfter(first[reached{entry, region.Shipped, origin}])
-			p.moveAfter(first[reached{entry, region.Received, p.part}])
+			p.moveAfter(first[reached{entry, region.EntryCommitted, origin}])
+			p.moveAfter(first[reached{entry, region.EntryShipped, origin}])
+			p.moveAfter(first[reached{entry, region.EntryReceived, p.part}])
 			if here := (reached{entry, stage, p.part}); first[here].IsZero() {
 				first[here] = p.sortTime
 			}

@@ -111,7 +111,7 @@ func TestStartReadsTheTopologyAgain(t *testing.T) {
 	if err := json.Unmarshal([]byte(ask(t, http.MethodGet, "http://"+s.Topology().Regions[0].HTTP+"/world")), &world); err != nil {
 		t.Fatal(err)
 	}
-	if want := s.Topology().World().Digest; world.Topology != want {
-		t.Errorf("us runs with topology.yaml %s, and the file is %s", world.Topology, want)
+	if want := s.Topology().World().Digest; world.TopologyDigest != want {
+		t.Errorf("us runs with topology.yaml %s, and the file is %s", world.TopologyDigest, want)
 	}
 }

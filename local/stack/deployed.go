@@ -116,7 +116,7 @@ func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *stat
 	case err != nil:
 		status.State, status.Reason = classifyError(err)
 	case p.statusPath == regionStatusPath && !read.Ready:
-		status.State, status.Reason = StateNotReady, read.Reason
+		status.State, status.Reason = StateNotReady, read.NotReadyReason
 	case p.statusPath == routerStatusPath && read.CurrentRegion != read.Region: // the router is bypassing its own region, for example because that region is drained
 		status.Reason = "sends its clients to " + read.CurrentRegion
 	}

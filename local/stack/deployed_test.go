@@ -43,14 +43,14 @@ func TestProblems(t *testing.T) {
 	status := region.Status{
 		Ready: true,
 		Peers: []region.PeerStatus{
-			{Region: "us", Registered: true, Reachable: true, Ready: true},
-			{Region: "ap", Registered: true},
-			{Region: "eu", Registered: true},
+			{Region: "us", RegisteredForRetention: true, Reachable: true, Ready: true},
+			{Region: "ap", RegisteredForRetention: true},
+			{Region: "eu", RegisteredForRetention: true},
 			{Region: "sa", Reachable: true, Ready: true},
-			{Region: "af", Registered: true, Reachable: true},
+			{Region: "af", RegisteredForRetention: true, Reachable: true},
 		},
 		Lag:     map[string]region.LagStatus{"us": {Seconds: 10}, "ap": {Seconds: 35}},
-		Handles: region.HandleStatus{Reason: "too few"},
+		Handles: region.HandleStatus{RejectionReason: "too few"},
 		GC: []region.JobStatus{
 			{Name: "expired", OldestSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", OldestSeconds: 60}, {Name: "erasures_aging", OldestSeconds: 7200},
 		},

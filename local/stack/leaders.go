@@ -54,13 +54,13 @@ func (s *Stack) checkLeaders(ctx context.Context) error {
 			return fmt.Errorf("%s does not respond: %w", r.Name, err)
 		}
 		if !w.AcceptsClaims {
-			return fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason)
+			return fmt.Errorf("claims in %s get 503: %s", r.Name, w.RejectionReason)
 		}
 		said = append(said, w)
 	}
 	world := s.topo.World()
 	for _, w := range said {
-		if w.Topology != world.Digest || w.Version != said[0].Version || w.Agreed != (len(world.Voters()) > 2) || !maps.Equal(shardsByHome(w), world.Owners) {
+		if w.TopologyDigest != world.Digest || w.AssignmentVersion != said[0].AssignmentVersion || w.OwnersElected != (len(world.Voters()) > 2) || !maps.Equal(shardsByHome(w), world.ShardsByHome) {
 			return errors.New("the regions have not yet agreed on the owners of handles")
 		}
 	}

@@ -95,7 +95,7 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 		}
 	}
 	if !p.Handles.AcceptsClaims {
-		found.add("handles", "Run `pangea world show` to see which regions the handles wait for.", "claims of handles get 503: %s", p.Handles.Reason)
+		found.add("handles", "Run `pangea world show` to see which regions the handles wait for.", "claims of handles get 503: %s", p.Handles.RejectionReason)
 	}
 	return found
 }
@@ -113,7 +113,7 @@ func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, resp
 		p.add("unreachable", firewallRemedy(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
 	case !peer.Reachable:
 		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "cannot reach %s", peer.Region)
-	case !peer.Registered:
+	case !peer.RegisteredForRetention:
 		p.add("deregistered", "Wait until "+peer.Region+" has installed a snapshot: see PangeaPeerDeregistered in the runbook.", "keeps no logs for %s", peer.Region)
 	case !peer.Ready:
 		p.add("peer-not-ready", "Wait until "+peer.Region+" is ready, or remove the cause that it names.", "%s is not ready", peer.Region)

@@ -47,7 +47,7 @@ func sighupReloader[Page any](s *Stack, part, address, path string, applied func
 }
 
 func (s *Stack) voterReloader(part, address string) func(context.Context, map[string]string) error {
-	return sighupReloader(s, part, address, "/world", func(w region.WorldStatus) bool { return w.Topology == s.topo.World().Digest })
+	return sighupReloader(s, part, address, "/world", func(w region.WorldStatus) bool { return w.TopologyDigest == s.topo.World().Digest })
 }
 
 func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[string]string) error {

@@ -101,9 +101,9 @@ func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([
 		return nil, err
 	}
 	var differences []Difference
-	for bucket, sum := range digests[0].Classes[class].Buckets {
+	for bucket, sum := range digests[0].Classes[class].BucketHashes {
 		if !slices.ContainsFunc(digests, func(d region.Digest) bool {
-			buckets := d.Classes[class].Buckets
+			buckets := d.Classes[class].BucketHashes
 			return bucket >= len(buckets) || buckets[bucket] != sum
 		}) {
 			continue
@@ -133,7 +133,7 @@ func (v *verifier) digestsAt(ctx context.Context, vector, path string) ([]region
 func differingKeys(class string, names []string, digests []region.Digest) []Difference {
 	byKey := map[string][]string{} // key -> digest of each region, "" where it is absent
 	for i, d := range digests {
-		for key, sum := range d.Classes[class].Keys {
+		for key, sum := range d.Classes[class].KeyHashes {
 			if byKey[key] == nil {
 				byKey[key] = make([]string, len(names))
 			}

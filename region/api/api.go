@@ -133,7 +133,7 @@ type Backends struct {
 	// Erasures returns the first page of the erasures that are still in progress, and reports whether there are more.
 	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
 	// CountMatches counts the records and handles (unique names) in this region that an erasure request would delete.
-	CountMatches func(context.Context, region.Subject) (region.Matched, error)
+	CountMatches func(context.Context, region.Subject) (region.MatchCounts, error)
 	// Releaser returns the name of the only region that may put frozen (blocked) stock back on sale.
 	Releaser func() string
 	// Freeze stops all sales from this region's current share of the stock (its escrow account), and returns the name

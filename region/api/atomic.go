@@ -37,15 +37,15 @@ func (b *batch) serveAtomic() error {
 		}
 		defer func() { <-b.api.batchSlots }()
 	}
-	if b.nextChunk(region.MaxBatchLines); len(b.unparsed) > 0 {
-		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchLines)
+	if b.nextChunk(region.MaxBatchWrites); len(b.unparsed) > 0 {
+		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchWrites)
 	}
 	all, err := b.atomicWrite()
 	if err != nil {
 		return err
 	}
 	var result region.Result
-	err = b.api.Escrow.Sell(b.ctx, all.Lines, time.Now().Add(b.options.ackWait), func() (err error) {
+	err = b.api.Escrow.Sell(b.ctx, all.BatchWrites, time.Now().Add(b.options.ackWait), func() (err error) {
 		result, err = b.commitAtomic(all)
 		return err
 	})
@@ -63,7 +63,7 @@ func (b *batch) serveAtomic() error {
 	if err != nil {
 		return err
 	}
-	for i, value := range result.Values() {
+	for i, value := range result.BatchValues() {
 		b.lines[i].result = region.Result{Value: value, Replayed: result.Replayed}
 	}
 	b.encodeResults()
@@ -75,17 +75,17 @@ func (b *batch) serveAtomic() error {
 // region.
 func (b *batch) atomicWrite() (region.Write, error) {
 	b.hashRequestAs("POST /batch?atomic=true")
-	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Idempotency: b.options.idempotency, Awaited: b.options.ack.needsPeers()}
+	all := region.Write{Op: region.AtomicBatch, BatchWrites: make([]region.Write, len(b.lines)), Idempotency: b.options.idempotency, AwaitsReplication: b.options.ack.needsPeers()}
 	size := 0
 	for i := range b.lines {
 		if err := b.lines[i].err; err != nil {
 			return all, b.lineProblem(i, err)
 		}
-		w := &all.Lines[i]
+		w := &all.BatchWrites[i]
 		*w = b.lines[i].write
-		w.Awaited, size = all.Awaited, size+minEncodedSize(w)
+		w.AwaitsReplication, size = all.AwaitsReplication, size+minEncodedSize(w)
 	}
-	if b.options.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
+	if b.options.mustExist && !slices.ContainsFunc(all.BatchWrites, func(w region.Write) bool { return w.MustExist }) {
 		return all, problemMalformed.withDetail("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
 	}
 	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.

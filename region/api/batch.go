@@ -133,7 +133,7 @@ func (b *batch) commitChunk() {
 	writes := make([]region.Write, 0, len(b.lines))
 	for _, l := range b.lines {
 		if l.err == nil {
-			l.write.Awaited = b.options.ack.needsPeers()
+			l.write.AwaitsReplication = b.options.ack.needsPeers()
 			writes = append(writes, l.write)
 		}
 	}

@@ -81,8 +81,8 @@ func parseOp(op []byte, in *memberValues) (w region.Write, err error) {
 	switch string(op) {
 	case `"counter.incr"`, `"counter.decr"`:
 		w.Op = region.IncrCounter
-		if w.By, err = parseAmount(in.take(lineBy)); string(op) == `"counter.decr"` {
-			w.By = -w.By
+		if w.Amount, err = parseAmount(in.take(lineBy)); string(op) == `"counter.decr"` {
+			w.Amount = -w.Amount
 		}
 	case `"profile.put"`:
 		if w.Op, w.Value = region.PutProfile, string(in.take(lineValue)); w.Value == "" {
@@ -102,7 +102,7 @@ func parseOp(op []byte, in *memberValues) (w region.Write, err error) {
 		if w.Op = region.AddStock; string(op) == `"stock.take"` {
 			w.Op = region.TakeStock
 		}
-		w.By, err = parseUnits(in.take(lineBy))
+		w.Amount, err = parseUnits(in.take(lineBy))
 	case `"handle.put"`, `"handle.delete"`:
 		if w.Op = region.ClaimHandle; string(op) == `"handle.delete"` {
 			w.Op = region.ReleaseHandle
@@ -128,9 +128,9 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	case region.Counter:
 		return appendCount(append(b, `,"value":`...), cmp.Or(item.Value(), "0"))
 	case region.Tags:
-		return appendTags(append(b, `,"tags":`...), item.Names())
+		return appendTags(append(b, `,"tags":`...), item.MemberNames())
 	case region.Prefs:
-		return appendFields(append(b, `,"value":`...), item.Parts)
+		return appendFields(append(b, `,"value":`...), item.Members)
 	case region.Text:
 		return appendString(append(b, `,"text":`...), item.Value())
 	case region.Stock:
@@ -165,11 +165,11 @@ func (c *call) absentProblem(ref region.Ref) error {
 func (c *call) reapplyLostWrite(lost region.Conflict) error {
 	switch region.ClassNamed(lost.Class) {
 	case region.Profile:
-		return c.replaceProfile(string(lost.Lost.Value))
+		return c.replaceProfile(string(lost.Loser.Value))
 	case region.Prefs:
 		return c.changePrefs(lostFields(lost))
 	case region.Text:
-		return c.appendText(lost.Lost.Value)
+		return c.appendText(lost.Loser.Value)
 	}
 	return problemInvalid.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
 }

@@ -18,7 +18,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 
 // commitLocally commits the write w in this region, without waiting for peers.
 func (c *call) commitLocally(w region.Write) (region.Result, error) {
-	w.Key, w.Idempotency, w.Awaited = c.key, c.options.idempotency, c.options.ack.needsPeers()
+	w.Key, w.Idempotency, w.AwaitsReplication = c.key, c.options.idempotency, c.options.ack.needsPeers()
 	w.Expires, w.MustExist = c.options.expires, c.options.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
 	if err != nil {

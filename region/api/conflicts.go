@@ -64,9 +64,9 @@ func (c *call) restoreConflict() error {
 // the one conflicting field. If the write lost to a deletion of the record, it is all fields of the write.
 func lostFields(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
-		return []region.Field{fieldOf(lost.Field, lost.Lost.Value)}
+		return []region.Field{fieldOf(lost.Field, lost.Loser.Value)}
 	}
-	for raw, value := range objectMembers(lost.Lost.Value) {
+	for raw, value := range objectMembers(lost.Loser.Value) {
 		name, _ := unquoteName(raw)
 		fields = append(fields, fieldOf(name, value))
 	}

@@ -9,8 +9,8 @@ import (
 
 // parseExpiry parses "never" or a time with a zone. name identifies the header or member in errors.
 func parseExpiry(name, value string) (region.Expiry, error) {
-	if strings.EqualFold(value, string(region.Never)) {
-		return region.Never, nil
+	if strings.EqualFold(value, string(region.NeverExpires)) {
+		return region.NeverExpires, nil
 	}
 	t, ok := parseTime(value)
 	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {

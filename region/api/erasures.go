@@ -23,7 +23,7 @@ func (c *call) orderErasure() error {
 		return err
 	}
 	c.key = uuid.NewString()
-	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.countMatches(subject)}})
+	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countMatches(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.problemType == problemNotAcknowledged {
 		p.id, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
@@ -38,7 +38,7 @@ func (c *call) orderErasure() error {
 
 // countMatches counts the records under the keys and prefixes that are to be erased. It returns nil if counting fails,
 // because the erasure must proceed anyway.
-func (c *call) countMatches(subject region.Subject) *region.Matched {
+func (c *call) countMatches(subject region.Subject) *region.MatchCounts {
 	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
 	defer cancel()
 	if m, err := c.api.CountMatches(ctx, subject); err == nil {
@@ -58,8 +58,8 @@ func (c *call) previewErasure() error {
 		return err
 	}
 	return c.respondJSON(struct {
-		Matched region.Matched `json:"matched"`
-		Warning string         `json:"warning,omitempty"`
+		Matched region.MatchCounts `json:"matched"`
+		Warning string             `json:"warning,omitempty"`
 	}{m, m.Warning()})
 }
 

@@ -171,7 +171,7 @@ func (c *call) respondHandle(r region.Result, err error) error {
 		c.out = appendString(c.out, r.Value)
 	}
 	c.out = appendString(append(c.out, `,"owner":`...), c.api.Handles.Owner(c.key))
-	if r.Outcome == region.Created {
+	if r.Outcome == region.HandleClaimed {
 		return c.finishObject(http.StatusCreated)
 	}
 	return c.finishObject(http.StatusOK)
@@ -187,7 +187,7 @@ type claim struct {
 // if the handle is unclaimed, and nil otherwise.
 func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 	switch r.Outcome {
-	case region.Taken:
+	case region.HandleTaken:
 		p := problemHandleTaken.withDetail("Choose another handle, or let its holder release it.")
 		if asked.op == region.ReleaseHandle {
 			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", asked.claimant)
@@ -196,7 +196,7 @@ func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 		}
 		p.owner, p.claimant = c.api.Handles.Owner(name), r.Value
 		return p
-	case region.Free:
+	case region.HandleFree:
 		return c.absentProblem(region.Ref{Class: region.Handle, Key: name})
 	}
 	return nil
@@ -210,11 +210,11 @@ func handleProblem(err error) *problem {
 	}
 	if r, ok := errors.AsType[*region.Reservation](err); ok {
 		p := problemHandleReserved.withDetail("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+
-			"Try again when that region is back, or removed from the world.", r.For.Region())
-		p.region = r.For.Region()
+			"Try again when that region is back, or removed from the world.", r.Batch.Region())
+		p.region = r.Batch.Region()
 		return p
 	}
-	if errors.Is(err, region.ErrInconsistentLines) {
+	if errors.Is(err, region.ErrBatchHandleConflict) {
 		return problemInvalid.withDetail("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
 	}
 	if errors.Is(err, region.ErrContended) {

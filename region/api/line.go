@@ -94,7 +94,7 @@ func lineWrite(in memberValues) (region.Write, error) {
 	}
 	w.Key, _ = unquoteName(key)
 	if w.Class() == region.Handle { // Unicode normalization (NFC) may make the name longer.
-		err = cmp.Or(checkKey(region.Fold(w.Key)), err)
+		err = cmp.Or(checkKey(region.NormalizeHandleName(w.Key)), err)
 	}
 	return w, cmp.Or(checkKey(w.Key), err)
 }

@@ -34,7 +34,7 @@ func (c *call) list(class region.Class) error {
 	if err != nil {
 		return err
 	}
-	r.Now, r.MaxSkipped = c.api.Positions.WorldClock(), maxSkipped
+	r.Now, r.MaxSkippedRows = c.api.Positions.WorldClock(), maxSkipped
 	page, err := c.api.Reader.List(c.ctx, r, maxListBytes)
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	}
 	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: order == "desc", Limit: limit}
 	if class == region.Handle {
-		r.Prefix = region.Fold(r.Prefix)
+		r.Prefix = region.NormalizeHandleName(r.Prefix)
 	}
 	return r, nil
 }

@@ -13,8 +13,8 @@ import (
 func (c *call) reserve() error {
 	return servePeer(c, func(request handles.ReserveRequest) (any, error) {
 		unfit := func(w handles.Intent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
-		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchLines || slices.ContainsFunc(request.Intents, unfit) {
-			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxNameBytes)
+		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
+			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
 		}
 		return c.api.Handles.Reserve(c.ctx, request, c.options.ackWait), nil
 	})

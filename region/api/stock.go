@@ -27,13 +27,13 @@ func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
 	accounts, units := c.api.Escrow.Positions.EscrowAccounts(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
 	for account, n := range units {
-		if accounts.Frozen(account) {
+		if accounts.IsFrozen(account) {
 			frozen[account.Region] += n
 		} else {
 			shares[account.Region] += n
 		}
 	}
-	b = appendSums(append(appendLevel(b, accounts.Level(units)), `,"shares":`...), shares)
+	b = appendSums(append(appendLevel(b, accounts.StockLevel(units)), `,"shares":`...), shares)
 	return appendSums(append(b, `,"frozen_in":`...), frozen)
 }
 
@@ -43,9 +43,9 @@ func appendSums(b []byte, sums map[string]int64) []byte {
 }
 
 func appendLevel(b []byte, l region.StockLevel) []byte {
-	b = strconv.AppendInt(append(b, `,"left":`...), l.Left, 10)
-	b = strconv.AppendInt(append(b, `,"here":`...), l.Here, 10)
-	return strconv.AppendInt(append(b, `,"frozen":`...), l.Frozen, 10)
+	b = strconv.AppendInt(append(b, `,"left":`...), l.UnsoldUnits, 10)
+	b = strconv.AppendInt(append(b, `,"here":`...), l.LocalUnits, 10)
+	return strconv.AppendInt(append(b, `,"frozen":`...), l.FrozenUnits, 10)
 }
 
 // changeStock adds, sells or unfreezes units of a stock, depending on op. The request body gives the quantity.
@@ -54,7 +54,7 @@ func (c *call) changeStock(op region.Op) (err error) {
 		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
 	}
 	w := region.Write{Op: op, Key: c.key}
-	if w.By, err = c.readUnits(op); err != nil {
+	if w.Amount, err = c.readUnits(op); err != nil {
 		return err
 	}
 	var result region.Result
@@ -81,13 +81,13 @@ func (c *call) readUnits(op region.Op) (n int64, err error) {
 		return 0, err
 	}
 	switch {
-	case op != region.ReleaseStock:
+	case op != region.ReleaseFrozenStock:
 	case !isSet(in[0]):
 		return 0, problemInvalid.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
 	case string(in[0]) == "0":
 		return 0, nil
 	}
-	if n, err = parseUnits(in[0]); err != nil && op == region.ReleaseStock {
+	if n, err = parseUnits(in[0]); err != nil && op == region.ReleaseFrozenStock {
 		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
@@ -96,8 +96,8 @@ func (c *call) readUnits(op region.Op) (n int64, err error) {
 // parseUnits parses the quantity (the JSON member "by") of a write to a stock.
 func parseUnits(raw []byte) (int64, error) {
 	n, err := parseAmount(raw)
-	if err != nil || n < 1 || n > region.MaxUnits {
-		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxUnits))
+	if err != nil || n < 1 || n > region.MaxUnitsPerWrite {
+		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxUnitsPerWrite))
 	}
 	return n, nil
 }
@@ -110,7 +110,7 @@ func (c *call) releaseStock() error {
 		p.owner = by
 		return p
 	}
-	err := c.changeStock(region.ReleaseStock)
+	err := c.changeStock(region.ReleaseFrozenStock)
 	if later, ok := errors.AsType[*region.RetryLaterError](err); ok {
 		return problemNotYetWritable.withDetail("Nothing was released: %s. Repeat it here later.", later.Reason)
 	}
@@ -145,7 +145,7 @@ func (c *call) transferStock() error {
 
 // stockProblem maps the errors about insufficient stock to error responses. It returns nil for other errors.
 func stockProblem(err error) *problem {
-	if errors.Is(err, region.ErrNotFrozen) {
+	if errors.Is(err, region.ErrTooFewFrozenUnits) {
 		return problemInvalid.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
 	s, ok := errors.AsType[*region.ShortageError](err)
@@ -155,11 +155,11 @@ func stockProblem(err error) *problem {
 	var p *problem
 	switch {
 	case s.SoldOut():
-		p = problemSoldOut.withDetail("Nothing was taken: %d units are left, as far as this region knows.", s.Left)
-	case s.NeedsFrozen():
-		p = problemEscrowUnavailable.withDetail("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
+		p = problemSoldOut.withDetail("Nothing was taken: %d units are left, as far as this region knows.", s.UnsoldUnits)
+	case s.NeedsFrozenUnits():
+		p = problemEscrowUnavailable.withDetail("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.FrozenUnits, s.UnsoldUnits, s.Region)
 	default:
-		p = problemEscrowUnavailable.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
+		p = problemEscrowUnavailable.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.LocalUnits, s.Region)
 	}
 	if p.level = &s.StockLevel; !s.SoldOut() {
 		p.region = s.Region

@@ -75,7 +75,7 @@ func (c *call) editText(at, remove, insert, seen []byte) error {
 	if err != nil {
 		return err
 	}
-	c.options.minVector = w.Seen
+	c.options.minVector = w.BaseVersion
 	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
@@ -106,10 +106,10 @@ func (c *call) outdatedEditProblem() error {
 // parseSplice builds a text edit from the raw JSON members of a request.
 func parseSplice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
-	if w.Text.At, err = parseCharCount("at", at, region.EndOfText); err != nil {
+	if w.Text.Offset, err = parseCharCount("at", at, region.EndOfText); err != nil {
 		return w, err
 	}
-	if w.Text.Remove, err = parseCharCount("delete", remove, 0); err != nil {
+	if w.Text.RemoveCount, err = parseCharCount("delete", remove, 0); err != nil {
 		return w, err
 	}
 	if insert != nil {
@@ -120,7 +120,7 @@ func parseSplice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	}
 	if seen != nil {
 		vector, _ := jsontext.AppendUnquote(nil, seen)
-		if w.Seen, err = crdt.ParseVector(string(vector)); err != nil {
+		if w.BaseVersion, err = crdt.ParseVector(string(vector)); err != nil {
 			return w, problemInvalid.withDetail(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
 		}
 	}

@@ -53,7 +53,7 @@ func (c *call) addToCounter(sign int64) (err error) {
 	if err != nil {
 		return err
 	}
-	return c.commitAndRespond(region.Write{Op: region.IncrCounter, By: sign * by}, func(result region.Result) error {
+	return c.commitAndRespond(region.Write{Op: region.IncrCounter, Amount: sign * by}, func(result region.Result) error {
 		return c.respondCount(result.Value)
 	})
 }
@@ -110,7 +110,7 @@ func (c *call) changePrefs(fields []region.Field) error {
 // absent record is returned as an empty object, because a patch may leave no fields.
 func (c *call) respondPrefs(mustExist bool) error {
 	item, err := readUnlessExpired(c, region.Prefs, func() (item region.Item, exists bool, err error) {
-		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
+		item.Members, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
 		return item, item.Exists, err
 	})
 	if err != nil {
@@ -120,7 +120,7 @@ func (c *call) respondPrefs(mustExist bool) error {
 		return c.absentProblem(region.Ref{Class: region.Prefs, Key: c.key})
 	}
 	c.beginObject("key", "value")
-	c.out = appendFields(c.out, item.Parts)
+	c.out = appendFields(c.out, item.Members)
 	return c.finishObject(http.StatusOK)
 }
 

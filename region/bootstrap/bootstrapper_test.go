@@ -32,8 +32,8 @@ func TestBootstrapper_UsesTheFirstDonor(t *testing.T) {
 	})
 	eventually(t, func() string {
 		s := w.bootstrapper.Status()
-		if s.Reason != "" || s.Donor != "" || s.Last == nil || s.Last.Donor != "eu" || s.Last.Rows != rows {
-			return fmt.Sprintf("status %+v, last %+v", s, s.Last)
+		if s.Reason != "" || s.Donor != "" || s.LastResult == nil || s.LastResult.Donor != "eu" || s.LastResult.Rows != rows {
+			return fmt.Sprintf("status %+v, last %+v", s, s.LastResult)
 		}
 		return ""
 	})
@@ -135,10 +135,10 @@ func TestBootstrapper_ReportsProgress(t *testing.T) {
 	w := begin(t, bootstrap.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
 	eventually(t, func() string {
 		s := w.bootstrapper.Status()
-		if s == nil || s.Donor != "eu" || s.Rows < rows/4 || s.TotalRows != rows || s.Bytes < int64(len(stream)/4) || s.Seconds <= 0 || s.SecondsLeft <= 0 || s.Reason == "" {
+		if s == nil || s.Donor != "eu" || s.RowsReceived < rows/4 || s.TotalRows != rows || s.BytesReceived < int64(len(stream)/4) || s.ElapsedSeconds <= 0 || s.SecondsLeft <= 0 || s.Reason == "" {
 			return fmt.Sprintf("status %+v", s)
 		}
-		if left := s.Seconds * float64(s.TotalRows-s.Rows) / float64(s.Rows); math.Abs(left-s.SecondsLeft) > 1e-6 {
+		if left := s.ElapsedSeconds * float64(s.TotalRows-s.RowsReceived) / float64(s.RowsReceived); math.Abs(left-s.SecondsLeft) > 1e-6 {
 			t.Errorf("%v s left, want %v", s.SecondsLeft, left)
 		}
 		return ""
@@ -207,7 +207,7 @@ func TestBootstrapper_NeverGivesUp(t *testing.T) {
 		}
 		return ""
 	})
-	if s := w.bootstrapper.Status(); s.Reason == "" || s.Failure == "" || s.Last != nil {
+	if s := w.bootstrapper.Status(); s.Reason == "" || s.Failure == "" || s.LastResult != nil {
 		t.Errorf("status %+v", s)
 	}
 	if <-said {

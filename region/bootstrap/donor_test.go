@@ -47,11 +47,11 @@ const rows = 4000
 // whole gives a whole snapshot of the region named donor.
 func whole(donor string) give {
 	return func(_ context.Context, w io.Writer) error {
-		h := region.SnapshotHeader{Donor: donor, Rows: rows, Logs: map[crdt.Origin]region.Progress{}}
+		h := region.SnapshotHeader{Donor: donor, EstimatedRows: rows, Logs: map[crdt.Origin]region.LogProgress{}}
 		for log, seq := range all {
-			h.Logs[log] = region.Progress{Stored: seq, Applied: seq, Ordinal: seq}
+			h.Logs[log] = region.LogProgress{Stored: seq, Applied: seq, Ordinal: seq}
 		}
-		h.Logs[ap] = region.Progress{Stored: 11, Applied: 10, Ordinal: 10}
+		h.Logs[ap] = region.LogProgress{Stored: 11, Applied: 10, Ordinal: 10}
 		return snapshot.Write(w, h, profiles(), waiting())
 	}
 }

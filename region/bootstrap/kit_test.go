@@ -141,9 +141,9 @@ func local(applied crdt.Vector) *position.Local {
 func report(from string, ready bool) region.Report {
 	now := time.Now()
 	return region.Report{
-		Origin: crdt.Origin{Region: from, Epoch: 1}, Instance: from, Head: region.Head{Seq: 10, Ordinal: 10},
-		Stored: all, Applied: all, Ordinals: all, Ready: ready, SentAt: now,
-		Echoes: map[string]region.Echo{"us": {Instance: "us-process", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
+		Origin: crdt.Origin{Region: from, Epoch: 1}, Instance: from, Head: region.LogHead{Seq: 10, Ordinal: 10},
+		Stored: all, Applied: all, AppliedEventCounts: all, Ready: ready, SentAt: now,
+		Echoes: map[string]region.ReportEcho{"us": {Instance: "us-process", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	}
 }
 

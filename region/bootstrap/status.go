@@ -17,11 +17,11 @@ type attempt struct {
 // status returns the progress so far, and an estimate of the remaining time.
 func (a *attempt) status() region.BootstrapStatus {
 	rows, bytes := a.snapshot.Progress()
-	took, of, left := time.Since(a.start).Seconds(), max(rows, a.snapshot.Header.Rows), -1.0
+	took, of, left := time.Since(a.start).Seconds(), max(rows, a.snapshot.Header.EstimatedRows), -1.0
 	if rows > 0 {
 		left = took * float64(of-rows) / float64(rows)
 	}
-	return region.BootstrapStatus{Donor: a.donor, Rows: rows, TotalRows: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
+	return region.BootstrapStatus{Donor: a.donor, RowsReceived: rows, TotalRows: of, BytesReceived: bytes, ElapsedSeconds: took, SecondsLeft: left}
 }
 
 // logAttrs returns the attempt's progress as log attributes.
@@ -32,8 +32,8 @@ func (a *attempt) logAttrs() []any {
 		left = secondsToDuration(s.SecondsLeft).Round(time.Second).String()
 	}
 	return []any{
-		"peer", s.Donor, "rows", s.Rows, "of_about", s.TotalRows, "mb", s.Bytes >> 20,
-		"rows_per_s", int64(float64(s.Rows) / s.Seconds), "left", left,
+		"peer", s.Donor, "rows", s.RowsReceived, "of_about", s.TotalRows, "mb", s.BytesReceived >> 20,
+		"rows_per_s", int64(float64(s.RowsReceived) / s.ElapsedSeconds), "left", left,
 	}
 }
 
@@ -57,7 +57,7 @@ func (s *Bootstrapper) beginAttempt(donor string, snap *snapshot.Reader) *attemp
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.current = &attempt{donor: donor, start: time.Now(), snapshot: snap}
-	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.Rows, "at", snap.Header.Vector(), "why", s.needReason)
+	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.EstimatedRows, "at", snap.Header.Vector(), "why", s.needReason)
 	return s.current
 }
 
@@ -74,9 +74,9 @@ func (s *Bootstrapper) finishAttempt(err error) {
 	}
 	is := joined.status()
 	s.needReason, s.lastError = "", ""
-	s.lastResult = &region.BootstrapResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
+	s.lastResult = &region.BootstrapResult{Donor: is.Donor, Rows: is.RowsReceived, Seconds: is.ElapsedSeconds, FinishedAt: time.Now()}
 	s.metrics.installed.Inc()
-	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", secondsToDuration(is.Seconds).Round(time.Millisecond))
+	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.RowsReceived, "mb", is.BytesReceived>>20, "took", secondsToDuration(is.ElapsedSeconds).Round(time.Millisecond))
 }
 
 // readTotals counts the rows and bytes read from snapshots.
@@ -106,6 +106,6 @@ func (s *Bootstrapper) Status() *region.BootstrapStatus {
 	} else if s.needReason != "" {
 		is.SecondsLeft = -1
 	}
-	is.Reason, is.Failure, is.Last = s.needReason, s.lastError, s.lastResult
+	is.Reason, is.Failure, is.LastResult = s.needReason, s.lastError, s.lastResult
 	return &is
 }

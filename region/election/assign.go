@@ -29,8 +29,8 @@ func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assign
 		return c.assignmentFromTopology(v, a)
 	case a.Reconfiguring():
 		if c.changeComplete(v, latest) {
-			next := a.Next()
-			next.PreviousMembers, next.Founding, next.Joining = nil, false, ""
+			next := a.NextVersion()
+			next.PreviousMembers, next.NeedsUnanimity, next.JoiningReplica = nil, false, ""
 			return next
 		}
 	case a.WorldDigest != v.World.Digest && v.allVoteWithSameTopology() && v.allHaveDecisions(a):
@@ -76,10 +76,10 @@ func (v *view) hasStrandedVoter(latest region.Vote) bool {
 // and needs a majority of both sets (joint consensus).
 func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
-		Version: c.nextVersion(v, a), WorldDigest: v.World.Digest, Generation: v.World.Generation,
-		Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
+		Version: c.nextVersion(v, a), WorldDigest: v.World.Digest, TopologyGeneration: v.World.Generation,
+		Members: v.World.Voters(), ShardCount: v.World.Shards, ShardsByHome: v.World.ShardsByHome,
 	}
-	next.Founding = !a.HasLeaders() || v.hasNewGeneration(a)
+	next.NeedsUnanimity = !a.HasLeaders() || v.hasNewGeneration(a)
 	switch {
 	case v.hasNewGeneration(a):
 		next.Version += generationGap
@@ -90,11 +90,11 @@ func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region
 		return next
 	}
 	if slices.Contains(next.Members, region.Witness) {
-		next.Holders = v.World.Regions
+		next.RequiredReplicas = v.World.Regions
 	}
-	next.Leaders = map[string]region.Leader{}
-	for home := range v.World.Owners {
-		next.Leaders[home] = region.Leader{Region: home, Process: v.processOf(home), Term: next.Version}
+	next.LeadersByHome = map[string]region.Leader{}
+	for home := range v.World.ShardsByHome {
+		next.LeadersByHome[home] = region.Leader{Region: home, ProcessID: v.processOf(home), Term: next.Version}
 	}
 	return next
 }
@@ -108,15 +108,15 @@ func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region
 func (c *Election) changeComplete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
-	if !v.isQuorum(a, accepted) || !accepted.containsAll(a.Holders) {
+	if !v.isQuorum(a, accepted) || !accepted.containsAll(a.RequiredReplicas) {
 		return false
 	}
 	if c.barrier == nil || c.barrier.ballot != latest.Accepted {
 		c.barrier = &changeBarrier{latest.Accepted, v.storedByAny(accepted)}
 	}
 	informed := func(name string) bool { return name == region.Witness || v.storedBy(name).Covers(c.barrier.stored) }
-	done := a.Durable(informed)
-	if a.Founding {
+	done := a.HasDurabilityQuorum(informed)
+	if a.NeedsUnanimity {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
 	}
 	if !done {
@@ -151,21 +151,21 @@ func (v *view) storedByAny(regions regionSet) crdt.Vector {
 // reassignLeaders returns a new version of the assignment a with updated leaders, terms or required replicas.
 // It returns nil if nothing needs to change.
 func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assignment {
-	next := a.Next()
+	next := a.NextVersion()
 	next.Version = c.nextVersion(v, a)
 	c.updateHolders(v, next)
-	for home, leader := range a.Leaders {
+	for home, leader := range a.LeadersByHome {
 		to := c.successor(v, next, home, leader.Region)
-		if a.Founding && to != leader.Region {
+		if a.NeedsUnanimity && to != leader.Region {
 			// No failover during the switch to elected leaders: the region that topology.yaml names as the owner may
 			// not have accepted the assignment yet, and may still grant handles.
 			continue
 		}
-		if c.isEligible(to) && (to != leader.Region || v.processOf(to) != leader.Process || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
-			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
+		if c.isEligible(to) && (to != leader.Region || v.processOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
+			next.LeadersByHome[home] = region.Leader{Region: to, ProcessID: v.processOf(to), Term: next.Version}
 		}
 	}
-	if maps.Equal(next.Leaders, a.Leaders) && slices.Equal(next.Holders, a.Holders) {
+	if maps.Equal(next.LeadersByHome, a.LeadersByHome) && slices.Equal(next.RequiredReplicas, a.RequiredReplicas) {
 		return nil
 	}
 	return next
@@ -200,9 +200,9 @@ func (c *Election) successor(v *view, a *region.Assignment, home, leader string)
 
 func (c *Election) hasResigned(v *view, home string, leader region.Leader) bool {
 	if leader.Region == v.self {
-		return leader.Process == v.process && c.termHasEnded(home, leader)
+		return leader.ProcessID == v.process && c.termHasEnded(home, leader)
 	}
-	return v.Peers[leader.Region].Resigned[home] >= leader.Term
+	return v.Peers[leader.Region].ResignedTerms[home] >= leader.Term
 }
 
 // eligibilityGrace is how long a region remains eligible to lead after it becomes unready or loses its quorum, so that
@@ -221,7 +221,7 @@ func (c *Election) updateEligibility(v *view) {
 	c.mu.Unlock()
 	c.setEligible(v.self, c.voting && !leaves && !c.ineligible && v.self != region.Witness)
 	for name, p := range v.Peers {
-		c.setEligible(name, v.reachable(name) && p.Eligible)
+		c.setEligible(name, v.reachable(name) && p.EligibleToLead)
 		c.lastListed[name] = time.Now()
 	}
 	for name := range c.lastListed {

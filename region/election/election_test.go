@@ -202,7 +202,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			for _, name := range world.Regions {
 				a := w.members[name].election.Assignment()
-				if why := w.members[name].election.WhyUnavailable(); why != "" || a.Reconfiguring() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
+				if why := w.members[name].election.WhyUnavailable(); why != "" || a.Reconfiguring() || !slices.Equal(a.Members, world.Voters()) || (len(a.RequiredReplicas) == 2) != (len(world.Regions) == 2) {
 					t.Errorf("with %v, %s has %+v: %s", world.Regions, name, *a, why)
 				}
 			}
@@ -251,7 +251,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 			t.Error("not the majority leads")
 		}
 		present := region.World{
-			Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, Owners: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
+			Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, ShardsByHome: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
 		}
 		for _, name := range present.Regions {
 			w.members[name].tracker.SetMembership(present)
@@ -275,7 +275,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 			t.Error(w.stale)
 		}
 		for name, m := range w.members {
-			if a := m.election.Assignment(); a.Generation != 1 || !slices.Equal(a.Members, present.Regions) {
+			if a := m.election.Assignment(); a.TopologyGeneration != 1 || !slices.Equal(a.Members, present.Regions) {
 				t.Errorf("%s leads by %+v", name, a)
 			}
 		}

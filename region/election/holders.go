@@ -19,7 +19,7 @@ import (
 type durabilityRule struct{ accepted, chosen *region.Assignment }
 
 func (r *durabilityRule) satisfiedBy(stores func(region string) bool) bool {
-	return r.accepted.Durable(stores) && (r.chosen == nil || r.chosen.Durable(stores))
+	return r.accepted.HasDurabilityQuorum(stores) && (r.chosen == nil || r.chosen.HasDurabilityQuorum(stores))
 }
 
 // setDurability updates which regions must store a handle claim, after this region has accepted the assignment a.
@@ -36,19 +36,19 @@ func (c *Election) setDurability(a *region.Assignment, chosen bool) {
 // handle claim. It removes ineligible regions, or else adds one eligible region, which must then catch up. It always
 // keeps a region that has all claims.
 func (c *Election) updateHolders(v *view, next *region.Assignment) {
-	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isEligible(name) })
+	reached := slices.DeleteFunc(slices.Clone(next.RequiredReplicas), func(name string) bool { return !c.isEligible(name) })
 	switch {
-	case len(next.Holders) == 0 || next.Founding:
+	case len(next.RequiredReplicas) == 0 || next.NeedsUnanimity:
 	case !slices.ContainsFunc(reached, next.CanLead): // no eligible region has all handle claims, so the set of replicas must not change
-	case len(reached) < len(next.Holders):
-		next.Holders = reached
-		if !slices.Contains(reached, next.Joining) {
-			next.Joining = ""
+	case len(reached) < len(next.RequiredReplicas):
+		next.RequiredReplicas = reached
+		if !slices.Contains(reached, next.JoiningReplica) {
+			next.JoiningReplica = ""
 		}
-	case next.Joining == "":
+	case next.JoiningReplica == "":
 		for _, name := range v.World.Regions {
-			if slices.Contains(next.Members, name) && !slices.Contains(next.Holders, name) && c.isEligible(name) {
-				next.Holders, next.Joining = slices.Sorted(slices.Values(append(reached, name))), name
+			if slices.Contains(next.Members, name) && !slices.Contains(next.RequiredReplicas, name) && c.isEligible(name) {
+				next.RequiredReplicas, next.JoiningReplica = slices.Sorted(slices.Values(append(reached, name))), name
 				return
 			}
 		}
@@ -66,7 +66,7 @@ func (v *view) allHaveDecisions(a *region.Assignment) bool {
 // required replica.
 func (c *Election) holderUnavailable(v *view) bool {
 	a := v.vote.Assignment
-	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isEligible(name) })
+	return !a.NeedsUnanimity && slices.ContainsFunc(a.RequiredReplicas, func(name string) bool { return name != v.self && !c.isEligible(name) })
 }
 
 // WaitDurable waits until a quorum stores the log entry at position p. If one voter is a witness, which stores no data,

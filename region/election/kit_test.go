@@ -201,7 +201,7 @@ func (m *member) store(entries crdt.Vector) {
 		sums[log] = region.Checksum{}
 	}
 	m.tracker.Advance(&position.Local{
-		Origin: m.disk.own, Head: region.Head{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Checksums: sums, Log: recovery.Verified,
+		Origin: m.disk.own, Head: region.LogHead{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Checksums: sums, Log: recovery.Verified,
 	})
 }
 
@@ -319,7 +319,7 @@ func (w *world) whyUnavailable(owner func(home string) string) string {
 	for _, home := range w.topology.Names() {
 		by := owner(home)
 		m := w.members[by]
-		if a := m.election.Assignment(); a == nil || a.Founding {
+		if a := m.election.Assignment(); a == nil || a.NeedsUnanimity {
 			return by + " has not agreed yet"
 		}
 		homes := m.election.Homes()

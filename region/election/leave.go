@@ -49,7 +49,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 			return err == nil && revision == 0
 		}
 		a := vote.Assignment
-		if !a.HasLeaders() || world.Generation > a.Generation || v.lacksMajority() {
+		if !a.HasLeaders() || world.Generation > a.TopologyGeneration || v.lacksMajority() {
 			return true
 		}
 		// Stay while the regions may be about to vote on an earlier change of topology.yaml, because they would need
@@ -77,7 +77,7 @@ func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
 }
 
 func isVoterIn(world region.World, name string) bool {
-	return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
+	return slices.Contains(world.Regions, name) || name == region.Witness && world.HasWitness
 }
 
 // lacksMajority reports whether topology.yaml lists too few voters to form a quorum of the accepted assignment, or of a
@@ -121,11 +121,11 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 // quorum has accepted the assignment, because the roles are then uncertain. The caller must hold mu.
 func (c *Election) isNeeded() bool {
 	a := c.vote.Assignment
-	if !c.chosen || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
+	if !c.chosen || a != nil && slices.Contains(a.RequiredReplicas, c.cfg.Region) {
 		return true
 	}
 	for _, leader := range leadersOf(a) {
-		if leader.Region == c.cfg.Region && leader.Process == c.cfg.Process {
+		if leader.Region == c.cfg.Region && leader.ProcessID == c.cfg.Process {
 			return true
 		}
 	}

@@ -87,7 +87,7 @@ func TestElection_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 			}
 			time.Sleep(3 * time.Second)
 			w.believe(region.World{
-				Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, Owners: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
+				Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, ShardsByHome: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
 			}, "ap", "eu", "fr")
 			time.Sleep(5 * time.Second)
 			w.slowTo(nil, nil)
@@ -110,7 +110,7 @@ func TestElection_OneFileLacksARegion(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
 		w.waitForLeaders(t, 3*time.Second, self)
-		w.believe(region.World{Digest: "next", Regions: []string{"ap", "eu"}, Shards: 3, Owners: map[string]string{"ap": "0", "eu": "1,2"}}, "ap")
+		w.believe(region.World{Digest: "next", Regions: []string{"ap", "eu"}, Shards: 3, ShardsByHome: map[string]string{"ap": "0", "eu": "1,2"}}, "ap")
 		for range 100 {
 			if time.Sleep(100 * time.Millisecond); w.whyUnavailable(self) != "" {
 				t.Fatal(w.whyUnavailable(self))
@@ -126,7 +126,7 @@ func TestElection_ARemovedLeaderHasALease(t *testing.T) {
 			w := newWorld(uint64(offset/time.Millisecond), "ap", "eu", "fr", "us")
 			defer w.end()
 			w.waitForLeaders(t, 3*time.Second, self)
-			without := region.World{Digest: "next", Regions: []string{"eu", "fr", "us"}, Shards: 4, Owners: map[string]string{"eu": "0,1", "fr": "2", "us": "3"}}
+			without := region.World{Digest: "next", Regions: []string{"eu", "fr", "us"}, Shards: 4, ShardsByHome: map[string]string{"eu": "0,1", "fr": "2", "us": "3"}}
 			go func() {
 				for w.members["ap"].ctx.Err() == nil {
 					w.members["ap"].request("ap", false)
@@ -148,7 +148,7 @@ func TestElection_ARemovedLeaderHasALease(t *testing.T) {
 
 // five is a world of ap, eu and us to which two regions have been added.
 func (w *world) five() region.World {
-	return region.World{Digest: "five", Regions: []string{"ap", "eu", "sa", "us", "za"}, Shards: 3, Owners: w.topology.World().Owners}
+	return region.World{Digest: "five", Regions: []string{"ap", "eu", "sa", "us", "za"}, Shards: 3, ShardsByHome: w.topology.World().ShardsByHome}
 }
 
 // Three regions become five. In that moment eu and us are cut off from the others, and own the handles of ap. Then us loses its
@@ -196,8 +196,8 @@ func TestElection_APromiseThatNobodyUses(t *testing.T) {
 		w := newWorld(1, "fr", "za")
 		defer w.end()
 		world := w.topology.World()
-		changes := &region.Assignment{Version: 4, WorldDigest: world.Digest, Members: world.Regions, PreviousMembers: []string{"eu", "fr", "za"}, Shards: world.Shards, Owners: world.Owners}
-		complete := changes.Next()
+		changes := &region.Assignment{Version: 4, WorldDigest: world.Digest, Members: world.Regions, PreviousMembers: []string{"eu", "fr", "za"}, ShardCount: world.Shards, ShardsByHome: world.ShardsByHome}
+		complete := changes.NextVersion()
 		complete.PreviousMembers = nil
 		ballot := func(n uint64) region.Ballot { return region.Ballot{N: n, Proposer: "fr-1"} }
 		w.replace("fr", region.Vote{Promised: ballot(5), Accepted: ballot(5), Assignment: complete})
@@ -218,7 +218,7 @@ func TestElection_OneOfTwoLeavesAWitness(t *testing.T) {
 		w.members["us"].election.Resign(t.Context())
 		time.Sleep(time.Second)
 		w.members["us"].kill()
-		w.believe(region.World{Digest: "one", Regions: []string{"eu"}, Shards: 2, Owners: map[string]string{"eu": "0-1"}, Witness: true}, "eu", region.Witness)
+		w.believe(region.World{Digest: "one", Regions: []string{"eu"}, Shards: 2, ShardsByHome: map[string]string{"eu": "0-1"}, HasWitness: true}, "eu", region.Witness)
 		time.Sleep(10 * time.Second)
 		if a := w.members["eu"].election.Assignment(); a.HasLeaders() {
 			t.Errorf("eu does not lead as topology.yaml says: %+v", a)

@@ -27,7 +27,7 @@ func (c *Election) diagnose(v *view) (why string, canElect bool) {
 	if !a.HasQuorum(v.reachable) {
 		return fmt.Sprintf("too few of the regions %s are reachable", strings.Join(a.Members, ", ")), false
 	}
-	for home, leader := range a.Leaders {
+	for home, leader := range a.LeadersByHome {
 		if leader.Region == v.self && !c.termIsOpen(home, leader) {
 			return "decisions of the last owner may be missing here", true
 		}
@@ -79,9 +79,9 @@ func (c *Election) OwnedShards() string {
 // gives to that region, the region that currently owns them, and that owner's term.
 func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
-	owners := c.tracker.View().World().Owners
+	owners := c.tracker.View().World().ShardsByHome
 	if a.HasLeaders() {
-		owners = a.Owners
+		owners = a.ShardsByHome
 	}
 	var homes []region.HomeStatus
 	for _, home := range slices.Sorted(maps.Keys(owners)) {

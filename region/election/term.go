@@ -52,7 +52,7 @@ const drainTimeout = 500 * time.Millisecond
 // admitting requests, and ends the term once they have drained or drainTimeout has passed. A term held by an earlier
 // process of this region counts as ended.
 func (c *Election) resign(home string, leader region.Leader) bool {
-	if leader.Process != c.cfg.Process {
+	if leader.ProcessID != c.cfg.Process {
 		return true
 	}
 	c.mu.Lock()
@@ -100,7 +100,7 @@ func (c *Election) stepLeader(v *view) {
 		}
 	}
 	for home, leader := range leadersOf(v.vote.Assignment) {
-		if leader.Region != v.self || leader.Process != v.process {
+		if leader.Region != v.self || leader.ProcessID != v.process {
 			continue
 		}
 		if (c.ineligible || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
@@ -113,7 +113,7 @@ func (c *Election) stepLeader(v *view) {
 		}
 		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
 		// number to another leader.
-		if a := v.vote.Assignment; c.chosen && (!a.Founding || followers.containsAll(a.Members)) {
+		if a := v.vote.Assignment; c.chosen && (!a.NeedsUnanimity || followers.containsAll(a.Members)) {
 			c.tryOpenTerm(v, home, leader, followers)
 		}
 		c.renewLease(v, home, leader, followers)
@@ -151,7 +151,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 	c.mu.Unlock()
 	for _, q := range slices.Backward(probes) {
 		echoed := func(name string) bool {
-			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].Probe))
+			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].LeadershipProbe))
 		}
 		if !q.Sent.After(leaseStart) {
 			return

@@ -35,7 +35,7 @@ func (c *Election) nextVersion(v *view, a *region.Assignment) uint64 {
 		}
 	}
 	for _, p := range v.Peers {
-		include(p.Resigned)
+		include(p.ResignedTerms)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -126,7 +126,7 @@ func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed ti
 	switch {
 	case !known: // the leader is no longer in topology.yaml
 		return time.Since(lastListed) >= followerTimeout
-	case p.Instance != "" && p.Instance != leader.Process, p.Resigned[home] >= leader.Term, p.SinceReport >= followerTimeout:
+	case p.Instance != "" && p.Instance != leader.ProcessID, p.ResignedTerms[home] >= leader.Term, p.SinceReport >= followerTimeout:
 		return true
 	}
 	// A leader that never learned of its election reports no resignation, so check whether it has voted for a

@@ -65,7 +65,7 @@ func leadersOf(a *region.Assignment) map[string]region.Leader {
 	if a == nil {
 		return nil
 	}
-	return a.Leaders
+	return a.LeadersByHome
 }
 
 // stepProposer advances this region's ballot as a Paxos proposer, and returns the updated vote. In phase 1 it promises
@@ -120,7 +120,7 @@ const generationGap = 1 << 20
 // hasNewGeneration reports whether an operator has raised the generation number in topology.yaml since the assignment a
 // was made. That is how an operator declares members permanently lost and forces their removal.
 func (v *view) hasNewGeneration(a *region.Assignment) bool {
-	return a != nil && v.World.Generation > a.Generation
+	return a != nil && v.World.Generation > a.TopologyGeneration
 }
 
 // isQuorum reports whether voters form a quorum for choosing or replacing the assignment a. Normally that is a
@@ -130,7 +130,9 @@ func (v *view) hasNewGeneration(a *region.Assignment) bool {
 // handles as their fixed owner. The first election after a forced removal of regions needs them all too.
 func (v *view) isQuorum(a *region.Assignment, voters regionSet) bool {
 	if !a.HasLeaders() || v.hasNewGeneration(a) {
-		a = &region.Assignment{Members: v.World.Voters(), Founding: true}
+		a = &region.Assignment{Members: v.World.Voters(), NeedsUnanimity: true}
 	}
-	return a.IsChosen(func(name string) bool { return voters[name] || a.Founding && !slices.Contains(v.World.Voters(), name) })
+	return a.IsChosen(func(name string) bool {
+		return voters[name] || a.NeedsUnanimity && !slices.Contains(v.World.Voters(), name)
+	})
 }

@@ -11,9 +11,9 @@ import (
 // seen is what us sees of ap and eu, which have seen each other's present processes.
 func seen() *view {
 	received := func(process string, others ...string) position.VoterReport {
-		r := region.Report{Instance: process, Vote: &region.Vote{}, Echoes: map[string]region.Echo{}}
+		r := region.Report{Instance: process, Vote: &region.Vote{}, Echoes: map[string]region.ReportEcho{}}
 		for _, other := range others {
-			r.Echoes[other[:2]] = region.Echo{Instance: other}
+			r.Echoes[other[:2]] = region.ReportEcho{Instance: other}
 		}
 		return position.VoterReport{Report: r}
 	}
@@ -27,7 +27,7 @@ func seen() *view {
 
 func ledBy(process string, term uint64) *region.Assignment {
 	return &region.Assignment{
-		Version: term, Members: []string{"ap", "eu", "us"}, Leaders: map[string]region.Leader{"eu": {Region: process[:2], Process: process, Term: term}},
+		Version: term, Members: []string{"ap", "eu", "us"}, LeadersByHome: map[string]region.Leader{"eu": {Region: process[:2], ProcessID: process, Term: term}},
 	}
 }
 
@@ -41,8 +41,8 @@ func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 		"reported now":          {func(*position.VoterReport) {}, false},
 		"reported in its lease": {func(eu *position.VoterReport) { eu.SinceReport = leaseDuration + 100*time.Millisecond }, false},
 		"silent":                {func(eu *position.VoterReport) { eu.SinceReport = followerTimeout }, true},
-		"resigned":              {func(eu *position.VoterReport) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
-		"resigned before":       {func(eu *position.VoterReport) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
+		"resigned":              {func(eu *position.VoterReport) { eu.ResignedTerms = map[string]uint64{"eu": 1} }, true},
+		"resigned before":       {func(eu *position.VoterReport) { eu.ResignedTerms = map[string]uint64{"eu": 0} }, false},
 		"restarted":             {func(eu *position.VoterReport) { eu.Instance = "eu2" }, true},
 		"follows another": {func(eu *position.VoterReport) {
 			eu.Vote = &region.Vote{Accepted: region.Ballot{N: 2}, Assignment: ledBy("ap1", 2)}
@@ -88,7 +88,7 @@ func TestBacking_IsOfPresentProcesses(t *testing.T) {
 		t.Errorf("%v back it, want all", got)
 	}
 	ap := v.Peers["ap"]
-	ap.Echoes["eu"] = region.Echo{Instance: "eu2"}
+	ap.Echoes["eu"] = region.ReportEcho{Instance: "eu2"}
 	if got := v.votersMatching(all); got["eu"] || len(got) != 2 {
 		t.Errorf("%v back it, and ap has seen a later process of eu", got)
 	}
@@ -103,7 +103,7 @@ func TestBacking_IsOfPresentProcesses(t *testing.T) {
 func TestEnough_IsAllAtFirst(t *testing.T) {
 	v, most := seen(), regionSet{"ap": true, "us": true}
 	first := ledBy("eu1", 1)
-	first.Founding = true
+	first.NeedsUnanimity = true
 	if v.isQuorum(nil, most) || v.isQuorum(first, most) || !v.isQuorum(ledBy("eu1", 1), most) {
 		t.Error("two of three suffice, or do not later")
 	}

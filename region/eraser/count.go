@@ -14,17 +14,17 @@ const countTimeLimit = time.Second
 
 // CountMatches counts the records and handles (unique names) in this region that an erasure of the subject would
 // remove. It changes nothing.
-func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Matched, err error) {
-	spans, deadline, names := subject.Spans(), time.Now().Add(countTimeLimit), map[string]bool{}
+func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.MatchCounts, err error) {
+	spans, deadline, names := subject.KeyRanges(), time.Now().Add(countTimeLimit), map[string]bool{}
 	terms, found := indexPatterns(subject), map[string]bool{}
-	scan := func(class region.Class, next func(after region.Remnant) ([]region.Remnant, error)) error {
-		for last := (region.Remnant{}); ; {
+	scan := func(class region.Class, next func(after region.ErasureMatch) ([]region.ErasureMatch, error)) error {
+		for last := (region.ErasureMatch{}); ; {
 			page, err := next(last)
 			for _, last = range page {
-				if !last.Live {
+				if !last.NeedsDeletion {
 					continue
 				}
-				for _, term := range terms.Matching(class, last.Key, last.Claimant) {
+				for _, term := range terms.MatchingIDs(class, last.Key, last.Claimant) {
 					found[term] = true
 				}
 				if class == region.Handle {
@@ -43,13 +43,13 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 		}
 	}
 	for _, class := range erasableClasses() {
-		if err := scan(class, func(after region.Remnant) ([]region.Remnant, error) {
+		if err := scan(class, func(after region.ErasureMatch) ([]region.ErasureMatch, error) {
 			return e.Store.FindErasable(ctx, class, spans, after.Key, recordsPerPage)
 		}); err != nil {
 			return m, err
 		}
 	}
-	err = scan(region.Handle, func(after region.Remnant) ([]region.Remnant, error) {
+	err = scan(region.Handle, func(after region.ErasureMatch) ([]region.ErasureMatch, error) {
 		return e.Store.HandlesByClaimant(ctx, spans.Claimants, after, recordsPerPage)
 	})
 	m.Handles = len(names)

@@ -19,10 +19,10 @@ import (
 // Store is the region's database. Its methods are documented in package store.
 type Store interface {
 	Erasure(ctx context.Context, id string) (store.Erasure, error)
-	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
-	FindErasable(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error)
-	HandlesByClaimant(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error)
-	EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (int64, error)
+	Erasures(ctx context.Context, stage region.ErasureStage, after store.Erasure, limit int) ([]store.Erasure, error)
+	FindErasable(ctx context.Context, class region.Class, spans region.ErasureRanges, after string, limit int) ([]region.ErasureMatch, error)
+	HandlesByClaimant(ctx context.Context, spans []region.KeyRange, after region.ErasureMatch, limit int) ([]region.ErasureMatch, error)
+	EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (int64, error)
 	ErasureResidue(ctx context.Context) (store.ErasureResidue, error)
 	AnalyzeTables(ctx context.Context) error
 	FirstRetained(ctx context.Context) (crdt.Vector, error)
@@ -65,7 +65,7 @@ const (
 // Jobs returns the background jobs that carry out erasures, one for each stage. The jobs hold state, so each call of
 // gc.Collector.Run needs new ones.
 func (e *Eraser) Jobs() []gc.Job {
-	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.Deleting}}, &agingJob{round: round{Eraser: e, stage: region.Aging}}
+	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.StageDeleting}}, &agingJob{round: round{Eraser: e, stage: region.StageAgingOut}}
 	return []gc.Job{
 		{Name: "erasures", Every: time.Second, Step: deleting.step},
 		{Name: "erasures_aging", Every: time.Second, Step: aging.step, Timeout: analyzeTimeout},
@@ -91,7 +91,7 @@ func (e *Eraser) blockedReason(view position.View) string {
 // round is a pass through the erasures of one stage.
 type round struct {
 	*Eraser
-	stage   region.Stage
+	stage   region.ErasureStage
 	after   store.Erasure   // the last erasure that the round has read
 	backlog gc.Progress     // the number and age of the unfinished erasures found so far, for status reports
 	emptyAt *position.Local // the region's committed state when a scan last found no erasures; scans are skipped until it changes
@@ -139,16 +139,16 @@ func (r *round) progress(more bool) gc.Progress {
 // The first such write records that this region is done. Once all regions have recorded that, the next write begins the
 // next stage. In between, the result is nil.
 func stageWrites(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
-	own, step := view.Local().Origin, region.Write{Key: e.ID, Seen: finished}
+	own, step := view.Local().Origin, region.Write{Key: e.ID, BaseVersion: finished}
 	switch {
-	case !slices.Contains(e.Finished, own):
+	case !slices.Contains(e.StageFinishedIn, own):
 		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: e.Stage}
-	case len(view.RegionsNotIn(e.Finished))+len(view.UnavailablePeers()) > 0:
+	case len(view.RegionsNotIn(e.StageFinishedIn))+len(view.UnavailablePeers()) > 0:
 		return nil
-	case e.Stage == region.Deleting:
-		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.Aging, AffectedEntries: finished}
+	case e.Stage == region.StageDeleting:
+		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageAgingOut, AffectedEntries: finished}
 	default:
-		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.Erased}
+		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageErased}
 	}
 	return []region.Write{step}
 }

@@ -30,13 +30,13 @@ type search struct {
 	page      []store.Erasure
 	ids       []string
 	subjects  region.ErasureIndex
-	spans     region.Spans
+	spans     region.ErasureRanges
 	startView position.View // the replication state of all regions when the search began
 
-	classes       []region.Class  // the classes that remain to be searched by key
-	claimantsDone bool            // true once the handles (unique names) have been searched by holder as well as by name
-	after         region.Remnant  // the last record or handle found, from which the next page continues
-	found         map[string]bool // the IDs of the erasures for which data was found
+	classes       []region.Class      // the classes that remain to be searched by key
+	claimantsDone bool                // true once the handles (unique names) have been searched by holder as well as by name
+	after         region.ErasureMatch // the last record or handle found, from which the next page continues
+	found         map[string]bool     // the IDs of the erasures for which data was found
 }
 
 func (r *deletingJob) newSearch(page []store.Erasure) *search {
@@ -46,7 +46,7 @@ func (r *deletingJob) newSearch(page []store.Erasure) *search {
 		s.subjects.Add(e.ID, e.Subject)
 		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
 	}
-	s.spans, s.classes = all.Spans(), erasableClasses()
+	s.spans, s.classes = all.KeyRanges(), erasableClasses()
 	return s
 }
 
@@ -65,7 +65,7 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 		return false, s.releaseClaimed(ctx)
 	}
 	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), conflictsPerPage); {
-	case errors.Is(err, region.ErrStageChanged): // the result of this search is stale
+	case errors.Is(err, region.ErrErasureStageChanged): // the result of this search is stale
 		return true, nil
 	case err != nil || n == conflictsPerPage:
 		return false, err
@@ -96,7 +96,7 @@ func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
 		return err
 	}
 	if len(page) < limit {
-		s.classes, s.after = s.classes[1:], region.Remnant{}
+		s.classes, s.after = s.classes[1:], region.ErasureMatch{}
 	} else {
 		s.after = page[len(page)-1]
 	}
@@ -119,28 +119,28 @@ func (s *search) releaseClaimed(ctx context.Context) error {
 //
 // The result also includes every handle (unique name) whose name or holder has a prefix that is pinned to another
 // region. Only that region knows which of its pinned keys are being erased, so this region must assume that all are.
-func (s *search) conflictSpans() region.Spans {
+func (s *search) conflictSpans() region.ErasureRanges {
 	var unknown region.Subject
 	for prefix, home := range s.startView.Pins() {
 		if home != s.startView.Local().Origin.Region {
 			unknown.Prefixes = append(unknown.Prefixes, prefix)
 		}
 	}
-	more := unknown.Spans()
-	return region.Spans{Keys: s.spans.Keys, Names: slices.Concat(s.spans.Names, more.Names), Claimants: slices.Concat(s.spans.Claimants, more.Claimants)}
+	more := unknown.KeyRanges()
+	return region.ErasureRanges{Keys: s.spans.Keys, HandleNames: slices.Concat(s.spans.HandleNames, more.HandleNames), Claimants: slices.Concat(s.spans.Claimants, more.Claimants)}
 }
 
 // removalWrites returns the writes that delete the records, or release the handles, in a page of search results. It
 // also notes which erasures still had matches, so that they are not marked as finished.
-func (s *search) removalWrites(class region.Class, page []region.Remnant) (writes []region.Write) {
+func (s *search) removalWrites(class region.Class, page []region.ErasureMatch) (writes []region.Write) {
 	for _, left := range page {
-		ids := s.subjects.Matching(class, left.Key, left.Claimant)
+		ids := s.subjects.MatchingIDs(class, left.Key, left.Claimant)
 		for _, id := range ids {
 			s.found[id] = true
 			delete(s.cleanStreaks, id)
 		}
 		switch {
-		case !left.Live || len(ids) == 0:
+		case !left.NeedsDeletion || len(ids) == 0:
 		case class == region.Handle:
 			writes = append(writes, region.Write{Op: region.ReleaseHandle, Key: left.Key, Value: left.Claimant, ErasureID: ids[0]})
 		default:
@@ -165,7 +165,7 @@ func (s *search) releaseHandles(ctx context.Context, writes []region.Write) erro
 			case s.Handles.Owns(w.Key):
 				_, _ = s.Handles.ClaimOrRelease(ctx, w, peers)
 			case w.Value != "" && (pins.IsPinned(region.Profile, w.Key) || pins.IsPinned(region.Profile, w.Value+"/")):
-				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.Atomic, Lines: []region.Write{w}}, peers)
+				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.AtomicBatch, BatchWrites: []region.Write{w}}, peers)
 			}
 			return nil
 		})

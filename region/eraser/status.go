@@ -21,13 +21,13 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 		return s, false, err
 	}
 	s = region.ErasureStatus{ID: id, Status: "done", Matched: row.Matched, Warning: row.Matched.Warning()}
-	if row.Stage == region.Erased {
+	if row.Stage == region.StageErased {
 		return s, true, nil
 	}
 	view := e.Tracker.View()
 	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", blockingRegions(view, row)
 	s.Detail = "Regions delete the records, and refuse writes to them."
-	if row.Stage == region.Aging {
+	if row.Stage == region.StageAgingOut {
 		k, err := e.loadRetained(ctx)
 		if err != nil {
 			return s, false, err
@@ -40,7 +40,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	}
 	if away := view.UnavailablePeers(); len(away) > 0 {
 		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
-	} else if row.Stage == region.Deleting && time.Since(row.Since) > time.Minute {
+	} else if row.Stage == region.StageDeleting && time.Since(row.Since) > time.Minute {
 		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone is kept until that time."
 	}
 	return s, true, nil
@@ -50,8 +50,8 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 // blocks all others, so only the unreachable regions are returned then.
 func blockingRegions(view position.View, e store.Erasure) []string {
 	names := view.UnavailablePeers()
-	if len(names) == 0 || e.Stage == region.Aging {
-		names = append(names, view.RegionsNotIn(e.Finished)...)
+	if len(names) == 0 || e.Stage == region.StageAgingOut {
+		names = append(names, view.RegionsNotIn(e.StageFinishedIn)...)
 	}
 	if len(names) == 0 { // this region is about to begin the next stage
 		return []string{view.Local().Origin.Region}
@@ -67,7 +67,7 @@ const maxListed = 20
 // truncated.
 func (e *Eraser) InProgress(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
 	var rows []store.Erasure
-	for _, stage := range []region.Stage{region.Deleting, region.Aging} {
+	for _, stage := range []region.ErasureStage{region.StageDeleting, region.StageAgingOut} {
 		page, err := e.Store.Erasures(ctx, stage, store.Erasure{}, maxListed+1)
 		if err != nil {
 			return nil, false, err

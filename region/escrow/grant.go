@@ -38,15 +38,15 @@ type TransferResponse struct {
 // time out. To prevent that livelock, a region with waiting purchases grants only urgent requests from regions whose
 // names sort before its own, and only the minimum amount.
 func (r *Manager) GrantTransfer(ctx context.Context, q TransferRequest, commit func(context.Context, region.Write) (region.Result, error)) (TransferResponse, error) {
-	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Account, Received: q.AlreadyReceived, Limit: q.MaxUnits}}
+	w := region.Write{Op: region.TransferStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Account, UnitsAlreadyReceived: q.AlreadyReceived, MaxTransfer: q.MaxUnits}}
 	if q.Urgent {
-		w.By = max(1, q.MinUnits)
+		w.Amount = max(1, q.MinUnits)
 	}
 	if r.hasTakes(q.Key) {
 		if !q.Urgent || q.Account.Region > r.Positions.EscrowAccounts().Own.Region {
 			return r.buildResponse(ctx, q, region.Result{}), nil
 		}
-		w.Stock.Limit = w.By
+		w.Stock.MaxTransfer = w.Amount
 	}
 	result, err := commit(ctx, w)
 	if err != nil {

@@ -22,8 +22,8 @@ func TestGrantTransfer_KeepsUnitsForLocalTakes(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err := r.GrantTransfer(t.Context(), q, func(_ context.Context, w region.Write) (region.Result, error) { got = w; return region.Result{}, nil })
-			if err != nil || got.By != least || got.Stock.Limit != most {
-				t.Errorf("%s gets %d to %d units, want %d to %d: %v", body, got.By, got.Stock.Limit, least, most, err)
+			if err != nil || got.Amount != least || got.Stock.MaxTransfer != most {
+				t.Errorf("%s gets %d to %d units, want %d to %d: %v", body, got.Amount, got.Stock.MaxTransfer, least, most, err)
 			}
 		}
 		const (
@@ -31,7 +31,7 @@ func TestGrantTransfer_KeepsUnitsForLocalTakes(t *testing.T) {
 			earlier    = `{"key":"lamp","till":"eu","most":90,"urgent":true,"takes":7}`
 			later      = `{"key":"lamp","till":"za","most":90,"urgent":true,"takes":7}`
 		)
-		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 500}}, time.Now().Add(time.Second), func() error {
+		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", Amount: 500}}, time.Now().Add(time.Second), func() error {
 			gives(background, 0, 0)
 			gives(earlier, 7, 7)
 			gives(later, 0, 0)

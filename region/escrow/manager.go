@@ -120,9 +120,9 @@ func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 	for i := range writes {
 		switch w := &writes[i]; w.Op {
 		case region.AddStock:
-			taken[w.Key] -= w.By
+			taken[w.Key] -= w.Amount
 		case region.TakeStock:
-			taken[w.Key] += w.By
+			taken[w.Key] += w.Amount
 			needed[w.Key] = max(needed[w.Key], taken[w.Key])
 		}
 	}
@@ -137,8 +137,8 @@ func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) m
 		needed[key], all[key] = 0, r.readShares(ctx, key).totalUnits
 	}
 	for i := range writes {
-		if w := &writes[i]; w.Op == region.TakeStock && needed[w.Key]+w.By <= all[w.Key] {
-			needed[w.Key] += w.By
+		if w := &writes[i]; w.Op == region.TakeStock && needed[w.Key]+w.Amount <= all[w.Key] {
+			needed[w.Key] += w.Amount
 		}
 	}
 	return needed
@@ -149,7 +149,7 @@ func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) m
 func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
-			*short = *r.Positions.EscrowAccounts().Shortage(short.Key, needed[short.Key], stock.Units())
+			*short = *r.Positions.EscrowAccounts().NewShortageError(short.Key, needed[short.Key], stock.Units())
 		}
 	}
 }

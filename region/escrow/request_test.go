@@ -43,7 +43,7 @@ func TestSell_OnlyTakesThatMayGetUnitsWait(t *testing.T) {
 			var takes sync.WaitGroup
 			for range 1200 {
 				takes.Go(func() {
-					_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 1}}, time.Now().Add(time.Second), func() error {
+					_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", Amount: 1}}, time.Now().Add(time.Second), func() error {
 						return &region.ShortageError{Key: "lamp", Requested: 1}
 					})
 				})
@@ -87,7 +87,7 @@ func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
 			return nil
 		}
 		r := New(Parts{Reader: threeRegions{}, Positions: threeRegions{}, Call: call}, nil)
-		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 80}}, time.Now().Add(time.Second), func() error {
+		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", Amount: 80}}, time.Now().Add(time.Second), func() error {
 			if n := askedOfEU.Load(); n != 80 {
 				t.Errorf("eu was asked for %d units, want 80", n)
 			}

@@ -26,10 +26,10 @@ func TestFeed_ReportsWhatAReadCanShow(t *testing.T) {
 	play(t, func(s *stage) {
 		all, accented := s.watch(""), s.watch("", "e\u0301")
 		e := s.apply("us",
-			region.Event{Kind: region.HandleReserve, Key: "reserved"}, region.Event{Kind: region.Withheld, RecordClass: region.Profile},
+			region.Event{Kind: region.HandleReserve, Key: "reserved"}, region.Event{Kind: region.PinnedPlaceholder, RecordClass: region.Profile},
 			region.Event{Kind: region.HandleSet, Key: "\u00e9va"}, region.Event{Kind: region.CounterSet, Key: "\u00e9clair"},
 			region.Event{Kind: region.ErasureStep, Key: "erasure", Erasure: &region.Erasure{}})
-		e.Pinned = []region.Ref{{Class: region.Profile, Key: "gdpr:1"}}
+		e.PinnedRecords = []region.Ref{{Class: region.Profile, Key: "gdpr:1"}}
 		s.commit(e)
 		all.want("start@us=0 gdpr:1@us=01 \u00e9clair@us=01 \u00e9va@us=1")
 		accented.want("start@us=0 \u00e9va@us=1")

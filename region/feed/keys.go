@@ -14,14 +14,14 @@ func changedRecords(e *region.Entry) iter.Seq[region.Ref] {
 	return func(yield func(region.Ref) bool) {
 		for i := range e.Events {
 			switch ev := &e.Events[i]; ev.Kind {
-			case region.Withheld, region.HandleReserve, region.ErasureStep:
+			case region.PinnedPlaceholder, region.HandleReserve, region.ErasureStep:
 			default:
 				if !yield(region.Ref{Class: ev.Class(), Key: ev.Key}) {
 					return
 				}
 			}
 		}
-		slices.Values(e.Pinned)(yield)
+		slices.Values(e.PinnedRecords)(yield)
 	}
 }
 
@@ -52,18 +52,18 @@ func (k changeList) withEntries(entries ...*region.Entry) changeList {
 // A keyFilter selects the records that a watcher has subscribed to.
 type keyFilter struct {
 	prefixes         []string // prefixes to look up; none of them is a prefix of another
-	originalPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.Fold) changes none of them
+	originalPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.NormalizeHandleName) changes none of them
 }
 
 // newKeyFilter returns a filter for keys with one of the prefixes, or for all keys if prefixes is empty. Handles
-// (unique names) are stored normalized, so they also match the normalized form of a prefix (region.Fold).
+// (unique names) are stored normalized, so they also match the normalized form of a prefix (region.NormalizeHandleName).
 func newKeyFilter(prefixes []string) (s keyFilter) {
 	if len(prefixes) == 0 {
 		prefixes = []string{""}
 	}
 	all := slices.Clone(prefixes)
 	for _, prefix := range prefixes {
-		if folded := region.Fold(prefix); folded != prefix {
+		if folded := region.NormalizeHandleName(prefix); folded != prefix {
 			all, s.originalPrefixes = append(all, folded), prefixes
 		}
 	}

@@ -158,7 +158,7 @@ func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []st
 func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
-		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, Seen: seen}
+		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, BaseVersion: seen}
 	}
 	_, errs := j.Writer.DoAll(ctx, writes)
 	for i, err := range errs {

@@ -77,7 +77,7 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Lifecyc
 	var writes []region.Write
 	for _, part := range page {
 		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
-			writes = append(writes, region.Write{Op: region.ReclaimExpiry, RecordClass: part.Class, Key: part.Key, Seen: horizon.Stable})
+			writes = append(writes, region.Write{Op: region.RemoveOrphanedExpiry, RecordClass: part.Class, Key: part.Key, BaseVersion: horizon.Stable})
 		}
 	}
 	for some := range slices.Chunk(writes, maxRecordsPerStep) {

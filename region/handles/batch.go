@@ -25,7 +25,7 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
-		names, err := h.collectHandles(ctx, batch.Lines)
+		names, err := h.collectHandles(ctx, batch.BatchWrites)
 		if err != nil {
 			return region.Result{}, err
 		}
@@ -44,7 +44,7 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 func (h *Handles) tryCommit(ctx context.Context, id region.BatchID, batch region.Write, names []*batchHandle, peers AckOptions) (result region.Result, err error) {
 	defer h.batches.begin(id)()
 	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
-		attachReservations(batch.Lines, names)
+		attachReservations(batch.BatchWrites, names)
 		result, err = h.parts.Writer.Do(ctx, batch)
 	} else if batch.Idempotency.Key != "" { // the batch may be a retry: the writer then returns the saved result, and otherwise commits nothing
 		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
@@ -87,9 +87,9 @@ func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*ba
 // for the entry that caused the denial, so that the client's next local read agrees with the error.
 func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
 	h.catchUp(ctx, n.At.Vector())
-	result := region.Result{Outcome: region.Taken, Value: n.Holder, Position: n.At}
+	result := region.Result{Outcome: region.HandleTaken, Value: n.Holder, Position: n.At}
 	if n.Outcome == Free {
-		result.Outcome = region.Free
+		result.Outcome = region.HandleFree
 	}
 	return &region.BatchLineError{Line: n.refusedLine(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
 }

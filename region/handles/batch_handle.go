@@ -36,7 +36,7 @@ func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (nam
 			byRow[w.Key] = &batchHandle{Intent: Intent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLine: i}
 			names = append(names, byRow[w.Key])
 		} else if n.finalClaimant != before {
-			return nil, &region.BatchLineError{Line: i, Err: region.ErrInconsistentLines}
+			return nil, &region.BatchLineError{Line: i, Err: region.ErrBatchHandleConflict}
 		}
 		w.Handle.Reservation, byRow[w.Key].lastLine, byRow[w.Key].finalClaimant = region.Position{}, i, after
 	}

@@ -25,7 +25,7 @@ func (l electedOwners) whyOwnerUnknown() string {
 
 func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, w.Key, peers, func(guard *election.LeaseGuard) (region.Result, error) {
-		w.Handle.Term, w.Handle.Reconfirm = guard.Term, guard.MustRewrite
+		w.Handle.Term, w.Handle.RewriteInCurrentTerm = guard.Term, guard.MustRewrite
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
@@ -36,8 +36,8 @@ func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (
 		// Write the claim again in this term, so that an unacknowledged write of an earlier leader cannot override it
 		// later.
 		if err == nil && guard.MustRewrite && held.Value != "" {
-			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, Reconfirm: true}})
-			held.Outcome = region.AlreadyHeld
+			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, RewriteInCurrentTerm: true}})
+			held.Outcome = region.HandleAlreadyHeld
 		}
 		return held, err
 	})
@@ -75,7 +75,7 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 	switch {
 	case err == nil:
 		return result, nil
-	case result.Outcome == region.Created || result.Outcome == region.Done:
+	case result.Outcome == region.HandleClaimed || result.Outcome == region.Done:
 		return result, fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	default: // the operation wrote nothing, so return an error that allows a retry
 		return region.Result{}, fmt.Errorf("%w: %w", ErrOwnerUnavailable, err)

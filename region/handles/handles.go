@@ -37,7 +37,7 @@ type Reader interface {
 	Handle(ctx context.Context, name string) (region.HandleState, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
-	// Spellings returns the other stored handle names whose normalized form (region.Fold) equals folded.
+	// Spellings returns the other stored handle names whose normalized form (region.NormalizeHandleName) equals folded.
 	Spellings(folded string) []string
 }
 
@@ -64,7 +64,7 @@ type Positions interface {
 	// WhyNotLeading returns why this region must not act as the owner of handles now, or "" if it may.
 	WhyNotLeading() string
 	// PeersWithout lists the regions whose build lacks a feature.
-	PeersWithout(than region.Feature) []string
+	PeersWithout(than region.FeatureCheck) []string
 	// Isolated reports whether no peer is reachable that could replicate a claim or release of a handle.
 	Isolated() bool
 	// TopologyMismatch describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
@@ -162,7 +162,7 @@ type AckOptions struct {
 // ClaimOrRelease executes the claim or release w on a handle that this region owns. The result's Value is who holds the
 // handle afterwards.
 func (h *Handles) ClaimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
-	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.allPeersFoldNames()
+	w.Handle.OnlyIfHeld = w.Key != region.NormalizeHandleName(w.Key) && h.allPeersFoldNames()
 	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.claimOrRelease(ctx, w, peers) })
 }
 
@@ -190,20 +190,20 @@ func (e *UnavailableError) Error() string { return "no decision about handles: "
 func (e *UnavailableError) Unwrap() error { return region.ErrUnavailable }
 
 // Peek reads a handle from the local database, which may be stale if another region owns the handle. The outcome is
-// region.AlreadyHeld if the handle is claimed, and region.Free if not.
+// region.HandleAlreadyHeld if the handle is claimed, and region.HandleFree if not.
 func (h *Handles) Peek(ctx context.Context, name string) (region.Result, error) {
 	result, _, err := h.peek(ctx, name)
 	return result, err
 }
 
 func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region.Reservation, error) {
-	result := region.Result{Outcome: region.Free, Vector: h.parts.Positions.Vector()}
+	result := region.Result{Outcome: region.HandleFree, Vector: h.parts.Positions.Vector()}
 	held, err := h.parts.Reader.Handle(ctx, name)
 	if err != nil {
 		return region.Result{}, nil, fmt.Errorf("read handle %q: %w", name, err)
 	}
-	if result.Value, result.Position = held.Claimant, held.At; held.Claimant != "" {
-		result.Outcome = region.AlreadyHeld
+	if result.Value, result.Position = held.Claimant, held.WrittenAt; held.Claimant != "" {
+		result.Outcome = region.HandleAlreadyHeld
 	}
 	return result, held.Reservation(name), nil
 }

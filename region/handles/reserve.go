@@ -82,7 +82,7 @@ func (n *batchHandle) setResult(a ReserveResult) {
 	case Erased:
 		n.err = region.ErrErased
 	case Blocked:
-		n.err = &region.Reservation{Name: n.Name, For: region.BatchID(a.Holder), At: a.At}
+		n.err = &region.Reservation{Name: n.Name, Batch: region.BatchID(a.Holder), ReservedAt: a.At}
 	default:
 		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerUnavailable, n.owner, n.Name)
 	}
@@ -143,14 +143,14 @@ func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent Intent,
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
 	case blocked:
-		return ReserveResult{Outcome: Blocked, At: other.At, Holder: string(other.For)}
+		return ReserveResult{Outcome: Blocked, At: other.ReservedAt, Holder: string(other.Batch)}
 	case errors.Is(err, region.ErrErased):
 		return ReserveResult{Outcome: Erased}
 	case err != nil:
 		return ReserveResult{Outcome: Unavailable}
-	case result.Outcome == region.Taken:
+	case result.Outcome == region.HandleTaken:
 		return ReserveResult{Outcome: Taken, At: result.Position, Holder: result.Value}
-	case result.Outcome == region.Free:
+	case result.Outcome == region.HandleFree:
 		return ReserveResult{Outcome: Free, At: result.Position}
 	}
 	return ReserveResult{Outcome: Reserved, At: result.Position}

@@ -62,11 +62,11 @@ func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op 
 // then does this region abort the reservation itself.
 func (h *Handles) resolveReservation(ctx context.Context, r *region.Reservation, by region.BatchID) (err error) {
 	var settled SettleResponse
-	switch q, from := (SettleRequest{r.Name, r.At, by}), r.For.Region(); {
+	switch q, from := (SettleRequest{r.Name, r.ReservedAt, by}), r.Batch.Region(); {
 	case from == h.cfg.Region:
 		settled, err = h.Settle(ctx, q)
 	case h.parts.Positions.FullyRemoved(from):
-		_, err = h.parts.Writer.Do(ctx, newAbortWrite(r.Name, r.At))
+		_, err = h.parts.Writer.Do(ctx, newAbortWrite(r.Name, r.ReservedAt))
 	default:
 		err = h.Call(ctx, from, "/settle", 0, q, &settled)
 	}
@@ -86,8 +86,8 @@ func (h *Handles) Settle(ctx context.Context, q SettleRequest) (SettleResponse, 
 		return SettleResponse{}, fmt.Errorf("%w: the reservation has not arrived: %w", region.ErrUnavailable, err)
 	}
 	held, err := h.parts.Reader.Handle(ctx, q.Name)
-	if err != nil || held.At != q.At || held.ReservedFor.Region() != h.cfg.Region {
-		return SettleResponse{held.At}, err
+	if err != nil || held.WrittenAt != q.At || held.ReservedFor.Region() != h.cfg.Region {
+		return SettleResponse{held.WrittenAt}, err
 	}
 	if q.WaitingBatch == "" || q.WaitingBatch > held.ReservedFor {
 		h.batches.wait(ctx, held.ReservedFor, commitGrace)
@@ -107,11 +107,11 @@ func newAbortWrite(name string, reservation region.Position) region.Write {
 //
 // Without this cleanup, the next request for such a handle could succeed only if the batch's coordinator is reachable.
 func (h *Handles) AbortAbandoned(ctx context.Context) error {
-	found, err := h.parts.Reader.Reservations(ctx, region.MaxBatchLines)
+	found, err := h.parts.Reader.Reservations(ctx, region.MaxBatchWrites)
 	var writes []region.Write
 	for _, r := range found {
-		if of := r.For.Region(); of == h.cfg.Region && h.batches.doneChan(r.For) == nil || h.Owns(r.Name) && h.parts.Positions.FullyRemoved(of) {
-			writes = append(writes, newAbortWrite(r.Name, r.At))
+		if of := r.Batch.Region(); of == h.cfg.Region && h.batches.doneChan(r.Batch) == nil || h.Owns(r.Name) && h.parts.Positions.FullyRemoved(of) {
+			writes = append(writes, newAbortWrite(r.Name, r.ReservedAt))
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)

@@ -8,18 +8,18 @@ import (
 
 // allPeersFoldNames reports whether every peer runs a build that treats all spellings of a handle as one name.
 func (h *Handles) allPeersFoldNames() bool {
-	return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0
+	return len(h.parts.Positions.PeersWithout(region.NormalizesHandleNames)) == 0
 }
 
 // RowName returns the spelling under which a handle is stored, which also determines its owner (I10). Normally this is
-// the normalized name (region.Fold).
+// the normalized name (region.NormalizeHandleName).
 //
 // Older builds stored names without normalizing them. Such a row remains in use until the handle is released. If two
 // claimants hold different spellings of one name, each spelling finds its own row.
 //
 // While a region runs an older build, all regions store names as they are written.
 func (h *Handles) RowName(ctx context.Context, name string) (string, error) {
-	folded := region.Fold(name)
+	folded := region.NormalizeHandleName(name)
 	others := h.parts.Reader.Spellings(folded)
 	if folded == name && len(others) == 0 || !h.allPeersFoldNames() {
 		return name, nil

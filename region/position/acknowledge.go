@@ -31,7 +31,7 @@ type roundID struct {
 	round    uint64
 }
 
-func roundOf(r region.Report) roundID { return roundID{r.Instance, r.Round} }
+func roundOf(r region.Report) roundID { return roundID{r.Instance, r.FreshnessRound} }
 
 // mayAcknowledge reports whether this region may acknowledge the latest request of peer p for fresh status reports. It
 // may once all entries received before that request are stored or refused.
@@ -41,7 +41,7 @@ func (v View) mayAcknowledge(p *peer) bool { return v.deliveries.ended(p.deliver
 // a new round or a probe) and is waiting.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
-		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.mayAcknowledge(p) || p.echoedProbe != p.report.Probe)
+		return !p.lastSeen.IsZero() && (p.acknowledgedRound != roundOf(p.report) && v.mayAcknowledge(p) || p.echoedProbe != p.report.LeadershipProbe)
 	})
 }
 
@@ -73,7 +73,7 @@ func (v View) hasAcknowledged(p, q *peer) bool {
 	if !received {
 		return !v.reachable(q)
 	}
-	return echo.Instance == q.report.Instance && echo.Round >= q.report.Round
+	return echo.Instance == q.report.Instance && echo.FreshnessRound >= q.report.FreshnessRound
 }
 
 // fullMeshSeen reports whether every peer has reported to this region and to every other peer. Otherwise a peer may

@@ -90,15 +90,15 @@ const isolationTimeout = ReportTimeout + reportInterval + 500*time.Millisecond
 //   - The peer has been isolated long enough to have stopped granting handles.
 //   - It is not the only peer. An only peer may have been reconfigured to run alone.
 func (v View) peersWithUnknownDecisions() []string {
-	gone, missing := len(v.local.World.RemovedIn(v.membership.world)), []*peer(nil)
+	gone, missing := len(v.local.World.RegionsRemovedIn(v.membership.world)), []*peer(nil)
 	// The membership is stored only once a second, so the database may have missed the previous one. Count the regions
 	// removed since that membership too.
 	if v.local.World.Digest != v.membership.world.Digest {
-		gone = max(gone, len(v.membership.previous.RemovedIn(v.membership.world)))
+		gone = max(gone, len(v.membership.previous.RegionsRemovedIn(v.membership.world)))
 	}
 	for _, p := range v.peers {
 		switch present := v.inContact(p); {
-		case present && !p.report.MayLackDecisions:
+		case present && !p.report.MayLackHandleWrites:
 		case present || !p.registered && !v.reachable(p):
 			gone++
 		default:

@@ -19,14 +19,14 @@ func world(digest string, regions ...string) region.World {
 func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 	for name, c := range map[string]struct {
 		before    region.World
-		suspicion region.Suspicion
+		suspicion region.RollbackSuspicion
 		missing   int  // of eu, ap and sa
 		lost      bool // the last of them has lost its database
 		leads     bool
 	}{
 		"the same":                                     {before: world("new", "ap", "eu", "sa", "us"), missing: 2, leads: true},
 		"a database of the first release":              {missing: 2, leads: true},
-		"a new database":                               {before: world("none"), suspicion: region.SuspectEmpty, missing: 1},
+		"a new database":                               {before: world("none"), suspicion: region.SuspectEmptyDatabase, missing: 1},
 		"owners changed, all report":                   {before: world("old", "ap", "eu", "sa", "us"), leads: true},
 		"owners changed, one is missing":               {before: world("old", "ap", "eu", "sa", "us"), missing: 1, leads: true},
 		"owners changed, one is missing, one was lost": {before: world("old", "ap", "eu", "sa", "us"), missing: 1, lost: true},
@@ -44,7 +44,7 @@ func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 				time.Sleep(11 * time.Second)
 				for _, origin := range []crdt.Origin{eu, ap, {Region: "sa", Epoch: 1}}[c.missing:] {
 					r := report(origin, 0, nil)
-					r.MayLackDecisions = c.lost && origin.Region == "sa"
+					r.MayLackHandleWrites = c.lost && origin.Region == "sa"
 					tracker.Observe(r)
 				}
 				if why := tracker.WhyNotLeading(); (why == "") != c.leads {

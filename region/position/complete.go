@@ -48,14 +48,14 @@ func earlier(a, b time.Time) time.Time {
 
 // Completeness returns, for each region, the time up to which its writes are applied here. The times advance with every
 // status report, even if the peer writes nothing. It must not be called before the database is open.
-func (v View) Completeness() region.Completeness {
-	c := region.Completeness{Applied: v.local.Applied, Until: map[string]time.Time{v.self: v.ownWritesCompleteUntil()}}
+func (v View) Completeness() region.WriteWatermarks {
+	c := region.WriteWatermarks{Applied: v.local.Applied, CompleteUntil: map[string]time.Time{v.self: v.ownWritesCompleteUntil()}}
 	for _, p := range v.peers {
-		c.Until[p.name] = p.stable.settledUntil
+		c.CompleteUntil[p.name] = p.stable.settledUntil
 	}
 	for name := range v.removed {
 		if !v.FullyRemoved(name) {
-			c.Leaving = append(c.Leaving, name)
+			c.LeavingRegions = append(c.LeavingRegions, name)
 		}
 	}
 	return c

@@ -10,7 +10,7 @@ import (
 // rolled back. De-registered peers are included, because their disks still hold data.
 func (v View) UnavailablePeers() []string {
 	return peerNames(v.peersWhere(func(p *peer) bool {
-		return !v.reachable(p) || !v.acknowledgedBy(p) || !v.sameTopology(p) || !p.report.Ready || p.report.Replaying || p.report.Unverified
+		return !v.reachable(p) || !v.acknowledgedBy(p) || !v.sameTopology(p) || !p.report.Ready || p.report.ReplayingOwnStream || p.report.LogUnverified
 	}))
 }
 

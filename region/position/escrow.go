@@ -17,7 +17,7 @@ func (v View) EscrowAccounts() region.EscrowAccounts {
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerAccount{
-			Name: crdt.Origin{Region: p.name, Epoch: p.report.EscrowEpoch}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.Unverified,
+			Name: crdt.Origin{Region: p.name, Epoch: p.report.EscrowEpoch}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.LogUnverified,
 			Available: v.reachable(p) && p.report.Ready && p.report.EscrowEpoch > 0,
 		}
 	}

@@ -80,7 +80,7 @@ func (v View) currentLog(name string) crdt.Origin {
 // status reports, and while a region is recovering entries from its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
-	if v.replayPending() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Replaying }) {
+	if v.replayPending() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.ReplayingOwnStream }) {
 		return vec
 	}
 	known, out := v.storedByPeers(), vec.Clone()
@@ -127,7 +127,7 @@ func (v View) allReadyLongEnough() bool {
 func (v View) allReady() bool {
 	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.replayPending() && v.passedBarrier(v.peers)
 	for _, p := range v.peers {
-		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.Replaying
+		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.ReplayingOwnStream
 	}
 	return all
 }

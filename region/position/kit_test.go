@@ -32,26 +32,26 @@ func has(own crdt.Origin, seq uint64, others crdt.Vector) *position.Local {
 	applied[own] = seq
 	return &position.Local{
 		Log:    recovery.Verifying,
-		Origin: own, Head: region.Head{Seq: seq, Ordinal: 10 * seq}, Stored: applied, Applied: applied, Ordinals: tenfold(applied),
+		Origin: own, Head: region.LogHead{Seq: seq, Ordinal: 10 * seq}, Stored: applied, Applied: applied, Ordinals: tenfold(applied),
 	}
 }
 
 // report is what a peer that has applied others says, having just got what all say just now.
 func report(from crdt.Origin, seq uint64, others crdt.Vector) region.Report {
 	l, now := has(from, seq, others), time.Now()
-	echoes := map[string]region.Echo{}
+	echoes := map[string]region.ReportEcho{}
 	for name, instance := range map[string]string{"us": "us", "eu": "", "ap": ""} {
-		echoes[name] = region.Echo{Instance: instance, Round: math.MaxUint64, SentAt: now, ReceivedAt: now}
+		echoes[name] = region.ReportEcho{Instance: instance, FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}
 	}
 	return region.Report{
-		Origin: from, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals,
+		Origin: from, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.Ordinals,
 		Ready: true, SentAt: now, Echoes: echoes,
 	}
 }
 
 // early is a report that was made before us began to ask again.
 func early(r region.Report) region.Report {
-	r.Echoes = map[string]region.Echo{"us": {Instance: "us", Round: 1}}
+	r.Echoes = map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: 1}}
 	return r
 }
 

@@ -66,7 +66,7 @@ func (v View) Lag() map[crdt.Origin]region.Lag {
 	return lags
 }
 
-func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
+func (v View) lag(o crdt.Origin, head region.LogHead) region.Lag {
 	lag := v.unapplied(o, head)
 	if f, measured := v.rates[o]; lag.Entries > 0 && measured {
 		lag.TimeToCatchUp = f.timeToCatchUp(lag.Writes, v.at)
@@ -90,7 +90,7 @@ func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 // lagOfUnreachable adjusts lag for a peer p whose reports do not reach this region.
 func (v View) lagOfUnreachable(lag region.Lag, p *peer) region.Lag {
 	if near := v.intermediaries(p.name); len(near) > 0 {
-		lag.Via = near[0]
+		lag.RelayPeer = near[0]
 	} else if unreported := v.sinceContact(p); unreported > lag.Age {
 		lag.Age, lag.OriginUnreachable = unreported, true
 	}
@@ -110,7 +110,7 @@ func (v View) sinceContact(p *peer) time.Duration {
 
 // unapplied counts the entries and writes of log o up to head that are not applied here. An entry of unknown size
 // counts as one write.
-func (v View) unapplied(o crdt.Origin, head region.Head) region.Lag {
+func (v View) unapplied(o crdt.Origin, head region.LogHead) region.Lag {
 	applied := v.local.Applied[o]
 	if head.Seq <= applied {
 		return region.Lag{}
@@ -120,15 +120,15 @@ func (v View) unapplied(o crdt.Origin, head region.Head) region.Lag {
 }
 
 // remoteHeads returns the head of each log other than this region's current one, according to the peers' reports.
-func (v View) remoteHeads() map[crdt.Origin]region.Head {
-	heads := map[crdt.Origin]region.Head{}
+func (v View) remoteHeads() map[crdt.Origin]region.LogHead {
+	heads := map[crdt.Origin]region.LogHead{}
 	if v.local == nil {
 		return heads
 	}
 	for _, p := range v.peers {
 		if v.reachable(p) {
 			for o := range p.report.Stored {
-				heads[o] = region.Head{}
+				heads[o] = region.LogHead{}
 			}
 		}
 	}
@@ -141,7 +141,7 @@ func (v View) remoteHeads() map[crdt.Origin]region.Head {
 	for o, head := range heads {
 		for _, p := range v.peers {
 			head.Seq = max(head.Seq, p.report.Stored[o])
-			head.Ordinal = max(head.Ordinal, p.report.Ordinals[o])
+			head.Ordinal = max(head.Ordinal, p.report.AppliedEventCounts[o])
 		}
 		heads[o] = head
 	}

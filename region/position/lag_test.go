@@ -136,12 +136,12 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		}
 		for applied, want := range []time.Duration{29 * time.Second, 28 * time.Second} {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: uint64(applied)}))
-			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.OriginUnreachable {
+			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.RelayPeer != "ap" || lag.OriginUnreachable {
 				t.Errorf("%d of 30 applied: %+v, want %s by way of ap", applied, lag, want)
 			}
 		}
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 30}))
-		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{RelayPeer: "ap"}) {
 			t.Errorf("all is relayed: %+v", lag)
 		}
 
@@ -166,7 +166,7 @@ func TestLag_BehindAPeerThatNeverReported(t *testing.T) {
 			t.Errorf("after a minute alone: %+v", lag)
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
-		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{RelayPeer: "ap"}) {
 			t.Errorf("when ap reaches eu: %+v", lag)
 		}
 	})

@@ -15,7 +15,7 @@ import (
 type Local struct {
 	Origin        crdt.Origin // the log to which the region appends
 	EscrowAccount crdt.Origin // the escrow account from which the region sells stock (I18)
-	Head          region.Head
+	Head          region.LogHead
 	Stored        crdt.Vector // the last entry of each log that is in the database
 	Applied       crdt.Vector
 	Ordinals      crdt.Vector                     // the number of events applied from each log; an entry may contain many events
@@ -24,14 +24,14 @@ type Local struct {
 	MissingDeps   crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
 	Causes        map[string]Cause // for each region, one applied entry and its dependencies; used to shorten version vectors
 
-	Quiet     bool             // whether peers may be notified of this commit later, because none waits for an acknowledgement
-	Awaited   region.Position  // the last entry written here for which a client waits for a peer's acknowledgement
-	World     region.World     // the membership last stored in the database, used to detect a change of topology.yaml
-	Format    format.Version   // the newest encoding version among the applied events; 0 if older than format.Deletion
-	DiskFull  bool             // whether the database refuses writes because its disk is full
-	Log       recovery.State   // how far this region's own log has been checked for a rollback (I14)
-	Synced    bool             // whether the database has caught up once, and has shown no sign of a restore since
-	Suspicion region.Suspicion // the reason, if any, to suspect that the database lacks writes of this region
+	Quiet     bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
+	Awaited   region.Position          // the last entry written here for which a client waits for a peer's acknowledgement
+	World     region.World             // the membership last stored in the database, used to detect a change of topology.yaml
+	Format    format.Version           // the newest encoding version among the applied events; 0 if older than format.Deletion
+	DiskFull  bool                     // whether the database refuses writes because its disk is full
+	Log       recovery.State           // how far this region's own log has been checked for a rollback (I14)
+	Synced    bool                     // whether the database has caught up once, and has shown no sign of a restore since
+	Suspicion region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
 }
 
 // Waiting describes the oldest entry of a log that is stored but not applied.

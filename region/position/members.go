@@ -24,7 +24,7 @@ func (t *Tracker) SetMembership(w region.World) {
 		}
 	}
 	switch {
-	case !w.Witness || t.self == region.Witness:
+	case !w.HasWitness || t.self == region.Witness:
 		t.witness = nil
 	case t.witness == nil:
 		t.witness = &peer{name: region.Witness, addedAt: time.Now(), stored: crdt.Vector{}, applied: crdt.Vector{}}

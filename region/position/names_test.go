@@ -35,7 +35,7 @@ func TestExists(t *testing.T) {
 		for _, received := range []func(*region.Report){
 			func(r *region.Report) { r.Stored = crdt.Vector{af: 1} },
 			func(r *region.Report) { r.MissingDeps = crdt.Vector{af: 1} },
-			func(r *region.Report) { r.Echoes["af"] = region.Echo{} },
+			func(r *region.Report) { r.Echoes["af"] = region.ReportEcho{} },
 		} {
 			r := report(eu, 1, nil)
 			received(&r)
@@ -53,7 +53,7 @@ func TestExists(t *testing.T) {
 func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 	lost := crdt.Vector{ap: 7}
 	receives := func(name string, ago time.Duration) func(*region.Report) {
-		return func(r *region.Report) { r.Echoes[name] = region.Echo{ReceivedAt: r.SentAt.Add(-ago)} }
+		return func(r *region.Report) { r.Echoes[name] = region.ReportEcho{ReceivedAt: r.SentAt.Add(-ago)} }
 	}
 	neverReceived := func(r *region.Report) { delete(r.Echoes, "ap") }
 	deregister := func(names ...string) func(*position.Tracker) {
@@ -70,20 +70,20 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		eu     func(*region.Report) // nil: unreachable
 		want   error
 	}{
-		"registered":                              {[]string{"eu", "ap"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
-		"de-registered":                           {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Hour), nil},
+		"registered":                                {[]string{"eu", "ap"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
+		"de-registered":                             {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Hour), nil},
 		"de-registered, and eu reaches it":          {[]string{"eu", "ap"}, lost, deregister("ap"), receives("ap", time.Second), errWaiting},
-		"de-registered, and eu is unreachable":         {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
-		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, deregister("ap", "eu"), nil, errWaiting},
+		"de-registered, and eu is unreachable":      {[]string{"eu", "ap"}, lost, deregister("ap"), nil, errWaiting},
+		"de-registered, as is eu: we are alone":     {[]string{"eu", "ap"}, lost, deregister("ap", "eu"), nil, errWaiting},
 		"de-registered, as is af, which reached it": {[]string{"eu", "ap", "af"}, lost, deregister("ap", "af"), receives("ap", time.Hour), nil},
-		"removed, and eu is unreachable":               {[]string{"eu"}, lost, deregister(), nil, errWaiting},
-		"removed, and eu is de-registered":        {[]string{"eu"}, lost, deregister("eu"), nil, errWaiting},
-		"removed":                                 {[]string{"eu"}, lost, deregister(), neverReceived, nil},
-		"removed, and eu has the old file still":  {[]string{"eu"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
-		"removed, and eu has another file":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.WorldDigest = "another" }, errWaiting},
-		"removed, and eu has just started":        {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.Ready = false }, errWaiting},
-		"removed, as are all others":              {nil, lost, deregister(), nil, nil},
-		"never reported":                          {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverReceived, errWaiting},
+		"removed, and eu is unreachable":            {[]string{"eu"}, lost, deregister(), nil, errWaiting},
+		"removed, and eu is de-registered":          {[]string{"eu"}, lost, deregister("eu"), nil, errWaiting},
+		"removed":                                   {[]string{"eu"}, lost, deregister(), neverReceived, nil},
+		"removed, and eu has the old file still":    {[]string{"eu"}, lost, deregister(), receives("ap", time.Hour), errWaiting},
+		"removed, and eu has another file":          {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.WorldDigest = "another" }, errWaiting},
+		"removed, and eu has just started":          {[]string{"eu"}, lost, deregister(), func(r *region.Report) { neverReceived(r); r.Ready = false }, errWaiting},
+		"removed, as are all others":                {nil, lost, deregister(), nil, nil},
+		"never reported":                            {[]string{"eu"}, crdt.Vector{sa: 1}, deregister(), neverReceived, errWaiting},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

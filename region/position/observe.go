@@ -38,7 +38,7 @@ func (t *Tracker) Observe(r region.Report) {
 	if restarted {
 		p.epochBeforeRestart = lastEpoch(p.name, p.stored)
 	}
-	if restarted || r.Round > p.report.Round && !r.Stored.Covers(p.report.Stored) { // The peer's database may have lost entries.
+	if restarted || r.FreshnessRound > p.report.FreshnessRound && !r.Stored.Covers(p.report.Stored) { // The peer's database may have lost entries.
 		p.stored, p.applied, p.acknowledgedSeq, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
 	}
 	p.observe(r)
@@ -60,9 +60,9 @@ func (t *Tracker) Observe(r region.Report) {
 // statusDiffers reports whether two reports of a peer differ in more than their positions.
 func (t *Tracker) statusDiffers(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
-	received := before.Instance == now.Instance && before.Round == now.Round && before.Probe == now.Probe && before.Promised == now.Promised
-	return !received || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Eligible != is.Eligible || was.Ready != is.Ready ||
-		reportedBallots(was) != reportedBallots(is) || !maps.Equal(was.Resigned, is.Resigned)
+	received := before.Instance == now.Instance && before.FreshnessRound == now.FreshnessRound && before.LeadershipProbe == now.LeadershipProbe && before.Promised == now.Promised
+	return !received || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.EligibleToLead != is.EligibleToLead || was.Ready != is.Ready ||
+		reportedBallots(was) != reportedBallots(is) || !maps.Equal(was.ResignedTerms, is.ResignedTerms)
 }
 
 // reportedBallots returns the promised, the accepted and the proposed ballot of r.

@@ -19,7 +19,7 @@ func (v View) Survey() (s recovery.Survey) {
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.Replaying && (r.HasChecksum || r.Stored == 0)
+		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.ReplayingOwnStream && (r.HasChecksum || r.Stored == 0)
 	}
 	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
@@ -31,7 +31,7 @@ func (v View) Survey() (s recovery.Survey) {
 // process started. If so, a lost database of this region may have written entries under that epoch. Clients may have
 // seen their sequence numbers, so the numbers must not be used again.
 func (v View) epochMayBeReused(p *peer) bool {
-	return v.local.Suspicion == region.SuspectEmpty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
+	return v.local.Suspicion == region.SuspectEmptyDatabase && v.local.Head.Seq == 0 && p.report.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
 }
 
 func (v View) peerRecord(p *peer) recovery.PeerRecord {
@@ -102,5 +102,5 @@ func (v View) HasOwnWrites() bool {
 			all = false
 		}
 	}
-	return all || some && v.local.Suspicion <= region.SuspectUnconfirmed && !v.databaseEmpty()
+	return all || some && v.local.Suspicion <= region.SuspectUnconfirmedLogs && !v.databaseEmpty()
 }

@@ -42,7 +42,7 @@ func TestClaims(t *testing.T) {
 			t.Errorf("%+v", claims[0])
 		}
 		other := report(ap, 1, nil) // ap has reports from another process of this name
-		other.Echoes["us"] = region.Echo{Instance: "another us", Round: 1}
+		other.Echoes["us"] = region.ReportEcho{Instance: "another us", FreshnessRound: 1}
 		tracker.Observe(other)
 		want(1, false, false)
 		beat(tracker, 5*time.Second)
@@ -58,7 +58,7 @@ func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 	tracker := track("us", 0, "eu")
 	tracker.Advance(has(us, 3, nil))
 	restored := report(eu2, 0, nil)
-	restored.Replaying = true
+	restored.ReplayingOwnStream = true
 	tracker.Observe(restored)
 	if _, all, settled := survey(tracker); all || !settled {
 		t.Errorf("all %t, settled %t, want false, true", all, settled)
@@ -206,7 +206,7 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 // An owner that continues from a rolled-back or empty database does not lead until every registered peer has reported
 // which of its decisions it stores (I10). After an ordinary restart, one peer's report is enough.
 func TestSound(t *testing.T) {
-	suspected := func(known crdt.Vector, d region.Suspicion) *position.Local {
+	suspected := func(known crdt.Vector, d region.RollbackSuspicion) *position.Local {
 		l := has(us2, 1, known)
 		l.Log, l.Suspicion = recovery.Verified, d
 		return l
@@ -222,18 +222,18 @@ func TestSound(t *testing.T) {
 		stream  bool
 		sound   bool
 	}{
-		"verified, and one reported":           {verified, []region.Report{one}, whole, true},
-		"verified, and nobody reported":        {verified, nil, whole, false},
-		"restarted, and nobody reported":     {has(us, 5, nil), nil, whole, false},
-		"restarted, and one reported":        {has(us, 5, crdt.Vector{eu: 1}), []region.Report{report(eu, 1, crdt.Vector{us: 5})}, whole, true},
-		"empty, and one reported":            {has(us, 0, nil), []region.Report{report(eu, 0, nil)}, whole, false},
-		"empty, and all reported":            {has(us, 0, nil), []region.Report{report(eu, 0, nil), report(ap, 0, nil)}, whole, true},
-		"older, and nobody reported":         {older(crdt.Vector{us: 5}), nil, whole, false},
-		"older, and one reported":            {older(crdt.Vector{us: 5}), []region.Report{one}, whole, false},
+		"verified, and one reported":      {verified, []region.Report{one}, whole, true},
+		"verified, and nobody reported":   {verified, nil, whole, false},
+		"restarted, and nobody reported":  {has(us, 5, nil), nil, whole, false},
+		"restarted, and one reported":     {has(us, 5, crdt.Vector{eu: 1}), []region.Report{report(eu, 1, crdt.Vector{us: 5})}, whole, true},
+		"empty, and one reported":         {has(us, 0, nil), []region.Report{report(eu, 0, nil)}, whole, false},
+		"empty, and all reported":         {has(us, 0, nil), []region.Report{report(eu, 0, nil), report(ap, 0, nil)}, whole, true},
+		"older, and nobody reported":      {older(crdt.Vector{us: 5}), nil, whole, false},
+		"older, and one reported":         {older(crdt.Vector{us: 5}), []region.Report{one}, whole, false},
 		"older, and one knows more":       {older(crdt.Vector{us: 5}), []region.Report{one, more}, whole, false},
-		"empty once, and one reported":       {suspected(crdt.Vector{us: 5}, region.SuspectEmpty), []region.Report{one}, whole, false},
-		"unconfirmed, and one reported":          {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one}, whole, true},
-		"unconfirmed, and one knows more":     {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmed), []region.Report{one, more}, whole, false},
+		"empty once, and one reported":    {suspected(crdt.Vector{us: 5}, region.SuspectEmptyDatabase), []region.Report{one}, whole, false},
+		"unconfirmed, and one reported":   {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmedLogs), []region.Report{one}, whole, true},
+		"unconfirmed, and one knows more": {suspected(crdt.Vector{us: 5}, region.SuspectUnconfirmedLogs), []region.Report{one, more}, whole, false},
 		"older, and what they know too":   {older(crdt.Vector{us: 7}), []region.Report{one, more}, whole, true},
 		"older, and the stream has more":  {older(crdt.Vector{us: 7}), []region.Report{one, more}, part, false},
 		"older, and a deaf peer has more": {older(crdt.Vector{us: 5}), []region.Report{one, deaf(more)}, whole, false},
@@ -329,7 +329,7 @@ func TestWaitApplied_DoesNotWaitForWhatIsLost(t *testing.T) {
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 6}))
 		w.want(t, errWaiting) // ap may be storing more
 		acknowledged := report(ap, 0, crdt.Vector{eu: 6})
-		acknowledged.Echoes["eu"] = region.Echo{Instance: "the next"}
+		acknowledged.Echoes["eu"] = region.ReportEcho{Instance: "the next"}
 		tracker.Observe(acknowledged)
 		w.want(t, nil)
 
@@ -361,11 +361,11 @@ func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
 		restored := report(eu2, 0, crdt.Vector{eu: 5})
-		restored.Replaying = true
+		restored.ReplayingOwnStream = true
 		tracker.Observe(restored)
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu: 9}) })
 		w.want(t, errWaiting)
-		restored.Replaying = false
+		restored.ReplayingOwnStream = false
 		tracker.Observe(restored)
 		w.want(t, nil)
 
@@ -385,7 +385,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 	for former, want := range map[uint32]bool{0: false, 1: true} {
 		tracker := track("us", 0, "eu")
 		empty := has(us, 0, nil)
-		empty.Suspicion = region.SuspectEmpty
+		empty.Suspicion = region.SuspectEmptyDatabase
 		tracker.Advance(empty)
 		r := report(eu, 1, nil)
 		echo := r.Echoes["us"]

@@ -49,7 +49,7 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.pins.own = own
-	t.setPins(remembered.Adopt(t.pins.known).With(own))
+	t.setPins(remembered.MergeKeepingHomes(t.pins.known).With(own))
 }
 
 // learnPins adds the key-prefix pins that a peer has reported, and drops the pins that have ended. from is the peer's
@@ -65,7 +65,7 @@ func (t *Tracker) learnPins(reported region.Pins, from string) {
 		ends = ends || t.pins.known[prefix] == home && v.pinEnded(prefix, home)
 	}
 	if len(added) > 0 || ends {
-		t.setPins(t.pins.known.Adopt(added))
+		t.setPins(t.pins.known.MergeKeepingHomes(added))
 	}
 }
 
@@ -75,7 +75,7 @@ func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.membership.world.Pins
 	pins = maps.Clone(pins)
 	maps.DeleteFunc(pins, t.lockedView().pinEnded)
-	t.pins.known = pins.Adopt(listed)
+	t.pins.known = pins.MergeKeepingHomes(listed)
 	maps.DeleteFunc(pins, func(prefix, home string) bool { _, at := listed.Find(prefix); return at == home })
 	t.pins.unlisted = pins
 }

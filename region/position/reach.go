@@ -52,7 +52,7 @@ func (v View) registeredPeerMissing() bool {
 // may respond to another process that uses this region's name.
 func (v View) acknowledgedBy(p *peer) bool {
 	echo := p.report.Echoes[v.self]
-	return echo.Instance == v.instance && echo.Round >= v.data.Round
+	return echo.Instance == v.instance && echo.FreshnessRound >= v.data.Round
 }
 
 // unacknowledgedPeers returns the registered peers that have not responded to this region's latest request for status

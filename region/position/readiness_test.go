@@ -61,7 +61,7 @@ func TestReadiness_AwaitsEveryPeerAndCatchesUp(t *testing.T) {
 func TestReadiness_AnOldReportDoesNotCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		before, never := report(eu, 1, nil), report(eu, 1, nil)
-		before.Echoes["us"] = region.Echo{Instance: "the last us", Round: 7}
+		before.Echoes["us"] = region.ReportEcho{Instance: "the last us", FreshnessRound: 7}
 		never.Echoes = nil
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 1}))

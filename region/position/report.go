@@ -93,14 +93,14 @@ func (t *Tracker) buildReport() region.Report {
 	v, l := t.lockedView(), t.local
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
-		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
+		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
 		Ready: ready, NeedsSnapshot: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
-		Unverified: l.Log != recovery.Verified, Replaying: v.replayPending(), MayLackDecisions: !v.HasOwnDecisions(),
-		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
+		LogUnverified: l.Log != recovery.Verified, ReplayingOwnStream: v.replayPending(), MayLackHandleWrites: !v.HasOwnDecisions(),
+		FreshnessRound: t.data.Round, SentAt: t.now(), Echoes: map[string]region.ReportEcho{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, Eligible: t.electionState.Eligible, Resigned: t.electionState.Resigned, FoldsNames: true, Probe: t.lastProbe.N,
-		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, Unsynced: !v.CaughtUp(), Decommissioning: v.decommissioningRegions(),
-		Stalled: v.MergeFails(), Pins: v.reportedPins(),
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, EligibleToLead: t.electionState.Eligible, ResignedTerms: t.electionState.Resigned, NormalizesHandleNames: true, LeadershipProbe: t.lastProbe.N,
+		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, MayLackDeletions: !v.CaughtUp(), Decommissioning: v.decommissioningRegions(),
+		ApplyStalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
 	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false
 	for _, p := range t.voters() {
@@ -122,15 +122,15 @@ func (t *Tracker) buildReport() region.Report {
 // echo builds the part of this region's status report that confirms receipt of the last report from peer p. The peer's
 // process ID and round number serve as an acknowledgement, so they are left out while earlier received entries are
 // still being stored.
-func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
-	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, Probe: p.report.Probe}
-	p.echoedProbe = e.Probe
+func (t *Tracker) echo(p *peer, now time.Time) region.ReportEcho {
+	e := region.ReportEcho{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.report.LeadershipProbe}
+	p.echoedProbe = e.LeadershipProbe
 	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
 		e.Promised = p.promised
 	}
 	if t.lockedView().mayAcknowledge(p) {
 		p.acknowledgedRound = roundOf(p.report)
-		e.Instance, e.Round = p.acknowledgedRound.instance, p.acknowledgedRound.round
+		e.Instance, e.FreshnessRound = p.acknowledgedRound.instance, p.acknowledgedRound.round
 	}
 	return e
 }

@@ -29,7 +29,7 @@ type stability struct {
 // observe makes the peer's status report r the next candidate for causal stability, unless there already is a
 // candidate. If each new report replaced the candidate, none would ever become stable under load.
 func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
-	if s.pending == nil && r.Ready && !r.Replaying {
+	if s.pending == nil && r.Ready && !r.ReplayingOwnStream {
 		s.pending, s.pendingHead = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
 		s.pendingBegun, s.pendingUntil = begunBefore, until
 	}

@@ -56,7 +56,7 @@ func (v View) WhyStalled() string {
 // clients would move to that one region.
 func (v View) healthyPeersSuffice() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
-		return v.isReporting(p) && p.report.Ready && !p.report.Stalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
+		return v.isReporting(p) && p.report.Ready && !p.report.ApplyStalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
 	})
 	return 2*len(healthy) > len(v.peersWhere(v.isReporting))
 }

@@ -16,7 +16,7 @@ func TestStall_WhoGoesOnServing(t *testing.T) {
 	entry := crdt.Vector{eu: 1}
 	origin, healthy, lacking := report(eu, 1, nil), report(ap, 0, entry), report(ap, 0, nil)
 	stalled, unready := origin, origin
-	stalled.Stalled, unready.Ready = true, false
+	stalled.ApplyStalled, unready.Ready = true, false
 	for name, c := range map[string]struct {
 		peers        []region.Report
 		full, serves bool

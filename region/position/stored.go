@@ -38,10 +38,10 @@ const recentLength = 8192
 // entry (I14).
 type recentEntries struct {
 	log     crdt.Origin
-	entries [recentLength]region.Head // a ring buffer, indexed by Seq modulo recentLength
+	entries [recentLength]region.LogHead // a ring buffer, indexed by Seq modulo recentLength
 }
 
-func (r *recentEntries) add(log crdt.Origin, head region.Head) {
+func (r *recentEntries) add(log crdt.Origin, head region.LogHead) {
 	if log != r.log {
 		*r = recentEntries{log: log}
 	}

@@ -91,7 +91,7 @@ func (t *Tracker) updateInitialSync(v View) {
 		if all.Join(p.report.Applied); p.report.Ready {
 			m.withReady.update(p.name, p.report.Applied, t.local.Applied)
 		}
-		if p.report.Ready && !p.report.Unsynced {
+		if p.report.Ready && !p.report.MayLackDeletions {
 			m.withSynced.update(p.name, p.report.Applied, t.local.Applied)
 		}
 	}

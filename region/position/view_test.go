@@ -31,7 +31,7 @@ func TestView_IsImmutable(t *testing.T) {
 			func() { tracker.Heartbeat() },
 			func() { tracker.Advance(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },
 			func() { tracker.SetRegistered("eu", false) },
-			func() { tracker.SetMembership(region.World{Regions: []string{"eu", "us"}, Witness: true}) },
+			func() { tracker.SetMembership(region.World{Regions: []string{"eu", "us"}, HasWitness: true}) },
 			func() { tracker.Observe(report(crdt.Origin{Region: region.Witness, Epoch: 1}, 0, crdt.Vector{})) },
 			func() { tracker.Leave(region.World{}) },
 		} {

@@ -38,7 +38,7 @@ func (v View) Sealed() bool {
 }
 
 // PeersWithout returns the peers whose last report shows that their build lacks a feature.
-func (v View) PeersWithout(feature region.Feature) []string {
+func (v View) PeersWithout(feature region.FeatureCheck) []string {
 	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.report) }))
 }
 
@@ -81,10 +81,10 @@ func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 
 // WhyUnwritable returns why the region must not write records of the given class (data type) now, or "" if it may.
 func (v View) WhyUnwritable(class region.Class) string {
-	if class.Format() == format.Initial { // Every build supports the data types of the initial format.
+	if class.MinFormat() == format.Initial { // Every build supports the data types of the initial format.
 		return ""
 	}
-	older := v.PeersWithout(region.ReadsFormat(class.Format()))
+	older := v.PeersWithout(region.ReadsFormat(class.MinFormat()))
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))

@@ -33,7 +33,7 @@ func TestUneditable(t *testing.T) {
 		time.Sleep(position.ReportTimeout) // it serves alone by now
 		wantUneditable(t, tracker, "no other region has been reachable")
 		former := newBuild(eu, 7, nil)
-		former.Echoes["us"] = region.Echo{Instance: "the process before"}
+		former.Echoes["us"] = region.ReportEcho{Instance: "the process before"}
 		tracker.Observe(former)
 		wantUneditable(t, tracker, "no other region has been reachable")
 		tracker.Observe(newBuild(eu, 7, nil))
@@ -82,11 +82,11 @@ func TestSynced_NotByAnUnsyncedPeer(t *testing.T) {
 	tracker := track("us", 0, "ap", "eu")
 	tracker.Advance(has(us, 0, nil))
 	r := report(eu, 0, nil)
-	r.Ready, r.Unsynced = true, true
+	r.Ready, r.MayLackDeletions = true, true
 	if tracker.Observe(r); tracker.View().Synced() {
 		t.Error("the region is synced by a peer that is unsynced")
 	}
-	r.Unsynced = false
+	r.MayLackDeletions = false
 	if tracker.Observe(r); !tracker.View().Synced() {
 		t.Error("the region is not synced by a peer that is synced")
 	}

@@ -156,6 +156,6 @@ func (d Data) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowS
 
 // ReplayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
 // stream. current is the region's current log.
-func (d Data) ReplayPending(current crdt.Origin, suspicion region.Suspicion) bool {
+func (d Data) ReplayPending(current crdt.Origin, suspicion region.RollbackSuspicion) bool {
 	return suspicion == region.SuspectRollback && d.Replay != Replay{current, true}
 }

@@ -35,7 +35,7 @@ type DataInput struct {
 	// The following fields are used by the events CheckSnapshot and CheckReadiness.
 	Log            State
 	Origin         crdt.Origin // the region's current log
-	Suspicion      region.Suspicion
+	Suspicion      region.RollbackSuspicion
 	Empty          bool     // whether the database is new: it has no entries from peers or from earlier epochs
 	PeerMissing    bool     // A registered peer is unreachable, or has not reported yet.
 	Unacknowledged []string // the peers that have not responded to the latest request for status reports

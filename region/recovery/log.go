@@ -23,7 +23,7 @@ type Log struct {
 	State State
 	// Suspicion is the strongest reason to think that the database lacks some of this region's writes. The copy stored
 	// in the database may be weaker until the next epoch begins.
-	Suspicion region.Suspicion
+	Suspicion region.RollbackSuspicion
 	// Rollback describes a detected rollback of the database. It includes the highest epoch known outside the database,
 	// which a new epoch must exceed.
 	//
@@ -144,7 +144,7 @@ func (l *Log) verifyWithPeers(in LogInput) (a Actions) {
 	case in.Peers.Finished && in.Event == WriteWaiting:
 		a.NewEpoch = "not every peer could confirm that the database is the newest copy"
 		if !slices.ContainsFunc(in.Peers.Records, func(r PeerRecord) bool { return r.Acknowledged }) {
-			l.Suspicion = max(l.Suspicion, region.SuspectUnconfirmed)
+			l.Suspicion = max(l.Suspicion, region.SuspectUnconfirmedLogs)
 		}
 	}
 	return a

@@ -58,7 +58,7 @@ func (in LogInput) Rejoined() bool { return in.WasRemoved && !in.Leaving && !in.
 // Flags is the part of the recovery state that is stored in the database, so that it survives a restart.
 type Flags struct {
 	// Suspicion is the strongest reason to think that the database lacks entries of the region's earlier logs.
-	Suspicion region.Suspicion
+	Suspicion region.RollbackSuspicion
 	// EscrowVerified is true if the database contains every sale from the current escrow account (I18). If it is
 	// false, the next epoch opens a new account, which freezes the units of the old one.
 	EscrowVerified bool

@@ -95,7 +95,7 @@ func TestLog_IsSafeInEveryReachableState(t *testing.T) {
 		}
 	}
 	for i := range 16 {
-		p, _ := process{stored: recovery.Flags{Suspicion: region.Suspicion(i / 4), EscrowVerified: i&1 > 0, Synced: i&2 > 0}}.step(recovery.LogInput{Event: recovery.SessionOpened})
+		p, _ := process{stored: recovery.Flags{Suspicion: region.RollbackSuspicion(i / 4), EscrowVerified: i&1 > 0, Synced: i&2 > 0}}.step(recovery.LogInput{Event: recovery.SessionOpened})
 		visit("", p)
 	}
 	for inputs := logInputs(); len(queue) > 0; queue = queue[1:] {

@@ -21,7 +21,7 @@ import (
 // sent again.
 func FuzzReader(f *testing.F) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	h := region.SnapshotHeader{Donor: "us", Logs: map[crdt.Origin]region.Progress{us: {Stored: 2, Applied: 1}}}
+	h := region.SnapshotHeader{Donor: "us", Logs: map[crdt.Origin]region.LogProgress{us: {Stored: 2, Applied: 1}}}
 	about, err := json.Marshal(h)
 	if err != nil {
 		f.Fatal(err)

@@ -62,8 +62,8 @@ func sample(n int) content {
 	register := crdt.Register{Meta: meta, Value: `{"name":"Ada Lovelace","mail":"ada@example.org"}`}
 	c := content{
 		header: region.SnapshotHeader{
-			Donor: "us", Rows: int64(n), Format: region.Text.Format(),
-			Logs: map[crdt.Origin]region.Progress{
+			Donor: "us", EstimatedRows: int64(n), Format: region.Text.MinFormat(),
+			Logs: map[crdt.Origin]region.LogProgress{
 				us:  {Stored: 8, Applied: 8, Ordinal: 80},
 				eu:  {Stored: 4, Applied: 2, Ordinal: 20, Checksum: region.Checksum{1}},
 				eu9: {Stored: 6, Applied: 3, Ordinal: 30},

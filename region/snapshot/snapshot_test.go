@@ -46,9 +46,9 @@ func aContent() *rapid.Generator[content] {
 	origins := []crdt.Origin{us, eu, eu9}
 	text := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "\x00", "\xff"}))
 	return rapid.Custom(func(t *rapid.T) content {
-		c := content{header: region.SnapshotHeader{Donor: "us", Format: 1, Rows: rapid.Int64().Draw(t, "about"), Logs: map[crdt.Origin]region.Progress{}}}
+		c := content{header: region.SnapshotHeader{Donor: "us", Format: 1, EstimatedRows: rapid.Int64().Draw(t, "about"), Logs: map[crdt.Origin]region.LogProgress{}}}
 		for _, o := range origins {
-			p := region.Progress{Applied: rapid.Uint64Range(0, 1<<62).Draw(t, "applied"), Ordinal: rapid.Uint64().Draw(t, "ordinal")}
+			p := region.LogProgress{Applied: rapid.Uint64Range(0, 1<<62).Draw(t, "applied"), Ordinal: rapid.Uint64().Draw(t, "ordinal")}
 			p.Stored = p.Applied + rapid.Uint64Range(0, 3).Draw(t, "waiting")
 			c.header.Logs[o] = p
 			c.waiting = append(c.waiting, log(o, p.Applied+1, p.Stored)...)
@@ -57,7 +57,7 @@ func aContent() *rapid.Generator[content] {
 		slices.SortFunc(rows, func(a, b state.Row) int { return a.Compare(&b) })
 		c.rows = slices.CompactFunc(rows, func(a, b state.Row) bool { return a.Compare(&b) == 0 })
 		if slices.ContainsFunc(c.rows, func(r state.Row) bool { return r.Class == region.Stock }) {
-			c.header.Format, c.header.Texts = format.Stock, true
+			c.header.Format, c.header.MayHaveTexts = format.Stock, true
 		}
 		return c
 	})
@@ -211,7 +211,7 @@ func TestReader_ImpossibleContent(t *testing.T) {
 		"entries out of order":       func(c *content) { slices.Reverse(c.waiting) },
 		"an entry that was applied":  func(c *content) { c.waiting = append(log(us, 8, 8), c.waiting...) },
 		"an entry of an unknown log": func(c *content) { c.waiting = append(c.waiting, log(crdt.Origin{Region: "ap", Epoch: 1}, 1, 1)...) },
-		"applied before stored":      func(c *content) { c.header.Logs[us] = region.Progress{Stored: 1, Applied: 2} },
+		"applied before stored":      func(c *content) { c.header.Logs[us] = region.LogProgress{Stored: 1, Applied: 2} },
 	} {
 		c := sample(2)
 		c.header.Logs = maps.Clone(c.header.Logs)

@@ -16,7 +16,7 @@ import (
 // Whatever runs a donor sends, their text can be joined with another and edited. Collecting and storing it change no character.
 func FuzzText(f *testing.F) {
 	us, eu := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 1}
-	h := region.SnapshotHeader{Donor: "us", Logs: map[crdt.Origin]region.Progress{us: {Stored: 9, Applied: 9}, eu: {Stored: 9, Applied: 9}}}
+	h := region.SnapshotHeader{Donor: "us", Logs: map[crdt.Origin]region.LogProgress{us: {Stored: 9, Applied: 9}, eu: {Stored: 9, Applied: 9}}}
 	about, err := json.Marshal(h)
 	if err != nil {
 		f.Fatal(err)

@@ -43,9 +43,9 @@ func (p *Plan) planAtomic(w *region.Write) (region.Result, error) {
 func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 	p.inBatch = true
 	defer func() { p.inBatch = false }()
-	all, values := region.Result{Outcome: region.Done}, make([]string, len(w.Lines))
-	for i := range w.Lines {
-		result, err := p.Do(&w.Lines[i])
+	all, values := region.Result{Outcome: region.Done}, make([]string, len(w.BatchWrites))
+	for i := range w.BatchWrites {
+		result, err := p.Do(&w.BatchWrites[i])
 		if err != nil {
 			return region.Result{}, &region.BatchLineError{Line: i, Err: err}
 		}
@@ -53,7 +53,7 @@ func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 			all.Position = result.Position
 		}
 	}
-	all.Value = region.JoinValues(values)
+	all.Value = region.JoinBatchValues(values)
 	return all, nil
 }
 
@@ -72,7 +72,7 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	trial := *p
 	trial.Tx, trial.Entry.Events = NewTx(p.localRegion, rows), nil
 	trial.Pins, trial.Entry.FirstOrdinal = p.Pins, p.Entry.FirstOrdinal+uint64(len(p.Entry.Events))
-	trial.borrowTexts(p.Rows, w.ReeditedTexts())
+	trial.borrowTexts(p.Rows, w.TextsReusedAfterEdit())
 	return &trial
 }
 

@@ -15,7 +15,7 @@ import (
 func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 	const runs = 2000
 	edit := region.Write{Op: region.SpliceText, Key: "t", Value: "x"}
-	batch := region.Write{Op: region.Atomic, Lines: []region.Write{edit, {Op: region.DeleteRecord, RecordClass: region.Text, Key: "u"}, {Op: region.PutProfile, Key: "p", MustExist: true}}}
+	batch := region.Write{Op: region.AtomicBatch, BatchWrites: []region.Write{edit, {Op: region.DeleteRecord, RecordClass: region.Text, Key: "u"}, {Op: region.PutProfile, Key: "p", MustExist: true}}}
 	rows := state.NewRows()
 	rows.AddWriteReads(&batch)
 	rows.Text["t"], rows.Text["u"] = text.New(nil), text.New(nil)

@@ -109,10 +109,10 @@ func drawWrite(t *rapid.T) region.Write {
 		Key:    rapid.SampledFrom([]string{"a", "b"}).Draw(t, "key"),
 		Member: rapid.SampledFrom([]string{"x", "y"}).Draw(t, "member"),
 		Value:  rapid.StringMatching(`"[a-z]{2}"`).Draw(t, "value"),
-		By:     rapid.Int64Range(-3, 3).Draw(t, "by"),
+		Amount: rapid.Int64Range(-3, 3).Draw(t, "by"),
 		Text: region.TextArgs{
-			At:     rapid.IntRange(region.EndOfText, 3).Draw(t, "at"),
-			Remove: rapid.IntRange(0, 1).Draw(t, "remove"),
+			Offset:      rapid.IntRange(region.EndOfText, 3).Draw(t, "at"),
+			RemoveCount: rapid.IntRange(0, 1).Draw(t, "remove"),
 		},
 	}
 	if w.Op == region.PatchPrefs {

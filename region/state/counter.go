@@ -15,7 +15,7 @@ func (counterRules) addEventReads(r *Rows, ev *region.Event) { addToReadSet(r.Co
 
 func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	cell := p.Rows.Counter[w.Key]
-	pn, ok := cell.New.Add(p.Entry.Origin, w.By)
+	pn, ok := cell.New.Add(p.Entry.Origin, w.Amount)
 	if !ok {
 		return region.Result{}, fmt.Errorf("%w: %s", region.ErrOverflow, w.Key)
 	}
@@ -65,7 +65,7 @@ func (counterRules) checkExists(c *Tx, key string) error {
 }
 
 func (counterRules) prepareDeletion(p *Plan, ev *region.Event, _ func(crdt.Register)) {
-	ev.DeletedShares = survivingShares(p.Rows.Counter[ev.Key].New, ev.Expired && ev.Generational).Live()
+	ev.DeletedShares = survivingShares(p.Rows.Counter[ev.Key].New, ev.Expired && ev.UsesGenerationFormat).Live()
 }
 
 func (counterRules) applyDeletion(c *Tx, d *deletion) {

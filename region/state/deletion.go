@@ -46,7 +46,7 @@ type deletion struct {
 
 func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.UsesGenerationFormat, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}

@@ -33,10 +33,10 @@ func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	case w.Op == region.StartErasure && (p.ActiveErasures.Len() >= MaxActiveErasures || p.ActiveErasures.PatternCount() >= MaxActivePatterns):
 		return region.Result{}, &region.RetryLaterError{Reason: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.ActiveErasures.Len(), p.ActiveErasures.PatternCount())}
 	case w.Op == region.StartErasure:
-	case now == nil || now.Stage > step.Stage || !p.Entry.Deps.Covers(w.Seen):
-		return region.Result{}, region.ErrStageChanged
+	case now == nil || now.Stage > step.Stage || !p.Entry.Deps.Covers(w.BaseVersion):
+		return region.Result{}, region.ErrErasureStageChanged
 	case w.Op == region.FinishErasureStage:
-		step.Finished = []crdt.Origin{p.Entry.Origin}
+		step.StageFinishedIn = []crdt.Origin{p.Entry.Origin}
 	}
 	result := p.emit(region.Event{Kind: region.ErasureStep, Key: w.Key, Erasure: &step})
 	result.Value = w.Key
@@ -50,7 +50,7 @@ func (erasureRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) b
 
 func (erasureRules) join(j *joiner, ours, theirs *Row) {
 	cell := &Cell[*region.Erasure]{Old: ours.Erasure, New: ours.Erasure}
-	if theirs.Erasure == nil || ours.Erasure.InStage(region.Erased) {
+	if theirs.Erasure == nil || ours.Erasure.InStage(region.StageErased) {
 		return
 	}
 	j.joinErasureStep(cell, theirs.Erasure)
@@ -67,9 +67,9 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 // which conflict records contain erased data, so it drops all of them (I17).
 func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
 	received, was := *step, cell.New
-	received.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
+	received.StageFinishedIn = slices.DeleteFunc(slices.Clone(step.StageFinishedIn), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
 	cell.New = was.Join(&received)
-	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.localRegion)) {
+	if step.Stage > region.StageDeleting && (was == nil || was.InStage(region.StageDeleting) && !was.FinishedBy(c.localRegion)) {
 		c.Ledger.DropConflicts = true
 	}
 }
@@ -78,13 +78,13 @@ func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) 
 // whose deletion stage is over, because clients may have written new data under the key since then.
 func (p *Plan) checkErasures(w *region.Write) error {
 	if w.ErasureID != "" {
-		if !p.Rows.Erasures[w.ErasureID].New.InStage(region.Deleting) {
-			return region.ErrStageChanged
+		if !p.Rows.Erasures[w.ErasureID].New.InStage(region.StageDeleting) {
+			return region.ErrErasureStageChanged
 		}
 		return nil
 	}
-	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.ReclaimExpiry || w.Op == region.ClaimHandle && !w.Handle.OnlyIfHeld
-	if adds && len(p.ActiveErasures.Matching(w.Class(), w.Key, w.Value)) > 0 {
+	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.RemoveOrphanedExpiry || w.Op == region.ClaimHandle && !w.Handle.OnlyIfHeld
+	if adds && len(p.ActiveErasures.MatchingIDs(w.Class(), w.Key, w.Value)) > 0 {
 		return region.ErrErased
 	}
 	return nil
@@ -98,7 +98,7 @@ func (a *LedgerDelta) DropErasedConflicts(erasing *region.ErasureIndex) {
 	}
 	a.Conflicts = slices.DeleteFunc(a.Conflicts, func(c Conflict) bool {
 		lost, won := c.Claimants()
-		return c.Class == region.Handle && lost+won == "" || len(erasing.Matching(c.Class, c.Key, lost))+len(erasing.Matching(c.Class, c.Key, won)) > 0
+		return c.Class == region.Handle && lost+won == "" || len(erasing.MatchingIDs(c.Class, c.Key, lost))+len(erasing.MatchingIDs(c.Class, c.Key, won)) > 0
 	})
 }
 

@@ -61,12 +61,12 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	result.Outcome = region.Done
 	switch w.Op {
 	case region.ExpireRecord:
-		if lifecycle.Expiry.Value == w.Value && w.Seen[lifecycle.Expiry.Origin] >= lifecycle.Expiry.Seq {
+		if lifecycle.Expiry.Value == w.Value && w.BaseVersion[lifecycle.Expiry.Origin] >= lifecycle.Expiry.Seq {
 			result = p.deleteRecord(ref, true)
 		}
 		return result, nil
-	case region.ReclaimExpiry:
-		if lifecycle.Emptied.Seq > 0 && w.Seen[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
+	case region.RemoveOrphanedExpiry:
+		if lifecycle.Emptied.Seq > 0 && w.BaseVersion[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
 			p.removeExpiry(ref)
 			lifecycle.Emptied = crdt.Meta{}
 		}
@@ -104,7 +104,7 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	result, err := plan(p, w)
 	switch {
 	case err != nil:
-	case w.Expires == region.Never || w.Expires != "" && p.exists(ref, w):
+	case w.Expires == region.NeverExpires || w.Expires != "" && p.exists(ref, w):
 		result.Position = p.emitExpiry(ref, w.Expires).Position
 	case inherits:
 		p.removeExpiry(ref)
@@ -155,7 +155,7 @@ func ensuresExistence(w *region.Write) bool {
 // The search for a live row gives up after too many soft-deleted rows. The record is then assumed to exist, unless its
 // expiry was set before the deletion.
 func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
-	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
+	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.RemoveOrphanedExpiry) {
 		return ensuresExistence(last)
 	}
 	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Tx, ref.Key), p.Rows.lifecycle(ref)
@@ -186,7 +186,7 @@ func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
 	if !p.expiresAtOnce(w) {
 		anew := *w
-		anew.Seen = nil
+		anew.BaseVersion = nil
 		result, err = rulesOf(w.Class()).plan(p, &anew)
 	}
 	result.Position = deleted.Position
@@ -196,13 +196,13 @@ func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 // tryOnEmpty returns the result that a write would have on an empty record. It changes nothing.
 func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	anew := *w
-	anew.Seen = nil
+	anew.BaseVersion = nil
 	empty := NewRows()
 	empty.AddWriteReads(&anew)
 	empty.Text[w.Key] = text.New(nil)
 	trial := NewPlan(NewTx(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
 	result, err := rulesOf(w.Class()).plan(trial, &anew)
-	if errors.Is(err, text.ErrPlace) && w.Seen != nil {
+	if errors.Is(err, text.ErrPlace) && w.BaseVersion != nil {
 		err = text.ErrSeen
 	}
 	result.Position = region.Position{}
@@ -217,14 +217,14 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unsynced()}
-	ev.Generational = p.Rows.Context.GenerationsEnabled
+	ev.UsesGenerationFormat = p.Rows.Context.GenerationsEnabled
 	spared := p.prepareDeletion(&ev, lifecycle)
 	previous := *lifecycle.generation(ref.Class)
 	above := max(previous.Start(), lifecycle.LastDeletion.Stamp(), spared)
 	switch {
 	case !ev.Expired:
 		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
-	case !ev.Generational:
+	case !ev.UsesGenerationFormat:
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart())
 	case spared > 0: // some writes would survive a lower timestamp, so exceed theirs, and those of all purged tombstones
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart(), p.stampFloor+1)
@@ -250,7 +250,7 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 // region has applied, because all concurrent deletions have observed them too.
 func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
-		stable := ev.Expired && ev.Generational && p.Rows.Context.Stable[write.Origin] >= write.Seq
+		stable := ev.Expired && ev.UsesGenerationFormat && p.Rows.Context.Stable[write.Origin] >= write.Seq
 		if write.Origin.Unsynced() && !stable {
 			spared = max(spared, write.Stamp)
 		}
@@ -282,7 +282,7 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 // because another region may have set one concurrently.
 func (p *Plan) emitExpiry(ref region.Ref, expiry region.Expiry) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
-	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.Never, Generational: p.Rows.Context.GenerationsEnabled}
+	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.NeverExpires, UsesGenerationFormat: p.Rows.Context.GenerationsEnabled}
 	ev.Stamp = max(lifecycle.generation(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(expiry)

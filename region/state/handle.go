@@ -67,12 +67,12 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 		return region.Result{}, fmt.Errorf("%w: handle %q has just been released", region.ErrUnavailable, w.Key)
 	case held.Empty() || held.Null:
 		result, err := p.emitHandleChange(w, held, region.Event{Value: w.Value})
-		result.Outcome, result.Value = region.Created, w.Value
+		result.Outcome, result.Value = region.HandleClaimed, w.Value
 		return result, err
 	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return resultFromRow(region.AlreadyHeld, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleAlreadyHeld, p.reconfirm(w, held)), nil
 	default:
-		return resultFromRow(region.Taken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleTaken, p.reconfirm(w, held)), nil
 	}
 }
 
@@ -82,7 +82,7 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 // Otherwise a delayed write of a deposed leader could override the claim after a client has been shown it (I10).
 func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
 	stamp := held.Stamp.NextInTerm(w.Handle.Term)
-	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
+	if !w.Handle.RewriteInCurrentTerm || stamp == held.Stamp+1 {
 		return held
 	}
 	p.emit(region.Event{Kind: region.HandleSet, Key: w.Key, Value: held.Value, Stamp: stamp})
@@ -93,11 +93,11 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	held := p.Rows.Handle[w.Key].New
 	switch {
 	case held.Empty():
-		return region.Result{Outcome: region.Free}, nil
+		return region.Result{Outcome: region.HandleFree}, nil
 	case held.Null:
-		return resultFromRow(region.Free, held), nil
+		return resultFromRow(region.HandleFree, held), nil
 	case held.Value != w.Value:
-		return resultFromRow(region.Taken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleTaken, p.reconfirm(w, held)), nil
 	default:
 		return p.emitHandleChange(w, held, region.Event{Null: true})
 	}
@@ -108,7 +108,7 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 // written in a later term (I10).
 func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
-		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Value()}
+		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Encode()}
 	}
 	ev.Key, ev.Stamp = w.Key, p.nextStamp(held)
 	if w.Handle.Term > 0 {

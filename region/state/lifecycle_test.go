@@ -132,13 +132,13 @@ func (k *memRegion) commit(rows *state.Rows, account *state.LedgerDelta) {
 }
 
 func (w *lifecycleWorld) draw(k *memRegion) region.Write {
-	write := region.Write{Key: "k", Value: fmt.Sprint(len(w.story)), Member: fmt.Sprint(w.IntN(2)), By: int64(w.IntN(5) - 1), MustExist: w.IntN(8) == 0}
+	write := region.Write{Key: "k", Value: fmt.Sprint(len(w.story)), Member: fmt.Sprint(w.IntN(2)), Amount: int64(w.IntN(5) - 1), MustExist: w.IntN(8) == 0}
 	write.Fields = []region.Field{{Name: write.Member, Value: write.Value}, {Name: "x", Null: w.IntN(2) == 0}}[:1+w.IntN(2)]
 	write.Op = map[region.Class]region.Op{
 		region.Profile: region.PutProfile, region.Prefs: region.PatchPrefs, region.Counter: region.IncrCounter,
 		region.Tags: []region.Op{region.AddTag, region.AddTag, region.RemoveTag}[w.IntN(3)], region.Text: region.SpliceText,
 	}[w.class]
-	write.By, write.Text.Remove = max(write.By, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
+	write.Amount, write.Text.RemoveCount = max(write.Amount, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
 	lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"})
 	switch n := w.IntN(12); {
 	case n < 3:
@@ -146,9 +146,9 @@ func (w *lifecycleWorld) draw(k *memRegion) region.Write {
 	case n < 5:
 		write.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.IntN(8)-1) * time.Second))
 	case n == 5:
-		write.Expires = region.Never
+		write.Expires = region.NeverExpires
 	case n == 6 && lifecycle.Expires().Passed(w.now) && k.syncTarget == nil:
-		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: k.applied.Clone()}
+		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, BaseVersion: k.applied.Clone()}
 	}
 	return write
 }
@@ -243,7 +243,7 @@ func (w *lifecycleWorld) collectStable(k *memRegion) {
 		w.logf("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
 		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
-			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
+			w.reclaim(k, region.Write{Op: region.RemoveOrphanedExpiry, RecordClass: w.class, Key: "k", BaseVersion: k.stable})
 		}
 		k.collectTombstones(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
@@ -352,7 +352,7 @@ func (w *lifecycleWorld) deleteAll() {
 			}
 		}
 		if lifecycle := w.regions[0].rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); round == 1 && lifecycle.Expires() != "" {
-			w.do(w.regions[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, Seen: w.heads()})
+			w.do(w.regions[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: lifecycle.Expiry.Value, BaseVersion: w.heads()})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 		if round == 0 {

@@ -42,7 +42,7 @@ type modelRecord struct {
 }
 
 func (r modelRecord) expiry() region.Expiry {
-	if r.setter.expiry == region.Never {
+	if r.setter.expiry == region.NeverExpires {
 		return ""
 	}
 	return r.setter.expiry
@@ -76,10 +76,10 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 			m.rank, m.start = m.time, m.time
 		}
 		return m
-	case w.Op == region.ReclaimExpiry && before.expiry().Passed(now.Add(near)):
+	case w.Op == region.RemoveOrphanedExpiry && before.expiry().Passed(now.Add(near)):
 		return nil
-	case w.Op == region.ReclaimExpiry:
-		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
+	case w.Op == region.RemoveOrphanedExpiry:
+		m.expiry, m.expiryTime = region.NeverExpires, before.setter.expiryTime+1
 		return m
 	case w.Op != region.ExpireRecord && w.Expires.Passed(now) && !w.Expires.Passed(now.Add(-delay)) && slices.Contains(before.after, stampOf(w.Expires)):
 		return nil // It ends with the previous record.
@@ -93,10 +93,10 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	}
 	exists := len(evaluate(append(slices.Clone(applied), m)).parts) > 0
 	switch {
-	case w.Expires == region.Never || w.Expires != "" && exists:
+	case w.Expires == region.NeverExpires || w.Expires != "" && exists:
 		m.expiry, m.expiryTime = w.Expires, m.time
 	case exists && !expired && len(before.parts) == 0 && before.expiry() != "": // a new record inherits no expiry
-		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
+		m.expiry, m.expiryTime = region.NeverExpires, before.setter.expiryTime+1
 	}
 	return m
 }
@@ -134,7 +134,7 @@ func evaluate(writes []*modelWrite) modelRecord {
 		case region.PutProfile:
 			r.parts[""] = w.Value
 		case region.IncrCounter:
-			sum += w.By
+			sum += w.Amount
 			r.parts[""] = fmt.Sprint(sum)
 		case region.AddTag:
 			r.parts[w.Member] = ""
@@ -153,7 +153,7 @@ func evaluate(writes []*modelWrite) modelRecord {
 
 // removes reports whether m removes a write that it has seen. An edit of a text removes all characters, or none.
 func (m *modelWrite) removes(w *modelWrite) bool {
-	return m.Op == region.DeleteRecord || m.Op == region.RemoveTag && m.Member == w.Member || m.Op == region.SpliceText && m.Text.Remove > 0
+	return m.Op == region.DeleteRecord || m.Op == region.RemoveTag && m.Member == w.Member || m.Op == region.SpliceText && m.Text.RemoveCount > 0
 }
 
 // shownOf is modelRecord.shown for the rows of a region.
@@ -162,7 +162,7 @@ func shownOf(item region.Item, now time.Time) string {
 		return "absent"
 	}
 	parts := map[string]string{}
-	for _, part := range item.Parts {
+	for _, part := range item.Members {
 		parts[part.Name] = part.Value
 	}
 	if item.Class == region.Text {

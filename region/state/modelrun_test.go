@@ -128,7 +128,7 @@ func (h *modelRun) commit(k *memRegion, writes ...region.Write) {
 
 func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	record := evaluate(h.appliedIn(k.applied))
-	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), Text: region.TextArgs{At: region.EndOfText}, MustExist: h.IntN(8) == 0}
+	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), Amount: 1 + h.Int64N(1000), Text: region.TextArgs{Offset: region.EndOfText}, MustExist: h.IntN(8) == 0}
 	removes := h.IntN(4) == 0
 	switch h.class {
 	case region.Profile:
@@ -145,7 +145,7 @@ func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	case region.Text:
 		w.Op, w.Value = region.SpliceText, string(rune(0x4e00+2*len(h.story)+nth))
 		if removes && nth == 0 && record.shown(h.now) != "absent" {
-			w.Text.At, w.Text.Remove, w.Value = 0, len(record.parts), ""
+			w.Text.Offset, w.Text.RemoveCount, w.Value = 0, len(record.parts), ""
 		}
 	}
 	switch n := h.IntN(14); {
@@ -156,9 +156,9 @@ func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	case n < 8: // a sliding one, which may have passed
 		w.Expires = region.ExpiryAt(h.now.Add(time.Duration(h.IntN(3000)-200) * time.Millisecond))
 	case n == 8:
-		w.Expires = []region.Expiry{region.Never, region.ExpiryAt(h.now.Add(time.Hour))}[h.IntN(2)]
+		w.Expires = []region.Expiry{region.NeverExpires, region.ExpiryAt(h.now.Add(time.Hour))}[h.IntN(2)]
 	case n == 9 && nth == 0 && record.expiry().Passed(h.now):
-		w = region.Write{Op: region.ExpireRecord, RecordClass: h.class, Key: "k", Value: string(record.expiry()), Seen: k.applied.Clone()}
+		w = region.Write{Op: region.ExpireRecord, RecordClass: h.class, Key: "k", Value: string(record.expiry()), BaseVersion: k.applied.Clone()}
 	}
 	return w
 }

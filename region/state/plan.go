@@ -57,7 +57,7 @@ func (p *Plan) Vector() crdt.Vector {
 // After the last write of the group commit, the caller must set each Result.Vector to p.VectorAfterCommit(), except in
 // replayed results of idempotent retries.
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
-	if w.Op == region.Atomic {
+	if w.Op == region.AtomicBatch {
 		return p.planIdempotent(w, (*Plan).planAtomic)
 	}
 	if !w.Class().Deletable() {
@@ -100,9 +100,9 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 // The exception is a claim of a handle (unique name) that never reached a quorum and then lost to another client's
 // claim. The other claim has been acknowledged, so the retry must report the handle as taken (I10).
 func (p *Plan) replayResult(w *region.Write, first region.Result) region.Result {
-	if w.Handle.Term > 0 && first.Outcome == region.Created {
+	if w.Handle.Term > 0 && first.Outcome == region.HandleClaimed {
 		if held := region.ParseHandleState(p.Rows.Handle[w.Key].New); held.Claimant != "" && held.Claimant != w.Value {
-			return region.Result{Outcome: region.Taken, Value: held.Claimant, Position: held.At}
+			return region.Result{Outcome: region.HandleTaken, Value: held.Claimant, Position: held.WrittenAt}
 		}
 	}
 	return first
@@ -117,8 +117,8 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	last := &e.Events[len(e.Events)-1]
 	p.apply(last, at, e.Deps)
 	if p.Pins.IsPinned(ev.Class(), ev.Key) {
-		*last = region.Event{Kind: region.Withheld, RecordClass: ev.Class()}
-		e.Pinned = append(e.Pinned, region.Ref{Class: ev.Class(), Key: ev.Key})
+		*last = region.Event{Kind: region.PinnedPlaceholder, RecordClass: ev.Class()}
+		e.PinnedRecords = append(e.PinnedRecords, region.Ref{Class: ev.Class(), Key: ev.Key})
 	} else if ev.Erasure != nil {
 		last.Erasure = ev.Erasure.WithoutPinned(p.Pins)
 	}

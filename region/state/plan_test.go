@@ -14,7 +14,7 @@ import (
 
 func TestPlan_IdempotencyKeyIsUsedOnce(t *testing.T) {
 	r := newReplica("us", state.HLC)
-	incr := region.Write{Op: region.IncrCounter, Key: "a", By: 1, Idempotency: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
+	incr := region.Write{Op: region.IncrCounter, Key: "a", Amount: 1, Idempotency: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
 	other := incr
 	other.Idempotency.Hash = region.Checksum{2}
 
@@ -37,9 +37,9 @@ func TestPlan_IdempotencyKeyIsUsedOnce(t *testing.T) {
 func TestPlan_OverflowChangesNothing(t *testing.T) {
 	r := newReplica("us", state.HLC)
 	_, errs := r.write(time.Now(),
-		region.Write{Op: region.IncrCounter, Key: "a", By: crdt.MaxPN},
-		region.Write{Op: region.IncrCounter, Key: "a", By: 1},
-		region.Write{Op: region.IncrCounter, Key: "a", By: -1})
+		region.Write{Op: region.IncrCounter, Key: "a", Amount: crdt.MaxPN},
+		region.Write{Op: region.IncrCounter, Key: "a", Amount: 1},
+		region.Write{Op: region.IncrCounter, Key: "a", Amount: -1})
 	if errs[0] != nil || !errors.Is(errs[1], region.ErrOverflow) || errs[2] != nil {
 		t.Fatalf("errors %v", errs)
 	}
@@ -58,14 +58,14 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 		held  string
 		seq   uint64 // the entry on which the result depends
 	}{
-		{release("a"), region.Free, "", 0},
-		{claim("a"), region.Created, "a", 1},
-		{claim("a"), region.AlreadyHeld, "a", 1},
-		{claim("b"), region.Taken, "a", 1},
-		{release("b"), region.Taken, "a", 1},
+		{release("a"), region.HandleFree, "", 0},
+		{claim("a"), region.HandleClaimed, "a", 1},
+		{claim("a"), region.HandleAlreadyHeld, "a", 1},
+		{claim("b"), region.HandleTaken, "a", 1},
+		{release("b"), region.HandleTaken, "a", 1},
 		{release("a"), region.Done, "", 2},
-		{release("a"), region.Free, "", 2},
-		{claim("b"), region.Created, "b", 3},
+		{release("a"), region.HandleFree, "", 2},
+		{claim("b"), region.HandleClaimed, "b", 3},
 	}
 	for i, s := range steps {
 		results, errs := r.write(time.Now(), s.write)
@@ -87,7 +87,7 @@ func TestPlan_AClaimThatWasLostIsNotRepeated(t *testing.T) {
 	eu.write(time.Now(), region.Write{Op: region.ClaimHandle, Key: "h", Value: "b", Handle: region.HandleArgs{Term: 2}})
 	deliver(us, eu)
 	claim.Handle.Term = 3
-	if results, errs := us.write(time.Now(), claim); errs[0] != nil || results[0].Outcome != region.Taken || results[0].Value != "b" {
+	if results, errs := us.write(time.Now(), claim); errs[0] != nil || results[0].Outcome != region.HandleTaken || results[0].Value != "b" {
 		t.Errorf("the result is %+v, %v", results[0], errs[0])
 	}
 }
@@ -128,7 +128,7 @@ func TestTx_PreviousLogIsRecordedAsItWas(t *testing.T) {
 	r := newReplica("us", state.HLC)
 	writes := []region.Write{
 		{Op: region.PutProfile, Key: "p", Value: "1"},
-		{Op: region.IncrCounter, Key: "c", By: 1},
+		{Op: region.IncrCounter, Key: "c", Amount: 1},
 		{Op: region.AddTag, Key: "t", Member: "x"},
 		{Op: region.PatchPrefs, Key: "o", Fields: []region.Field{{Name: "f", Value: "1"}}},
 		{Op: region.ClaimHandle, Key: "h", Value: "a"},
@@ -180,13 +180,13 @@ func TestPlan_AnEarlierDecisionIsKept(t *testing.T) {
 	now := time.Now()
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
 	claim := func(who string, term uint64, keep bool) region.Write {
-		return region.Write{Op: region.ClaimHandle, Key: "h", Value: who, Handle: region.HandleArgs{Term: term, Reconfirm: keep}}
+		return region.Write{Op: region.ClaimHandle, Key: "h", Value: who, Handle: region.HandleArgs{Term: term, RewriteInCurrentTerm: keep}}
 	}
 	us.write(now, claim("a", 1, false))
 	eu.write(now, claim("b", 2, false))
 	for i, w := range []region.Write{claim("a", 3, false), claim("c", 3, true), claim("a", 3, true)} {
 		results, errs := us.write(now, w)
-		want := []region.Outcome{region.AlreadyHeld, region.Taken, region.AlreadyHeld}[i]
+		want := []region.Outcome{region.HandleAlreadyHeld, region.HandleTaken, region.HandleAlreadyHeld}[i]
 		if errs[0] != nil || results[0].Outcome != want || results[0].Value != "a" || len(us.log) != 1+min(i, 1) {
 			t.Errorf("claim %d: %+v, %v, with %d entries", i, results[0], errs[0], len(us.log))
 		}

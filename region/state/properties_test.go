@@ -74,7 +74,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 	}
 	h.now = after(words[0])
 	name, expiry, expires := strings.Cut(strings.TrimPrefix(words[2], "+"), "@")
-	w := region.Write{Key: "k", Member: name, Value: name, Text: region.TextArgs{At: region.EndOfText}}
+	w := region.Write{Key: "k", Member: name, Value: name, Text: region.TextArgs{Offset: region.EndOfText}}
 	w.Op = map[region.Class]region.Op{region.Prefs: region.PatchPrefs, region.Tags: region.AddTag, region.Text: region.SpliceText}[h.class]
 	switch {
 	case name == "read":
@@ -104,7 +104,7 @@ func (h *modelRun) summary(k *memRegion, start time.Time) (shown string) {
 		return ""
 	}
 	for _, char := range "abcd" {
-		if strings.ContainsRune(strings.Join(item.Names(), "")+item.Value(), char) {
+		if strings.ContainsRune(strings.Join(item.MemberNames(), "")+item.Value(), char) {
 			shown += string(char)
 		}
 	}

@@ -27,7 +27,7 @@ func (a StoredResult) Used() bool { return a.Result.Outcome != 0 }
 
 // AddWriteReads adds the rows needed to plan w to the read set.
 func (r *Rows) AddWriteReads(w *region.Write) {
-	for line := range w.Each() {
+	for line := range w.SingleWrites() {
 		r.addSingleWriteReads(line)
 	}
 	if w.Idempotency.Key != "" {
@@ -44,7 +44,7 @@ func (r *Rows) addSingleWriteReads(w *region.Write) {
 	}
 	if deletes {
 		r.addLocalDeletionReads(ref)
-	} else if w.Op != region.ReclaimExpiry {
+	} else if w.Op != region.RemoveOrphanedExpiry {
 		rulesOf(ref.Class).addWriteReads(r, w)
 	}
 	if w.MustExist {
@@ -78,10 +78,10 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 		ev := &e.Events[i]
 		ref := region.Ref{Class: ev.Class(), Key: ev.Key}
 		switch ev.Kind {
-		case region.Withheld:
+		case region.PinnedPlaceholder:
 			continue
 		case region.RecordDelete:
-			r.addDeletionReads(ref, ev.Generational, e.Deps)
+			r.addDeletionReads(ref, ev.UsesGenerationFormat, e.Deps)
 		case region.ExpirySet:
 			r.notePendingExpiry(ref, region.Expiry(ev.Value))
 		default:
@@ -95,7 +95,7 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 // rows. Call it after the first load, which reveals whether that is the case. It reports whether the store must load
 // rows again.
 func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
-	for line := range w.Each() {
+	for line := range w.SingleWrites() {
 		if line.Class().Deletable() {
 			r.addSingleExpiryReads(line, now)
 		}
@@ -106,7 +106,7 @@ func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle, rules := r.lifecycle(ref), deletionRulesOf(ref.Class)
-	if w.Op == region.ReclaimExpiry {
+	if w.Op == region.RemoveOrphanedExpiry {
 		return
 	}
 	soon := now.Add(nearExpiryWindow)

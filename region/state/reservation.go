@@ -15,7 +15,7 @@ import (
 // checkReserved verifies that every handle (unique name) in an atomic batch is still reserved for that batch. Otherwise
 // it returns region.ErrContended.
 func (p *Plan) checkReserved(batch *region.Write) error {
-	for line := range batch.Each() {
+	for line := range batch.SingleWrites() {
 		if line.Class() == region.Handle && !p.isReserved(line) {
 			return region.ErrContended
 		}
@@ -25,7 +25,7 @@ func (p *Plan) checkReserved(batch *region.Write) error {
 
 func (p *Plan) isReserved(w *region.Write) bool {
 	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
-	return held.ReservedFor != "" && held.At == w.Handle.Reservation
+	return held.ReservedFor != "" && held.WrittenAt == w.Handle.Reservation
 }
 
 // commitReservation claims or releases a handle (unique name) that an atomic batch has reserved. It checks nothing,
@@ -42,7 +42,7 @@ func (p *Plan) commitReservation(w *region.Write) region.Result {
 func (p *Plan) abortReservation(w *region.Write) region.Result {
 	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
 	if !p.isReserved(w) {
-		return region.Result{Outcome: region.Done, Position: held.At}
+		return region.Result{Outcome: region.Done, Position: held.WrittenAt}
 	}
 	return p.resolveReservation(w.Key, held.Claimant)
 }

@@ -21,11 +21,11 @@ func TestRules_EveryClassHasThem(t *testing.T) {
 // A join writes nothing if Len is 0.
 func TestRows_LenCountsEveryClass(t *testing.T) {
 	for op := range region.Op(255) {
-		if op == region.ReclaimExpiry { // it needs only the lifecycle
+		if op == region.RemoveOrphanedExpiry { // it needs only the lifecycle
 			continue
 		}
 		rows := NewRows()
-		rows.AddWriteReads(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
+		rows.AddWriteReads(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, BatchWrites: []region.Write{{Op: region.PutProfile}}})
 		if rows.Lifecycles = nil; rows.Len() == 0 {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}

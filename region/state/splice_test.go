@@ -29,14 +29,14 @@ func TestPlan_TextsHaveALimit(t *testing.T) {
 	if err := write(region.Write{Value: "x"}); !errors.Is(err, region.ErrEditTooLarge) {
 		t.Errorf("one more character: %v", err)
 	}
-	replace := region.Write{Text: region.TextArgs{Remove: size}, Value: chars, Seen: r.applied.Clone()}
+	replace := region.Write{Text: region.TextArgs{RemoveCount: size}, Value: chars, BaseVersion: r.applied.Clone()}
 	if err := write(replace); err != nil {
 		t.Errorf("as many characters in place of others: %v", err)
 	}
 	if err := write(replace); !errors.Is(err, region.ErrEditTooLarge) {
 		t.Errorf("and again, by somebody who has not seen that: %v", err)
 	}
-	if err := write(region.Write{Text: region.TextArgs{Remove: size}}); err != nil {
+	if err := write(region.Write{Text: region.TextArgs{RemoveCount: size}}); err != nil {
 		t.Errorf("fewer characters: %v", err)
 	}
 }

@@ -40,7 +40,7 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	if result.Outcome = region.Done; len(totals) > 0 {
 		result = p.emit(region.Event{Kind: region.StockSet, Key: w.Key, Stock: totals})
 	}
-	result.Value = p.EscrowAccounts.Level(cell.New.Units()).String()
+	result.Value = p.EscrowAccounts.StockLevel(cell.New.Units()).String()
 	return result, nil
 }
 
@@ -50,16 +50,16 @@ func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error
 	own, units := p.EscrowAccounts.Own, stock.Units()
 	switch w.Op {
 	case region.TakeStock:
-		if units[own] < w.By {
-			return nil, p.EscrowAccounts.Shortage(w.Key, w.By, units)
+		if units[own] < w.Amount {
+			return nil, p.EscrowAccounts.NewShortageError(w.Key, w.Amount, units)
 		}
-		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
+		return crdt.Stock{{Move: crdt.Taken}: w.Amount}, nil
 	case region.TransferStock:
-		if !p.EscrowAccounts.Reported(w.Stock.Recipient) || stock.Transferred(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
+		if !p.EscrowAccounts.IsCurrentPeerAccount(w.Stock.Recipient) || stock.Transferred(own, w.Stock.Recipient) > w.Stock.UnitsAlreadyReceived { // the recipient is unknown, or has not received the previous transfer
 			return crdt.Stock{}, nil
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: transferAmount(w, units[own])}, nil
-	case region.ReleaseStock:
+	case region.ReleaseFrozenStock:
 		return p.releaseFrozen(w, units)
 	}
 	return p.distributeUnits(w), nil
@@ -68,20 +68,20 @@ func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error
 // transferAmount returns the number of units that an account with the given balance transfers for the request w.
 func transferAmount(w *region.Write, balance int64) int64 {
 	n := balance / 2
-	if w.Stock.Limit > 0 {
-		n = min(n, w.Stock.Limit)
+	if w.Stock.MaxTransfer > 0 {
+		n = min(n, w.Stock.MaxTransfer)
 	}
-	return min(balance, max(n, w.By))
+	return min(balance, max(n, w.Amount))
 }
 
 // distributeUnits returns the changes that add w.Amount units of stock and transfer an equal part to each available
 // peer. In an atomic batch all units remain in the local escrow account, because a later write of the batch may sell
 // them.
 func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
-	moves := crdt.Stock{{Move: crdt.Added}: w.By}
+	moves := crdt.Stock{{Move: crdt.Added}: w.Amount}
 	for _, peer := range p.EscrowAccounts.Peers {
 		if peer.Available && peer.LogVerified && !p.inBatch && !p.Pins.IsPinned(region.Stock, w.Key) {
-			moves[crdt.Line{Move: crdt.Given, Other: peer.Name}] = w.By / int64(1+len(p.EscrowAccounts.Peers))
+			moves[crdt.Line{Move: crdt.Given, Other: peer.Name}] = w.Amount / int64(1+len(p.EscrowAccounts.Peers))
 		}
 	}
 	return moves
@@ -90,12 +90,12 @@ func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 // releaseFrozenUnits writes off all stock in abandoned (frozen) escrow accounts, and puts the w.Amount units that an
 // operator has confirmed to be unsold back on sale.
 func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
-	if frozen := p.EscrowAccounts.Level(units).Frozen; frozen < w.By {
-		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)
+	if frozen := p.EscrowAccounts.StockLevel(units).FrozenUnits; frozen < w.Amount {
+		return nil, fmt.Errorf("%w: %d", region.ErrTooFewFrozenUnits, frozen)
 	}
 	moves := p.distributeUnits(w)
 	for account, n := range units {
-		if p.EscrowAccounts.Frozen(account) {
+		if p.EscrowAccounts.IsFrozen(account) {
 			moves[crdt.Line{Move: crdt.Counted, Other: account}] = n
 		}
 	}

@@ -121,7 +121,7 @@ func (textRules) join(j *joiner, ours, theirs *Row) {
 
 // plan edits a text. It returns the errors of text.Document.Splice, region.ErrEditTooLarge or a region.RetryLaterError.
 func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
-	doc, at, seen := p.Rows.Text[w.Key], w.Text.At, w.Seen
+	doc, at, seen := p.Rows.Text[w.Key], w.Text.Offset, w.BaseVersion
 	switch {
 	case seen == nil:
 		seen = p.Entry.Deps.Clone()
@@ -134,7 +134,7 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	if at == region.EndOfText {
 		at = doc.LenAt(seen)
 	}
-	op, err := doc.Splice(at, w.Text.Remove, w.Value, seen, p.Entry.Origin)
+	op, err := doc.Splice(at, w.Text.RemoveCount, w.Value, seen, p.Entry.Origin)
 	switch {
 	case err != nil:
 		return region.Result{}, err

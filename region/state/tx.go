@@ -55,7 +55,7 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	tally := c.Ledger.tally(at.Origin, class)
 	tally.Committed++
 	switch {
-	case ev.Kind == region.Withheld: // the key was never replicated, so a restored database gets back only a placeholder, and the data is lost
+	case ev.Kind == region.PinnedPlaceholder: // the key was never replicated, so a restored database gets back only a placeholder, and the data is lost
 		tally.Lost++
 	case !tracked:
 		tally.Merged++
@@ -65,11 +65,11 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 // applyToRows applies an event according to its kind. It reports whether the event remains identifiable in a row,
 // rather than being folded into an aggregate; see classRules.apply.
 func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
-	if version := ev.Format(); version >= format.Deletion {
+	if version := ev.MinFormat(); version >= format.Deletion {
 		c.Rows.Format = max(c.Rows.Format, version)
 	}
 	switch ev.Kind {
-	case region.Withheld:
+	case region.PinnedPlaceholder:
 		return false
 	case region.RecordDelete:
 		c.applyDeletion(ev, at, deps)

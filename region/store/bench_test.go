@@ -122,7 +122,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 	last := run[len(run)-1]
 	r.commit(b, &store.Commit{
 		Inbox: run, Rows: rows, Account: &tx.Ledger,
-		Positions: map[crdt.Origin]region.Progress{last.Origin: {
+		Positions: map[crdt.Origin]region.LogProgress{last.Origin: {
 			Stored: last.Seq, Checksum: last.Checksum, Applied: last.Seq, Ordinal: last.LastOrdinal(),
 		}},
 	})

@@ -22,13 +22,13 @@ func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 func TestClasses_ANewFormatIsANewSchema(t *testing.T) {
 	classes := newClassStores(&Store{})
 	for _, class := range classes.all() {
-		if l := class.describe(); l.class.Format() >= format.Deletion { // its first event raises the version
-			l.minSchema = schemaVersionFor(l.class.Format())
+		if l := class.describe(); l.class.MinFormat() >= format.Deletion { // its first event raises the version
+			l.minSchema = schemaVersionFor(l.class.MinFormat())
 		}
 	}
 	for _, a := range classes.all() {
 		for _, b := range classes.all() {
-			if older, newer := a.describe(), b.describe(); older.class.Format() < newer.class.Format() && older.minSchema >= newer.minSchema {
+			if older, newer := a.describe(), b.describe(); older.class.MinFormat() < newer.class.MinFormat() && older.minSchema >= newer.minSchema {
 				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.minSchema, older.class)
 			}
 		}

@@ -15,9 +15,9 @@ import (
 
 // Commit holds the changes of one writer transaction.
 type Commit struct {
-	Entry     *region.Entry                   // encoded new entry of the region's own log; nil if there is none
-	Inbox     []*region.Entry                 // log entries received from other regions, to be stored even if not yet applied
-	Positions map[crdt.Origin]region.Progress // new positions of the logs that advanced
+	Entry     *region.Entry                      // encoded new entry of the region's own log; nil if there is none
+	Inbox     []*region.Entry                    // log entries received from other regions, to be stored even if not yet applied
+	Positions map[crdt.Origin]region.LogProgress // new positions of the logs that advanced
 	Rows      *state.Rows
 	Account   *state.LedgerDelta
 	Floor     crdt.Stamp // highest timestamp of a garbage-collected tombstone; 0 if there is none
@@ -49,7 +49,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	next.Floor = max(next.Floor, c.Floor)
 	next.Commits, next.Format = next.Commits+1, max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
-		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
+		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
 	// Postgres runs a pipelined batch as one implicit transaction, so BEGIN and COMMIT are not needed.
 	batch := &pgx.Batch{}
@@ -79,7 +79,7 @@ func (w *Session) appliedAfter(c *Commit, next Head) crdt.Vector {
 	}
 	v := make(crdt.Vector, len(w.positions)+1)
 	v[next.Origin] = next.Seq
-	for _, logs := range []map[crdt.Origin]region.Progress{w.positions, c.Positions} {
+	for _, logs := range []map[crdt.Origin]region.LogProgress{w.positions, c.Positions} {
 		for log, p := range logs {
 			v[log] = p.Applied
 		}
@@ -123,7 +123,7 @@ func queueEntries(b *pgx.Batch, entries []*region.Entry) {
 	insertEntries.queue(b, in.origin, in.seq, in.ordinal, in.events, in.at, in.payload)
 }
 
-func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.Progress) {
+func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.LogProgress) {
 	if len(positions) == 0 {
 		return
 	}

@@ -60,7 +60,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if err != nil {
 				return err
 			}
-			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty table that older builds lack, so that their digests still match this build's.
+			if of.MinFormat() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty table that older builds lack, so that their digests still match this build's.
 				d.Classes[of.String()] = sum
 			}
 		}
@@ -96,12 +96,12 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins r
 	out.Digest = total.String()
 	if detail {
 		for _, b := range buckets {
-			out.Buckets = append(out.Buckets, b.String())
+			out.BucketHashes = append(out.BucketHashes, b.String())
 		}
 		if bucket >= 0 {
-			out.Keys = make(map[string]string, len(keys))
+			out.KeyHashes = make(map[string]string, len(keys))
 			for key, s := range keys {
-				out.Keys[key] = s.String()
+				out.KeyHashes[key] = s.String()
 			}
 		}
 	}

@@ -64,7 +64,7 @@ func sameDatabase(was, is string) bool {
 func (w *Session) IdentityMismatch() string { return w.identityMismatch }
 
 // Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
-func (w *Session) Suspicion() region.Suspicion { return w.suspicion }
+func (w *Session) Suspicion() region.RollbackSuspicion { return w.suspicion }
 
 // SetSuspicion stores the reason to suspect that the database has lost writes. It returns region.ErrFenced if another
 // process has written.
@@ -74,7 +74,7 @@ func (w *Session) Suspicion() region.Suspicion { return w.suspicion }
 //   - It deletes the region's election vote.
 //   - It resumes retaining logs for all peers, because an absent peer may have returned since the backup.
 //   - It marks the database, so that later sessions report an IdentityMismatch until the region starts a new log.
-func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
+func (w *Session) SetSuspicion(ctx context.Context, d region.RollbackSuspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
 		d, w.head.Origin.Epoch, w.head.Commits, d == region.SuspectRollback, rolledBackIdentity)
@@ -93,14 +93,14 @@ func (w *Session) SetSuspicion(ctx context.Context, d region.Suspicion) error {
 //
 // The region keeps selling from its share of the stock (its escrow account) only if the database is verified to hold
 // all earlier sales.
-func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error {
+func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
-	ended := map[crdt.Origin]region.Progress{}
+	ended := map[crdt.Origin]region.LogProgress{}
 	if old.Seq > 0 {
-		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
+		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
 	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
 	batch := &pgx.Batch{}
@@ -109,7 +109,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
 		epoch, next.Checksum[:], suspicion)
 	account := w.escrowAccount.ForNewLog(next.Origin)
-	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.Verified, next.Commits)
+	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.BalanceVerified, next.Commits)
 	batch.Queue(upsertSynced, w.synced, next.Commits)
 	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
@@ -124,6 +124,6 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 // IDs, and the Postgres sequence is raised to the start of the current range.
 func (w *Session) advanceConflictIDs(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
-		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflict(w.head.Origin.Epoch))
+		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflictNumber(w.head.Origin.Epoch))
 	return wrapUnavailable("number the conflicts", err)
 }

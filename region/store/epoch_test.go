@@ -25,7 +25,7 @@ func TestEpoch_BeginsWhileADumpReads(t *testing.T) {
 	}
 	save(t, session, entries(us2, make([]int, 6)...))
 	log := entries(ap, make([]int, 6)...)
-	join(t, session, log, region.Progress{Stored: 6, Checksum: log[5].Checksum})
+	join(t, session, log, region.LogProgress{Stored: 6, Checksum: log[5].Checksum})
 	wantFloors(t, s, "ap=1,eu=1,us=1,us=2.1")
 }
 
@@ -81,7 +81,7 @@ func begin(t *testing.T, dsn string) *sql.Tx {
 	return tx
 }
 
-func join(t *testing.T, session *store.Session, waiting []*region.Entry, end region.Progress) {
+func join(t *testing.T, session *store.Session, waiting []*region.Entry, end region.LogProgress) {
 	t.Helper()
 	j, err := session.BeginInstall(t.Context())
 	if err != nil {
@@ -91,7 +91,7 @@ func join(t *testing.T, session *store.Session, waiting []*region.Entry, end reg
 	if err := j.StoreEntries(t.Context(), waiting); err != nil {
 		t.Fatal(err)
 	}
-	if err := j.Commit(t.Context(), map[crdt.Origin]region.Progress{waiting[0].Origin: end}, 0); err != nil {
+	if err := j.Commit(t.Context(), map[crdt.Origin]region.LogProgress{waiting[0].Origin: end}, 0); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -19,7 +19,7 @@ func valuesInSpansSQL(table, column, from, below string) string {
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
 }
 
-func spanBounds(spans []region.Span) (from, below []string) {
+func spanBounds(spans []region.KeyRange) (from, below []string) {
 	for _, s := range spans {
 		from, below = append(from, s.From), append(below, s.Below)
 	}
@@ -29,9 +29,9 @@ func spanBounds(spans []region.Span) (from, below []string) {
 // FindErasable returns up to limit records of one data class that still have rows in the key ranges being erased,
 // starting after the given key. It matches handles (unique names) by name only; HandlesByClaimant matches them by
 // holder.
-func (s *Store) FindErasable(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+func (s *Store) FindErasable(ctx context.Context, class region.Class, spans region.ErasureRanges, after string, limit int) ([]region.ErasureMatch, error) {
 	if class == region.Handle {
-		return s.queryErasable(ctx, erasableHandlesSQL(), spans.Names, after, limit)
+		return s.queryErasable(ctx, erasableHandlesSQL(), spans.HandleNames, after, limit)
 	}
 	return s.queryErasable(ctx, s.classes.layoutOf(class).erasableSQL(), spans.Keys, after, limit)
 }
@@ -47,7 +47,7 @@ end $$`
 
 // HandlesByClaimant returns up to limit handles (unique names) whose holder's ID is in one of the given ranges, ordered
 // by holder and name. after is the last handle of the previous page.
-func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.KeyRange, after region.ErasureMatch, limit int) ([]region.ErasureMatch, error) {
 	return s.queryErasable(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
 		select name, claimant from handle where claimant is not null and claimant collate "C" < high
 			and (claimant collate "C", name) > (greatest(low collate "C", $3), case when low collate "C" > $3 then '' else $4 end)
@@ -56,10 +56,10 @@ func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.Span, afte
 
 // queryErasable runs a query for records to erase. It passes the lower and upper bounds of the key ranges as $1 and $2,
 // followed by args.
-func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
+func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.KeyRange, args ...any) ([]region.ErasureMatch, error) {
 	from, below := spanBounds(spans)
 	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
-	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[region.Remnant])
+	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[region.ErasureMatch])
 	return page, wrapUnavailable("search for what is to be erased", err)
 }
 
@@ -82,10 +82,10 @@ func erasableHandlesSQL() string {
 // EraseConflicts deletes up to limit logged conflicts that may contain erased data: those in the given key ranges, and
 // those about a handle (unique name) that name no holder.
 //
-// If any of the erasures in ids has already finished deleting, it deletes nothing and returns region.ErrStageChanged.
-func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
+// If any of the erasures in ids has already finished deleting, it deletes nothing and returns region.ErrErasureStageChanged.
+func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
 	keys, keysEnd := spanBounds(spans.Keys)
-	names, namesEnd := spanBounds(spans.Names)
+	names, namesEnd := spanBounds(spans.HandleNames)
 	claimants, claimantsEnd := spanBounds(spans.Claimants)
 	movedOn := false
 	err = s.pool.QueryRow(ctx, `with moved as (select from erasure where id = any($1) and stage > 1), gone as (delete from conflicts where id = any(array(
@@ -101,7 +101,7 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 		select count(*), exists (select from moved) from gone`,
 		ids, limit, keys, keysEnd, names, namesEnd, claimants, claimantsEnd).Scan(&erased, &movedOn)
 	if movedOn {
-		return 0, region.ErrStageChanged
+		return 0, region.ErrErasureStageChanged
 	}
 	return erased, wrapUnavailable("erase conflicts", err)
 }

@@ -14,8 +14,8 @@ func TestClaimed_ReadsEachNameOnce(t *testing.T) {
 	s, _ := openAt(t, dsn, 0)
 	exec(t, dsn, `insert into handle (name, claimant, stamp, origin, seq, ordinal)
 		select claimant || ':' || n, claimant, 1, 'us', 1, n from generate_series(1, $1::int / 2) n, unnest(array['p/4', 'p/4/phone', 'p/42']) claimant`, names)
-	spans, found := region.Subject{Prefixes: []string{"p/4/"}}.Spans().Claimants, map[string]bool{}
-	for after := (region.Remnant{}); ; {
+	spans, found := region.Subject{Prefixes: []string{"p/4/"}}.KeyRanges().Claimants, map[string]bool{}
+	for after := (region.ErasureMatch{}); ; {
 		page, err := s.HandlesByClaimant(t.Context(), spans, after, 250)
 		if err != nil {
 			t.Fatal(err)

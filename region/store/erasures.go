@@ -61,8 +61,8 @@ func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
 }
 
 // Erasures returns up to limit erasures in the given stage, oldest first. after is the last erasure of the previous
-// page. Finished erasures (region.Erased) cannot be listed.
-func (s *Store) Erasures(ctx context.Context, stage region.Stage, after Erasure, limit int) ([]Erasure, error) {
+// page. Finished erasures (region.StageErased) cannot be listed.
+func (s *Store) Erasures(ctx context.Context, stage region.ErasureStage, after Erasure, limit int) ([]Erasure, error) {
 	rows, _ := s.pool.Query(ctx, selectErasures+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
 		int16(stage), after.Since, after.ID, limit)
 	page, err := pgx.CollectRows(rows, scanErasure)

@@ -19,7 +19,7 @@ const upsertEscrowAccount = `insert into till (epoch, opened, sure) select epoch
 // account's sales.
 func (w *Session) loadEscrowAccount(ctx context.Context) error {
 	w.escrowAccount = region.EscrowAccount{Name: w.head.Origin}
-	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.Verified)
+	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.BalanceVerified)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
@@ -36,6 +36,6 @@ func (w *Session) SetEscrowVerified(ctx context.Context, verified bool) error {
 	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
 		return err
 	}
-	w.escrowAccount.Verified = verified
+	w.escrowAccount.BalanceVerified = verified
 	return nil
 }

@@ -129,7 +129,7 @@ func TestSession_ClosedLeavesNothingToReaders(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	rows := state.NewRows()
-	put := []region.Write{{Op: region.PutProfile, Key: "k", Value: "1"}, {Op: region.IncrCounter, Key: "k", By: 1}}
+	put := []region.Write{{Op: region.PutProfile, Key: "k", Value: "1"}, {Op: region.IncrCounter, Key: "k", Amount: 1}}
 	for i := range put {
 		rows.AddWriteReads(&put[i])
 	}

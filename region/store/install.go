@@ -83,7 +83,7 @@ func (j *Install) send(ctx context.Context, batch *pgx.Batch) error {
 // It also corrects the ledger, which counts this region's writes by outcome, to match the rows that now exist (I9). A
 // write whose row has disappeared counts as superseded, because a snapshot does not show whether it lost a conflict. A
 // row that the ledger did not know counts as a committed write.
-func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
+func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
 	queueDeleteBeforeGaps(batch, w.positions, logs)
@@ -110,7 +110,7 @@ func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.Progre
 // queueDeleteBeforeGaps keeps the stored logs free of gaps. If a snapshot moves a log's position past the last entry
 // stored here, the entries in between are never fetched. The function therefore queues the deletion of that log's older
 // entries.
-func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
+func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProgress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
 			b.Queue("delete from "+logEntriesSQL(log)+" and seq <= $1", stored)
@@ -135,7 +135,7 @@ func (c *classStores) reconcileLedgerSQL() string {
 
 // MergeProgress returns the position in a log after a snapshot is installed: the maximum of the local position (ours)
 // and the snapshot's (theirs). It returns region.ErrFork if both end at the same entry with different checksums (I14).
-func MergeProgress(log crdt.Origin, ours, theirs region.Progress) (region.Progress, error) {
+func MergeProgress(log crdt.Origin, ours, theirs region.LogProgress) (region.LogProgress, error) {
 	if ours.Stored == theirs.Stored && ours.Stored > 0 && ours.Checksum != theirs.Checksum {
 		return ours, fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, ours.Stored, ours.Checksum, theirs.Checksum)
 	}

@@ -59,9 +59,9 @@ func (s *Store) scanConflict(row pgx.CollectableRow) (region.Conflict, error) {
 		lost, won *string
 	)
 	err := row.Scan(&c.ID.Number, &c.At, &c.Class, &c.Key, &c.Field, &c.Reason,
-		&lost, &c.Lost.Stamp, &c.Lost.Origin, &c.Lost.Seq, &c.Lost.Ordinal,
-		&won, &c.Won.Stamp, &c.Won.Origin, &c.Won.Seq, &c.Won.Ordinal)
-	c.Lost.Value, c.Won.Value = valueJSON(c.Class, lost), valueJSON(c.Class, won)
+		&lost, &c.Loser.Stamp, &c.Loser.Origin, &c.Loser.Seq, &c.Loser.Ordinal,
+		&won, &c.Winner.Stamp, &c.Winner.Origin, &c.Winner.Seq, &c.Winner.Ordinal)
+	c.Loser.Value, c.Winner.Value = valueJSON(c.Class, lost), valueJSON(c.Class, won)
 	return c, err
 }
 

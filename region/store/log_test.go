@@ -107,7 +107,7 @@ func commitOf(log []*region.Entry) *store.Commit {
 	c := &store.Commit{Inbox: log, Rows: rows, Account: &state.NewTx("us", rows).Ledger}
 	if len(log) > 0 {
 		last := log[len(log)-1]
-		c.Positions = map[crdt.Origin]region.Progress{last.Origin: {Stored: last.Seq, Checksum: last.Checksum}}
+		c.Positions = map[crdt.Origin]region.LogProgress{last.Origin: {Stored: last.Seq, Checksum: last.Checksum}}
 	}
 	return c
 }

@@ -15,7 +15,7 @@ import (
 const maxPageReads = 3
 
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
-// r.MaxSkipped expired or deleted rows have been skipped.
+// r.MaxSkippedRows expired or deleted rows have been skipped.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
 	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) error {
 		l := s.classes.layoutOf(r.Class)
@@ -71,13 +71,13 @@ func (s *Store) readPage(ctx context.Context, fill func(pgx.Tx, *region.Page) er
 }
 
 // listKeys returns the keys of up to r.Limit+1 records that are neither deleted nor expired. It gives up after skipping
-// r.MaxSkipped rows, and then returns the last examined key as stoppedAt.
+// r.MaxSkippedRows rows, and then returns the last examined key as stoppedAt.
 //
 // It finds each key by a separate index lookup, because a scan would read every row of a record with many tags or
 // fields.
 func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
 	from, below := r.Bounds()
-	within, args := "key >= $3", []any{r.Limit, r.MaxSkipped, from, string(region.ExpiryAt(r.Now))}
+	within, args := "key >= $3", []any{r.Limit, r.MaxSkippedRows, from, string(region.ExpiryAt(r.Now))}
 	if below != "" {
 		within, args = within+" and key < $5", append(args, below)
 	}
@@ -151,9 +151,9 @@ func (l *tableLayout) readItems(ctx context.Context, tx pgx.Tx, keys []string, m
 		names, contents []string
 	)
 	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents, &expires}, func() error {
-		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Expires: expires, Parts: make([]region.Field, len(names))}
+		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Expires: expires, Members: make([]region.Field, len(names))}
 		for i := range names {
-			item.Parts[i] = region.Field{Name: names[i], Value: contents[i]}
+			item.Members[i] = region.Field{Name: names[i], Value: contents[i]}
 		}
 		items = append(items, item)
 		return nil

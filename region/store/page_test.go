@@ -40,7 +40,7 @@ func TestList_SkipsABoundedNumberOfRows(t *testing.T) {
 	for class, want := range map[region.Class][2][]string{region.Profile: narrow, region.Handle: narrow, region.Counter: wide, region.Text: wide, region.Tags: wide} {
 		for direction, want := range want {
 			var got []string
-			r := region.Range{Class: class, Descending: direction == 1, Limit: 2, MaxSkipped: 4, Now: now}
+			r := region.Range{Class: class, Descending: direction == 1, Limit: 2, MaxSkippedRows: 4, Now: now}
 			for more := true; more && len(got) < 10; {
 				page, err := s.List(t.Context(), r, 1<<20)
 				if err != nil {

@@ -88,13 +88,13 @@ on conflict (region) do update set until = excluded.until where excluded.until n
 
 // SaveCompleteness stores, for each region, the time up to which all of its writes have been applied here. The view
 // report.complete shows these times. A zero time leaves that region's stored time unchanged.
-func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) error {
+func (s *Store) SaveCompleteness(ctx context.Context, c region.WriteWatermarks) error {
 	var (
 		names, logs []string
 		times       []time.Time
 		seqs        []uint64
 	)
-	for name, until := range c.Until {
+	for name, until := range c.CompleteUntil {
 		names, times = append(names, name), append(times, until)
 	}
 	for log, seq := range c.Applied {
@@ -102,6 +102,6 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) err
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("select set_config('synchronous_commit', 'off', true)") // Losing this update in a crash is safe: the older times remain valid lower bounds.
-	batch.Queue(saveCompleteness, names, times, c.Leaving, logs, seqs)
+	batch.Queue(saveCompleteness, names, times, c.LeavingRegions, logs, seqs)
 	return wrapUnavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

@@ -52,15 +52,15 @@ func TestReports_CompleteClaimsOnlyWhatTheDatabaseHas(t *testing.T) {
 	type until = map[string]time.Time
 	at := func(second int64) time.Time { return time.Unix(second, 0) }
 	for _, step := range []struct {
-		saved region.Completeness
+		saved region.WriteWatermarks
 		want  string
 	}{
-		{region.Completeness{Applied: crdt.Vector{us: 2}, Until: until{"us": at(5), "eu": at(4), "ap": {}}}, "ap 0, eu 4, us 5"},
-		{region.Completeness{Applied: crdt.Vector{us: 2}, Until: until{"us": at(6), "eu": {}, "ap": at(3)}}, "ap 3, eu 4, us 6"},
-		{region.Completeness{Applied: crdt.Vector{us: 3}, Until: until{"us": at(9)}}, "ap 3, eu 4, us 6"}, // of a newer copy
-		{region.Completeness{Applied: crdt.Vector{us2: 1}, Until: until{"us": at(9)}}, "ap 3, eu 4, us 6"},
-		{region.Completeness{Until: until{"us": at(7)}, Leaving: []string{"eu", "sa"}}, "eu 4, us 7"},
-		{region.Completeness{Until: until{"us": at(8)}}, "us 8"},
+		{region.WriteWatermarks{Applied: crdt.Vector{us: 2}, CompleteUntil: until{"us": at(5), "eu": at(4), "ap": {}}}, "ap 0, eu 4, us 5"},
+		{region.WriteWatermarks{Applied: crdt.Vector{us: 2}, CompleteUntil: until{"us": at(6), "eu": {}, "ap": at(3)}}, "ap 3, eu 4, us 6"},
+		{region.WriteWatermarks{Applied: crdt.Vector{us: 3}, CompleteUntil: until{"us": at(9)}}, "ap 3, eu 4, us 6"}, // of a newer copy
+		{region.WriteWatermarks{Applied: crdt.Vector{us2: 1}, CompleteUntil: until{"us": at(9)}}, "ap 3, eu 4, us 6"},
+		{region.WriteWatermarks{CompleteUntil: until{"us": at(7)}, LeavingRegions: []string{"eu", "sa"}}, "eu 4, us 7"},
+		{region.WriteWatermarks{CompleteUntil: until{"us": at(8)}}, "us 8"},
 	} {
 		if err := s.SaveCompleteness(t.Context(), step.saved); err != nil {
 			t.Fatal(err)

@@ -49,11 +49,11 @@ func (c *originColumn) ScanBytes(name []byte) (err error) {
 const progressColumns = "origin, stored, checksum, applied, ordinal"
 
 // scanProgress returns the stored and applied positions of each log in rows.
-func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.Progress, error) {
-	logs := map[crdt.Origin]region.Progress{}
+func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.LogProgress, error) {
+	logs := map[crdt.Origin]region.LogProgress{}
 	var (
 		log crdt.Origin
-		p   region.Progress
+		p   region.LogProgress
 		sum []byte
 	)
 	_, err := pgx.ForEachRow(rows, []any{scanOrigin(&log), &p.Stored, &sum, &p.Applied, &p.Ordinal}, func() error {

@@ -24,7 +24,7 @@ const lockTimeout = "2s"
 // Head is the position of the last entry of the region's own log, with the writer's persistent counters.
 type Head struct {
 	Origin crdt.Origin
-	region.Head
+	region.LogHead
 	Floor   crdt.Stamp // upper bound of the timestamps of all garbage-collected tombstones
 	Commits int64      // number of writer transactions so far; serves as the fencing token
 
@@ -43,11 +43,11 @@ type Session struct {
 	schemaVersion    int32 // lower bound of the database's schema version
 	startCommits     int64 // head.Commits when the session opened
 	number           int64 // serial number of this session within the process; 0 until EnableReads assigns it
-	positions        map[crdt.Origin]region.Progress
+	positions        map[crdt.Origin]region.LogProgress
 	lastWriter       uuid.UUID // ID of the session that committed last before this one opened
 	identityExpr     string    // SQL expression that identifies the database, using only functions that this server permits
 	identityMismatch string    // sign that the database was replaced since the current log began, or ""
-	suspicion        region.Suspicion
+	suspicion        region.RollbackSuspicion
 	escrowAccount    region.EscrowAccount
 	synced           bool
 	stableUnsynced   crdt.Vector
@@ -202,7 +202,7 @@ func (w *Session) Head() Head { return w.head }
 
 // Positions returns how far each log is stored and applied, except for the log that this region currently writes. The
 // caller must not modify the map.
-func (w *Session) Positions() map[crdt.Origin]region.Progress { return w.positions }
+func (w *Session) Positions() map[crdt.Origin]region.LogProgress { return w.positions }
 
 // LastWriter returns the ID of the session that committed last before this session opened.
 func (w *Session) LastWriter() uuid.UUID { return w.lastWriter }
@@ -218,7 +218,7 @@ func (w *Session) WasCommitted(e *region.Entry, head Head) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
 		return true, nil
-	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.Head == head.Head && w.head.Commits > head.Commits:
+	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.LogHead == head.LogHead && w.head.Commits > head.Commits:
 		return false, nil
 	}
 	return false, ErrUnknownOutcome
@@ -230,12 +230,12 @@ func (w *Session) Ping(ctx context.Context) error {
 }
 
 // loadHead reads the position of the region's own log from the table log_head, and initializes that table in a new
-// database. A new database is marked as possibly missing writes (region.SuspectEmpty), because it may replace a lost
+// database. A new database is marked as possibly missing writes (region.SuspectEmptyDatabase), because it may replace a lost
 // database.
 func (w *Session) loadHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
-		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmpty)
+		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmptyDatabase)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
 			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Commits, &w.lastWriter, &w.suspicion)

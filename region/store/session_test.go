@@ -16,7 +16,7 @@ import (
 func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
-	rows, incr := state.NewRows(), region.Write{Op: region.IncrCounter, Key: "k", By: 1}
+	rows, incr := state.NewRows(), region.Write{Op: region.IncrCounter, Key: "k", Amount: 1}
 	rows.AddWriteReads(&incr)
 	if err := session.Commit(t.Context(), plan(t, session, rows, []region.Write{incr})); err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestSetSuspicion_MarksARollbackUntilAnEpochBegins(t *testing.T) {
 			t.Errorf("Moved is %q, want a reason: %t", session.IdentityMismatch(), want)
 		}
 	}
-	wantMoved(session.SetSuspicion(t.Context(), region.SuspectUnconfirmed), false)
+	wantMoved(session.SetSuspicion(t.Context(), region.SuspectUnconfirmedLogs), false)
 	wantMoved(session.SetSuspicion(t.Context(), region.SuspectRollback), true)
 	wantMoved(session.BeginEpoch(t.Context(), 2, region.SuspectRollback), false)
 	session.Close()

@@ -59,8 +59,8 @@ func (s *Snapshot) readHeader(donor string) error {
 	}
 	h, applied := &s.Header, format.Version(0)
 	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.rowEstimateSQL()+", "+s.classes.minFormatSQL()+", ("+appliedFormatSQL()+") from log_head").
-		Scan(&h.StampFloor, &h.Rows, &h.Format, &applied)
-	h.Format, h.Deletions = max(h.Format, applied), applied > 0
+		Scan(&h.StampFloor, &h.EstimatedRows, &h.Format, &applied)
+	h.Format, h.HasDeletions = max(h.Format, applied), applied > 0
 	return err
 }
 
@@ -74,10 +74,10 @@ func (c *classStores) rowEstimateSQL() string {
 // rows. The receiver of a snapshot must support that version.
 func (c *classStores) minFormatSQL() string {
 	return "greatest(1, " + c.joinSQL(", ", func(l *tableLayout) string {
-		if l.class.Format() == format.Initial {
+		if l.class.MinFormat() == format.Initial {
 			return ""
 		}
-		return fmt.Sprintf("case when exists (select from %s) then %d end", l.table, l.class.Format())
+		return fmt.Sprintf("case when exists (select from %s) then %d end", l.table, l.class.MinFormat())
 	}) + ")"
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // legacySpellings indexes the handles (unique names) that older builds stored without Unicode normalization
-// (region.Fold). The index stays small, because new handles are always normalized.
+// (region.NormalizeHandleName). The index stays small, because new handles are always normalized.
 type legacySpellings struct {
 	loaded atomic.Bool
 	mu     sync.RWMutex
@@ -20,7 +20,7 @@ type legacySpellings struct {
 }
 
 func (s *legacySpellings) add(name string) {
-	folded := region.Fold(name)
+	folded := region.NormalizeHandleName(name)
 	if folded == name {
 		return
 	}

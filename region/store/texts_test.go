@@ -14,7 +14,7 @@ import (
 )
 
 func edit(key string, at, remove int, insert string) region.Write {
-	return region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{At: at, Remove: remove}, Value: insert}
+	return region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{Offset: at, RemoveCount: remove}, Value: insert}
 }
 
 // A text reads well in psql, and what is left to collect of it is found. From the first text on older builds refuse the

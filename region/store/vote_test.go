@@ -10,7 +10,7 @@ import (
 func TestVote_KeepsOlderBuildsOut(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 4)
-	agreed := region.Vote{Assignment: &region.Assignment{Version: 3, Leaders: map[string]region.Leader{"us": {Region: "us", Term: 2}}}}
+	agreed := region.Vote{Assignment: &region.Assignment{Version: 3, LeadersByHome: map[string]region.Leader{"us": {Region: "us", Term: 2}}}}
 	if err := s.SaveVote(t.Context(), agreed, 0); err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
 		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: nats.Header{}}
-		if r.Unawaited {
+		if r.NoClientWaiting {
 			m.Header.Set(quietHeader, "1")
 		}
 		if r.Traced {

@@ -38,13 +38,13 @@ func (v *wireVector) UnmarshalText(text []byte) error {
 func encodeReport(r region.Report, claimedAt time.Time) ([]byte, error) {
 	return json.Marshal(wireReport{
 		Report: r, ClaimedAt: claimedAt,
-		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.Ordinals),
+		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.AppliedEventCounts),
 		MissingDeps: wireVector(r.MissingDeps), FirstRetained: wireVector(r.FirstRetained),
 	})
 }
 
 func decodeReport(payload []byte) (region.Report, error) {
-	w := wireReport{Report: region.Report{Echoes: map[string]region.Echo{}}}
+	w := wireReport{Report: region.Report{Echoes: map[string]region.ReportEcho{}}}
 	if err := json.Unmarshal(payload, &w); err != nil {
 		return region.Report{}, err
 	}
@@ -52,7 +52,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		return region.Report{}, errors.New("it has no origin")
 	}
 	r := w.Report
-	r.Stored, r.Applied, r.Ordinals = crdt.Vector(w.Stored), crdt.Vector(w.Applied), crdt.Vector(w.Ordinals)
+	r.Stored, r.Applied, r.AppliedEventCounts = crdt.Vector(w.Stored), crdt.Vector(w.Applied), crdt.Vector(w.Ordinals)
 	r.MissingDeps, r.FirstRetained = crdt.Vector(w.MissingDeps), crdt.Vector(w.FirstRetained)
 	return r, nil
 }

@@ -289,11 +289,11 @@ func TestPeer_ReportArrivesWhole(t *testing.T) {
 	eu := crdt.Origin{Region: "eu", Epoch: 2}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 6000, time.UTC)
 	want := region.Report{
-		Origin: us, Head: region.Head{Seq: 7, Ordinal: 70, Checksum: region.Checksum{1, 2, 255}},
-		Stored: crdt.Vector{us: 7, eu: 3}, Applied: crdt.Vector{us: 7, eu: 3}, Ordinals: crdt.Vector{us: 70},
+		Origin: us, Head: region.LogHead{Seq: 7, Ordinal: 70, Checksum: region.Checksum{1, 2, 255}},
+		Stored: crdt.Vector{us: 7, eu: 3}, Applied: crdt.Vector{us: 7, eu: 3}, AppliedEventCounts: crdt.Vector{us: 70},
 		MissingDeps: crdt.Vector{eu: 4}, FirstRetained: crdt.Vector{us: 2},
-		Ready: true, NeedsSnapshot: true, Unverified: true, Replaying: true, Round: 3, Format: 2, SentAt: at,
-		Echoes: map[string]region.Echo{"eu": {Instance: "a", Round: 5, SentAt: at, ReceivedAt: at.Add(time.Second)}},
+		Ready: true, NeedsSnapshot: true, LogUnverified: true, ReplayingOwnStream: true, FreshnessRound: 3, Format: 2, SentAt: at,
+		Echoes: map[string]region.ReportEcho{"eu": {Instance: "a", FreshnessRound: 5, SentAt: at, ReceivedAt: at.Add(time.Second)}},
 	}
 	for { // the subscription may arrive after the first ones
 		if err := s.PublishReport(want); err != nil {
@@ -332,7 +332,7 @@ func TestPeer_ReadsAReportOfTheFirstRelease(t *testing.T) {
 		<-time.After(10 * time.Millisecond)
 	}
 	r, eu := <-got, crdt.Origin{Region: "eu", Epoch: 1}
-	if !r.Ready || r.Origin != us || r.Head.Ordinal != 14 || r.Stored[us] != 13 || r.Applied[eu] != 1 || r.FirstRetained[eu] != 1 || r.Echoes["eu"].Round != 1 {
+	if !r.Ready || r.Origin != us || r.Head.Ordinal != 14 || r.Stored[us] != 13 || r.Applied[eu] != 1 || r.FirstRetained[eu] != 1 || r.Echoes["eu"].FreshnessRound != 1 {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -28,5 +28,5 @@ func (t *Topology) World() region.World {
 	for _, line := range pinLines(t.Pins) {
 		fmt.Fprintln(digest, line)
 	}
-	return region.World{Digest: hex.EncodeToString(digest.Sum(nil)[:8]), Regions: names, Shards: t.Handles.Shards, Owners: t.Handles.Owners, Generation: t.Generation, Witness: t.Witness != nil, Pins: t.Pins}
+	return region.World{Digest: hex.EncodeToString(digest.Sum(nil)[:8]), Regions: names, Shards: t.Handles.Shards, ShardsByHome: t.Handles.Owners, Generation: t.Generation, HasWitness: t.Witness != nil, Pins: t.Pins}
 }

@@ -14,7 +14,7 @@ import (
 const Key = "trace"
 
 // Log messages for the steps of a traced request. The messages for the replication of its writes, such as
-// region.Committed, are in package region.
+// region.EntryCommitted, are in package region.
 const (
 	Routed    = "routed"    // a router has sent the request to a region; logged once per attempt
 	Requested = "requested" // a region has received the request from a client, a router or another region
@@ -109,7 +109,7 @@ func (r *Request) Log(message string, attrs ...slog.Attr) {
 // LogCommit logs that a write of this request was committed in the log entry e. One batch request may produce many
 // entries, so these lines are rate-limited.
 func (r *Request) LogCommit(e *region.Entry) {
-	r.log.LogAttrs(entryLogContext(), slog.LevelInfo, region.Committed, region.EntryAttr(e.Origin, e.Seq))
+	r.log.LogAttrs(entryLogContext(), slog.LevelInfo, region.EntryCommitted, region.EntryAttr(e.Origin, e.Seq))
 }
 
 // LogResponse logs the status and duration of the finished request.

@@ -82,7 +82,7 @@ func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 		l = trace.RateLimited(l)
 		for range 2 {
 			for seq := range uint64(2000) {
-				trace.LogStage(l.With("peer", "us"), true, region.Merged, us, seq)
+				trace.LogStage(l.With("peer", "us"), true, region.EntryMerged, us, seq)
 				l.Info("another line")
 			}
 			time.Sleep(time.Second)
@@ -110,7 +110,7 @@ func TestTracer_AllocatesNothingWithoutATrace(t *testing.T) {
 	tracer, h, ctx := trace.New(l), head("Prefer", "wait=1"), t.Context()
 	n := testing.AllocsPerRun(100, func() {
 		traced := trace.FromContext(tracer.Begin(h).AddToContext(ctx)).Logged()
-		trace.LogStage(l, traced, region.Received, us, 1, slog.String("peer", "us"))
+		trace.LogStage(l, traced, region.EntryReceived, us, 1, slog.String("peer", "us"))
 	})
 	if n > 0 {
 		t.Errorf("%v allocations", n)

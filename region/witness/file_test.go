@@ -17,7 +17,7 @@ func TestFile(t *testing.T) {
 	}
 	want := region.Vote{
 		Promised: region.Ballot{N: 7, Proposer: "us-1"}, Accepted: region.Ballot{N: 6, Proposer: "eu-1"},
-		Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us", region.Witness}, Holders: []string{"us"}},
+		Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us", region.Witness}, RequiredReplicas: []string{"us"}},
 	}
 	for revision := range int64(2) {
 		if err := f.SaveVote(t.Context(), want, revision); err != nil {

@@ -30,9 +30,9 @@ func writeJSON(out http.ResponseWriter, page any) {
 
 func (w *Witness) worldStatus() region.WorldStatus {
 	world := w.voter.tracker.View().World()
-	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.WhyUnavailable(), Homes: w.voter.election.Homes()}
+	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), TopologyDigest: world.Digest, RejectionReason: w.voter.election.WhyUnavailable(), Homes: w.voter.election.Homes()}
 	if a := w.voter.election.Assignment(); a != nil {
-		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
+		s.OwnersElected, s.AssignmentVersion, s.Members = a.HasLeaders() && !a.NeedsUnanimity, a.Version, a.Members
 	}
 	s.Problems = append(w.cfg.Reloads.Problems(), w.trust.Problems()...)
 	return s

@@ -44,7 +44,7 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 	}
 	w.preloadTexts(ctx, func(yield func(string) bool) {
 		for i := range ws {
-			for line := range ws[i].Each() {
+			for line := range ws[i].SingleWrites() {
 				if line.Class() == region.Text && !yield(line.Key) {
 					return
 				}

@@ -57,7 +57,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	c, err := w.planCommit(ctx, g)
 	if err == nil && c != nil {
 		if c.Entry != nil {
-			c.Entry.Unawaited = g.noneAwaited()
+			c.Entry.NoClientWaiting = g.noneAwaited()
 			w.markTraced(g, c.Entry)
 		}
 		if err = w.commit(ctx, c, g.merged.toApply...); err == nil {
@@ -186,7 +186,7 @@ func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.
 
 // appliedWith returns the region's applied vector as it will be after the current transaction. moved holds the logs
 // that the transaction advances.
-func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector {
+func (w *Writer) appliedWith(moved map[crdt.Origin]region.LogProgress) crdt.Vector {
 	if len(moved) == 0 {
 		return w.applied
 	}
@@ -206,9 +206,9 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
 	m.result, m.err = p.Do(m.write)
 	write, err := m.write, &m.err
 	if refusal, ok := errors.AsType[*region.BatchLineError](m.err); ok {
-		write, err = &m.write.Lines[refusal.Line], &refusal.Err
+		write, err = &m.write.BatchWrites[refusal.Line], &refusal.Err
 	}
-	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.Seen)) {
+	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.BaseVersion)) {
 		*err = text.ErrSeen // The version that the edit refers to includes entries that are permanently lost.
 	}
 }

@@ -40,7 +40,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		merged = append(merged, c.Entry)
 	}
 	w.recordCauses(merged...)
-	if e := c.Entry; e != nil && !e.Unawaited {
+	if e := c.Entry; e != nil && !e.NoClientWaiting {
 		w.awaited = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
 	w.publishState(c.Inbox...)
@@ -49,9 +49,9 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	// the tracker does not know, and that would look like a rollback of this database.
 	if e := c.Entry; e != nil {
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
-			trace.LogStage(w.cfg.Logger, false, region.Committed, e.Origin, e.Seq)
+			trace.LogStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
-		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited, Traced: e.Traced})
+		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced})
 	}
 	return nil
 }
@@ -87,11 +87,11 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	}
 	state := w.ownLog.State
 	w.tracker.Advance(&position.Local{
-		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
+		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
 		Waiting: waiting, MissingDeps: missingDeps, Causes: w.causes, World: w.session.World(),
 		Log: state, Suspicion: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,
-		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),
+		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
 		Awaited: w.awaited,
 	})
 }

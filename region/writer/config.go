@@ -45,7 +45,7 @@ type Config struct {
 	// CheckStream detects a database rollback by comparing the region's replication stream with the database. origin is
 	// the database's current log, and head is the end of that log. It is called once for each database that is opened.
 	// The default finds no rollback.
-	CheckStream func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
+	CheckStream func(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck
 	// IgnoreDeps disables causal ordering (I6). A peer's entry then waits only for the entries that added the values
 	// which it removes or replaces.
 	IgnoreDeps bool
@@ -75,7 +75,7 @@ func (c Config) withDefaults() Config {
 		c.Now = time.Now
 	}
 	if c.CheckStream == nil {
-		c.CheckStream = func(context.Context, crdt.Origin, region.Head) recovery.StreamCheck {
+		c.CheckStream = func(context.Context, crdt.Origin, region.LogHead) recovery.StreamCheck {
 			return recovery.StreamCheck{Confirms: true}
 		}
 	}

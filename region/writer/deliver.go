@@ -69,7 +69,7 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	w.preloadTexts(ctx, func(yield func(string) bool) {
 		for _, e := range entries {
 			for i := range e.Events {
-				if ev := &e.Events[i]; ev.Class() == region.Text && ev.Kind != region.Withheld && !yield(ev.Key) {
+				if ev := &e.Events[i]; ev.Class() == region.Text && ev.Kind != region.PinnedPlaceholder && !yield(ev.Key) {
 					return
 				}
 			}

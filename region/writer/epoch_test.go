@@ -42,7 +42,7 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 	r.tracker.Observe(region.Report{
 		Origin: eu, Stored: crdt.Vector{us: stored}, Applied: crdt.Vector{us: stored}, SentAt: now,
 		Checksums: map[crdt.Origin]region.Checksum{us: sum},
-		Echoes:    map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
+		Echoes:    map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	})
 }
 
@@ -107,10 +107,10 @@ func TestEpoch_EndsWhenAPeerIsSilent(t *testing.T) {
 // A peer that stores more of the log, or something else, ends it before any write; the
 // old log is kept as one of many, with its entries.
 func TestEpoch_EndsWhenAPeerShowsARollback(t *testing.T) {
-	for name, claim := range map[string]func(*rig, region.Head){
-		"with more entries":      func(r *rig, h region.Head) { r.claim(h.Seq+1, region.Checksum{1}) },
-		"with another last":      func(r *rig, h region.Head) { r.claim(h.Seq, region.Checksum{1}) },
-		"with another before it": func(r *rig, h region.Head) { r.claim(h.Seq-1, region.Checksum{1}) },
+	for name, claim := range map[string]func(*rig, region.LogHead){
+		"with more entries":      func(r *rig, h region.LogHead) { r.claim(h.Seq+1, region.Checksum{1}) },
+		"with another last":      func(r *rig, h region.LogHead) { r.claim(h.Seq, region.Checksum{1}) },
+		"with another before it": func(r *rig, h region.LogHead) { r.claim(h.Seq-1, region.Checksum{1}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := rigWithPeer(t, newDatabase(t))
@@ -329,12 +329,12 @@ func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 		}
 		return ""
 	})
-	waitSuspicion(t, r, region.SuspectEmpty)
+	waitSuspicion(t, r, region.SuspectEmptyDatabase)
 	r.claim(0, region.Checksum{})
 	waitSuspicion(t, r, region.NoSuspicion)
 }
 
-func waitSuspicion(t *testing.T, r *rig, want region.Suspicion) {
+func waitSuspicion(t *testing.T, r *rig, want region.RollbackSuspicion) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if l := r.tracker.Local(); l == nil || l.Suspicion != want {
@@ -364,7 +364,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	r.claim(0, region.Checksum{})
 	r.waitVerified(t)
 	r.write(t)
-	r.tracker.Observe(region.Report{Origin: eu, Echoes: map[string]region.Echo{"us": {Instance: "us", Round: 1}}}) // so far
+	r.tracker.Observe(region.Report{Origin: eu, Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: 1}}}) // so far
 	if _, err := r.sql(t).Exec(t.Context(), standstill); err != nil {
 		t.Fatal(err)
 	}
@@ -425,7 +425,7 @@ func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 	now := time.Now()
 	report := region.Report{
 		Origin: eu, Ready: true, Applied: crdt.Vector{eu: 1}, SentAt: now,
-		Echoes: map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
+		Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	}
 	r.tracker.Observe(report)
 	r.waitVerified(t)

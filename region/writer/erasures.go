@@ -13,7 +13,7 @@ import (
 func (w *Writer) loadErasures(ctx context.Context) error {
 	w.erasing = region.ErasureIndex{}
 	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
-		page, err := w.store.Erasures(ctx, region.Deleting, after, 1000)
+		page, err := w.store.Erasures(ctx, region.StageDeleting, after, 1000)
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -31,10 +31,10 @@ func (w *Writer) noteErasures(c *store.Commit) {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")
 	}
 	for id, cell := range c.Rows.Erasures {
-		if cell.Old != cell.New && cell.Old.InStage(region.Deleting) {
+		if cell.Old != cell.New && cell.Old.InStage(region.StageDeleting) {
 			w.erasing.Remove(id, cell.Old.Subject)
 		}
-		if cell.Old != cell.New && cell.New.InStage(region.Deleting) {
+		if cell.Old != cell.New && cell.New.InStage(region.StageDeleting) {
 			w.erasing.Add(id, cell.New.Subject)
 		}
 	}

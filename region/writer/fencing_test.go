@@ -38,7 +38,7 @@ func TestFence_AnOldProcessThatMergesIsRefused(t *testing.T) {
 
 			merge := emptyCommit()
 			eu := crdt.Origin{Region: "eu", Epoch: 1}
-			merge.Positions = map[crdt.Origin]region.Progress{eu: {Stored: 7, Applied: 7, Ordinal: 7}}
+			merge.Positions = map[crdt.Origin]region.LogProgress{eu: {Stored: 7, Applied: 7, Ordinal: 7}}
 			outcome := make(chan error, 1)
 			go func() { outcome <- old.Commit(ctx, merge) }()
 			if meanwhile {

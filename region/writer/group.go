@@ -63,13 +63,13 @@ func (g *group) fits(w *region.Write) bool {
 
 // noneAwaited reports whether no client waits for a peer to acknowledge a write of the group.
 func (g *group) noneAwaited() bool {
-	return !slices.ContainsFunc(g.members, func(m groupedWrite) bool { return m.write.Awaited || m.write.HasHandles() })
+	return !slices.ContainsFunc(g.members, func(m groupedWrite) bool { return m.write.AwaitsReplication || m.write.HasHandles() })
 }
 
 // estimateSize returns an upper bound of the bytes that the write w adds to a log entry. Writes that may be slow to
 // process get an inflated estimate, so that fewer of them share a transaction.
 func (g *group) estimateSize(w *region.Write) int {
-	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
+	if w.Op == region.AtomicBatch && w.TextsReusedAfterEdit() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
 		return state.MaxEventBytes
 	}
 	if w.Op.Deletes() && !g.mayHide && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // The deletion may drop any number of rows.
@@ -87,10 +87,10 @@ func (g *group) estimateSize(w *region.Write) int {
 	case region.Erasures:
 		n += len(w.Erasure.String())
 	}
-	for i := range w.Lines {
-		n += g.estimateSize(&w.Lines[i])
+	for i := range w.BatchWrites {
+		n += g.estimateSize(&w.BatchWrites[i])
 	}
-	n += 12 * min(w.Text.Remove, state.MaxRemovedRanges)
+	n += 12 * min(w.Text.RemoveCount, state.MaxRemovedRanges)
 	for i := range w.Fields {
 		n += 24 + len(w.Fields[i].Name) + len(w.Fields[i].Value)
 	}

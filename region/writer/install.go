@@ -94,8 +94,8 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 }
 
 // mergeProgress returns the progress of each log after the snapshot is installed.
-func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.Progress, error) {
-	logs := map[crdt.Origin]region.Progress{}
+func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.LogProgress, error) {
+	logs := map[crdt.Origin]region.LogProgress{}
 	own := w.session.Head().Origin
 	for log, p := range theirs.Logs {
 		if err := w.checkSameHistory(ctx, log, ours.Logs[log], p); err != nil {
@@ -117,7 +117,7 @@ func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.Snapshot
 // checkSameHistory returns region.ErrFork if a snapshot's copy of log is not a prefix of the local copy (I14). It
 // checks only logs in which this region is ahead of the snapshot. installWaitingEntries checks those in which the
 // snapshot is ahead.
-func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.Progress) error {
+func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.LogProgress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
 		return nil
 	}
@@ -142,8 +142,8 @@ func (w *Writer) installWaitingEntries(ctx context.Context, tx Install, theirs *
 			return err
 		}
 		ours, end, before := w.session.Positions()[e.Origin], theirs.Header.Logs[e.Origin], last[e.Origin]
-		if before != nil && !e.Follows(before.Checksum) ||
-			e.Seq == ours.Stored+1 && !e.Follows(ours.Checksum) ||
+		if before != nil && !e.ExtendsChecksumChain(before.Checksum) ||
+			e.Seq == ours.Stored+1 && !e.ExtendsChecksumChain(ours.Checksum) ||
 			e.Seq == end.Stored && e.Checksum != end.Checksum {
 			return forkError(e, ours)
 		}

@@ -88,7 +88,7 @@ func (r *rig) log(t *testing.T, origin crdt.Origin) (log []*region.Entry) {
 	var sum region.Checksum
 	for i, record := range records {
 		e, err := region.Decode(record.Payload)
-		if err != nil || e.Seq != uint64(i)+1 || !e.Follows(sum) {
+		if err != nil || e.Seq != uint64(i)+1 || !e.ExtendsChecksumChain(sum) {
 			t.Fatalf("entry %d of %s does not follow, or is damaged: %v", record.Seq, origin, err)
 		}
 		sum, log = e.Checksum, append(log, e)
@@ -122,12 +122,12 @@ func TestJoin_GoesOnWhereTheLogsMeet(t *testing.T) {
 	if err := r.join(t, donor.snapshot(t)); err != nil {
 		t.Fatal(err)
 	}
-	for origin, want := range map[crdt.Origin]region.Progress{
+	for origin, want := range map[crdt.Origin]region.LogProgress{
 		eu.origin: {Stored: 6, Checksum: eu.log[5].Checksum, Applied: 2, Ordinal: 2},
 		ap:        {Stored: 3, Checksum: donor.tracker.Local().Head.Checksum, Applied: 3, Ordinal: 3},
 	} {
 		local := r.tracker.Local()
-		got := region.Progress{Stored: local.Stored[origin], Checksum: local.Checksums[origin], Applied: local.Applied[origin], Ordinal: local.Ordinals[origin]}
+		got := region.LogProgress{Stored: local.Stored[origin], Checksum: local.Checksums[origin], Applied: local.Applied[origin], Ordinal: local.Ordinals[origin]}
 		if got != want {
 			t.Errorf("%s is at %+v, want %+v", origin, got, want)
 		}

@@ -135,4 +135,4 @@ func number(t testing.TB, conn *pgx.Conn, query string, args ...any) (n int64) {
 	return n
 }
 
-func incr(key string) region.Write { return region.Write{Op: region.IncrCounter, Key: key, By: 1} }
+func incr(key string) region.Write { return region.Write{Op: region.IncrCounter, Key: key, Amount: 1} }

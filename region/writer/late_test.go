@@ -50,7 +50,7 @@ func TestDoAll_ALongRequestIsNotShed(t *testing.T) {
 	defer behind.Wait()
 	behind.Go(func() {
 		time.Sleep(time.Second)
-		_, _ = r.writer.Do(t.Context(), region.Write{Op: region.IncrCounter, Key: "behind", By: 1})
+		_, _ = r.writer.Do(t.Context(), region.Write{Op: region.IncrCounter, Key: "behind", Amount: 1})
 	})
 	if _, errs := r.writer.DoAll(t.Context(), writes); errors.Join(errs...) != nil {
 		t.Error(errors.Join(errs...))

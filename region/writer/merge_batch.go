@@ -15,9 +15,9 @@ var ErrGap = errors.New("entries do not continue the stored log")
 // mergeBatch holds the entries of other regions' logs that one transaction stores and applies.
 type mergeBatch struct {
 	deliveries []*delivery
-	toStore    []*region.Entry                 // the delivered entries that are not stored yet
-	progress   map[crdt.Origin]region.Progress // the progress of each log once toStore is stored
-	toApply    []*region.Entry                 // the entries to apply, in causal order
+	toStore    []*region.Entry                    // the delivered entries that are not stored yet
+	progress   map[crdt.Origin]region.LogProgress // the progress of each log once toStore is stored
+	toApply    []*region.Entry                    // the entries to apply, in causal order
 }
 
 func (a mergeBatch) empty() bool { return len(a.toStore) == 0 && len(a.toApply) == 0 }
@@ -32,7 +32,7 @@ func countEvents(entries []*region.Entry) (n int) {
 // takeDeliveries moves the queued entries from peers into a batch for the next transaction. It refuses entries that do
 // not continue the stored part of their log.
 func (w *Writer) takeDeliveries() mergeBatch {
-	a := mergeBatch{progress: map[crdt.Origin]region.Progress{}}
+	a := mergeBatch{progress: map[crdt.Origin]region.LogProgress{}}
 	for _, d := range w.pendingDeliveries {
 		entries, err := w.checkDelivery(d.entries, a.progress)
 		if err != nil || len(entries) == 0 { // Without an error, all entries were duplicates.
@@ -57,7 +57,7 @@ func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 
 // checkDelivery returns the received entries that are not stored yet, and records the log's new end in the map moved.
 // It fails unless the entries continue the stored log without a gap (I5).
-func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.Progress) ([]*region.Entry, error) {
+func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.LogProgress) ([]*region.Entry, error) {
 	log := entries[0].Origin
 	if log == w.session.Head().Origin {
 		return nil, fmt.Errorf("deliver %s %d: that is this region's own log", log, entries[0].Seq)
@@ -82,7 +82,7 @@ func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]re
 
 // dropDuplicates removes the entries that are stored already, since two callers may deliver the same log. It verifies
 // the checksum chain where entries join the stored log (I14). The caller of Deliver has verified the rest of the chain.
-func (w *Writer) dropDuplicates(entries []*region.Entry, p region.Progress) ([]*region.Entry, error) {
+func (w *Writer) dropDuplicates(entries []*region.Entry, p region.LogProgress) ([]*region.Entry, error) {
 	for len(entries) > 0 && entries[0].Seq <= p.Stored {
 		if e := entries[0]; e.Seq == p.Stored && e.Checksum != p.Checksum {
 			return nil, forkError(e, p)
@@ -90,19 +90,19 @@ func (w *Writer) dropDuplicates(entries []*region.Entry, p region.Progress) ([]*
 		w.metrics.duplicates.Inc()
 		entries = entries[1:]
 	}
-	if len(entries) > 0 && entries[0].Seq == p.Stored+1 && !entries[0].Follows(p.Checksum) {
+	if len(entries) > 0 && entries[0].Seq == p.Stored+1 && !entries[0].ExtendsChecksumChain(p.Checksum) {
 		return nil, forkError(entries[0], p)
 	}
 	return entries, nil
 }
 
-func forkError(e *region.Entry, p region.Progress) error {
+func forkError(e *region.Entry, p region.LogProgress) error {
 	return fmt.Errorf("%w: entry %d of %s does not continue what is stored up to %d with checksum %s",
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
 
 // progress returns how far log is stored and applied, including the uncommitted changes in the map moved.
-func (w *Writer) progress(log crdt.Origin, moved map[crdt.Origin]region.Progress) region.Progress {
+func (w *Writer) progress(log crdt.Origin, moved map[crdt.Origin]region.LogProgress) region.LogProgress {
 	if p, ok := moved[log]; ok {
 		return p
 	}

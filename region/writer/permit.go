@@ -12,9 +12,9 @@ import (
 // checkPermitted returns an error if the region must not perform the write now. For an atomic batch, it checks each
 // write in the batch.
 func (w *Writer) checkPermitted(view position.View, write *region.Write) error {
-	if write.Op == region.Atomic {
-		for i := range write.Lines {
-			if err := w.checkPermitted(view, &write.Lines[i]); err != nil {
+	if write.Op == region.AtomicBatch {
+		for i := range write.BatchWrites {
+			if err := w.checkPermitted(view, &write.BatchWrites[i]); err != nil {
 				return &region.BatchLineError{Line: i, Err: err}
 			}
 		}
@@ -38,11 +38,11 @@ func (w *Writer) whyPremature(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
-	case write.Op == region.ReleaseStock && !w.session.Pins().IsPinned(region.Stock, write.Key):
+	case write.Op == region.ReleaseFrozenStock && !w.session.Pins().IsPinned(region.Stock, write.Key):
 		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyNotReleasing())
 	case write.Class() == region.Stock:
 		return view.WhyFormatUnavailable(format.Stock, "writes to stock")
-	case !write.Deletes() && write.Erasure == nil:
+	case !write.DeletesOrChangesExpiry() && write.Erasure == nil:
 		return view.WhyUnwritable(write.Class())
 	case w.cfg.IgnoreDeps:
 		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"

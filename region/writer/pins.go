@@ -30,7 +30,7 @@ func (w *Writer) checkPin(pins region.Pins, write *region.Write) error {
 		return &region.PinnedError{Prefix: prefix, Home: home}
 	case home != "" && !pinned:
 		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.pinDelayReason, w.pinFailures[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
-	case pinned && write.Awaited:
+	case pinned && write.AwaitsReplication:
 		return region.ErrPinnedPeerAck
 	}
 	return nil

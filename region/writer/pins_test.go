@@ -68,7 +68,7 @@ func TestPins_NoPeerStoresARecord(t *testing.T) {
 	r.pin(t, incr("a"), region.Pins{"a": "us"})
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "unpinned"})
 	w := incr("a")
-	w.Awaited = true
+	w.AwaitsReplication = true
 	if _, err := r.writer.Do(t.Context(), w); !errors.Is(err, region.ErrPinnedPeerAck) {
 		t.Errorf("got %v", err)
 	}

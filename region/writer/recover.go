@@ -25,7 +25,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 }
 
 func storedFlags(s Session) recovery.Flags {
-	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().Verified, Synced: s.Synced()}
+	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.Synced()}
 }
 
 // noteEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
@@ -40,7 +40,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	var stream recovery.StreamCheck
 	verifies := event == recovery.Tick || event == recovery.WriteWaiting
 	if head := w.session.Head(); verifies && w.ownLog.State.StreamUnchecked() {
-		stream = w.cfg.CheckStream(ctx, head.Origin, head.Head)
+		stream = w.cfg.CheckStream(ctx, head.Origin, head.LogHead)
 	}
 	view := w.tracker.View()
 	in := w.logInput(event, w.session, view)
@@ -116,7 +116,7 @@ func (w *Writer) detectPause() {
 }
 
 // checkPositions returns recovery.ErrInvariant if a log is applied further than it is stored.
-func checkPositions(positions map[crdt.Origin]region.Progress) error {
+func checkPositions(positions map[crdt.Origin]region.LogProgress) error {
 	for log, p := range positions {
 		if p.Applied > p.Stored {
 			return fmt.Errorf("invariant I5 is broken: log %s is applied up to entry %d, but stored only up to %d: %w", log, p.Applied, p.Stored, recovery.ErrInvariant)

@@ -20,7 +20,7 @@ type Store interface {
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
 	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
-	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
+	Erasures(ctx context.Context, stage region.ErasureStage, after store.Erasure, limit int) ([]store.Erasure, error)
 }
 
 // Snapshot is the region's state at one moment, as read by a store.Snapshot.
@@ -35,7 +35,7 @@ type Session interface {
 	ID() uuid.UUID
 	LastWriter() uuid.UUID
 	IdentityMismatch() string
-	Suspicion() region.Suspicion
+	Suspicion() region.RollbackSuspicion
 	World() region.World
 	Pins() region.Pins
 	Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error)
@@ -43,7 +43,7 @@ type Session interface {
 	KnownPins(ctx context.Context) (region.Pins, error)
 	SetKnownPins(ctx context.Context, pins region.Pins) error
 	Head() store.Head
-	Positions() map[crdt.Origin]region.Progress
+	Positions() map[crdt.Origin]region.LogProgress
 	WasCommitted(e *region.Entry, head store.Head) (bool, error)
 
 	Fill(ctx context.Context, rows *state.Rows) error
@@ -53,8 +53,8 @@ type Session interface {
 	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
 	BeginInstall(ctx context.Context) (Install, error)
-	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error
-	SetSuspicion(ctx context.Context, d region.Suspicion) error
+	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error
+	SetSuspicion(ctx context.Context, d region.RollbackSuspicion) error
 	EscrowAccount() region.EscrowAccount
 	SetEscrowVerified(ctx context.Context, verified bool) error
 	Synced() bool
@@ -71,7 +71,7 @@ type Session interface {
 type Install interface {
 	WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error
 	StoreEntries(ctx context.Context, entries []*region.Entry) error
-	Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error
+	Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error
 	Rollback(ctx context.Context)
 }
 

@@ -21,10 +21,10 @@ func BenchmarkWriter_EditALongText(b *testing.B) {
 		}
 		if at > 0 && chars > chance.IntN(200_000) {
 			at, chars = at-1, chars-1
-			return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at, Remove: 1}}
+			return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{Offset: at, RemoveCount: 1}}
 		}
 		at, chars = at+1, chars+1
-		return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at - 1}, Value: "x"}
+		return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{Offset: at - 1}, Value: "x"}
 	}
 	for range 1000 {
 		group := make([]region.Write, 1000)
@@ -38,7 +38,7 @@ func BenchmarkWriter_EditALongText(b *testing.B) {
 	var edits, counts []time.Duration
 	for b.Loop() {
 		edits = append(edits, timed(b, r, next()))
-		counts = append(counts, timed(b, r, region.Write{Op: region.IncrCounter, Key: "n", By: 1}))
+		counts = append(counts, timed(b, r, region.Write{Op: region.IncrCounter, Key: "n", Amount: 1}))
 	}
 	slices.Sort(edits)
 	slices.Sort(counts)

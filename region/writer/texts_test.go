@@ -18,7 +18,7 @@ func TestTexts_AreCollected(t *testing.T) {
 	r := newTextRig(t, 500*time.Millisecond)
 	edit := func(key string, at, remove int, insert string) {
 		t.Helper()
-		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{At: at, Remove: remove}, Value: insert}); err != nil {
+		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{Offset: at, RemoveCount: remove}, Value: insert}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -51,7 +51,7 @@ func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
 	t.Parallel()
 	const round = time.Second
 	r := newTextRig(t, round)
-	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: "a", Text: region.TextArgs{At: region.EndOfText}, Value: "x"}); err != nil {
+	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: "a", Text: region.TextArgs{Offset: region.EndOfText}, Value: "x"}); err != nil {
 		t.Fatal(err)
 	}
 	session := r.lastWriter(t)
@@ -107,7 +107,7 @@ func TestTexts_AreAllCollected(t *testing.T) {
 	r := newTextRig(t, time.Second)
 	typed := func(key string) {
 		t.Helper()
-		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{At: region.EndOfText}, Value: "x"}); err != nil {
+		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{Offset: region.EndOfText}, Value: "x"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -132,7 +132,7 @@ func TestTexts_SpacesAreCollected(t *testing.T) {
 	t.Parallel()
 	r := newTextRig(t, 500*time.Millisecond)
 	db := r.sql(t)
-	for _, w := range []region.Write{{Value: "a b"}, {Text: region.TextArgs{At: 1, Remove: 1}}} {
+	for _, w := range []region.Write{{Value: "a b"}, {Text: region.TextArgs{Offset: 1, RemoveCount: 1}}} {
 		w.Op, w.Key = region.SpliceText, "k"
 		if _, err := r.writer.Do(t.Context(), w); err != nil {
 			t.Fatal(err)

@@ -35,7 +35,7 @@ func (l *waitingLog) add(e *region.Entry) {
 
 // queueWaiting keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
-func (w *Writer) queueWaiting(e *region.Entry, p region.Progress) {
+func (w *Writer) queueWaiting(e *region.Entry, p region.LogProgress) {
 	log := w.waitingLogOf(e.Origin)
 	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.bytes < w.cfg.MaxWaitingBytes || len(log.entries) == 0) {
 		log.add(e)

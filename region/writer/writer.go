@@ -139,7 +139,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if account := session.EscrowAccount(); account.Verified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
+	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
 		w.accountInUse = account.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {

@@ -49,7 +49,7 @@ func write(r *rand.Rand, key string) region.Write {
 	name := "n" + strconv.Itoa(r.IntN(8))
 	switch share := r.IntN(100); {
 	case share < 50:
-		return region.Write{Op: region.IncrCounter, Key: key, By: 1}
+		return region.Write{Op: region.IncrCounter, Key: key, Amount: 1}
 	case share < 70:
 		return region.Write{Op: region.PutProfile, Key: key, Value: value}
 	case share < 85:

@@ -71,7 +71,7 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 
 // PeersWithout returns the peers that lack a feature: the region "ap" if Faults.PeerRunsOlderBuild is set, and none
 // otherwise.
-func (r *Region) PeersWithout(region.Feature) []string {
+func (r *Region) PeersWithout(region.FeatureCheck) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.faults.OlderPeer {

@@ -63,9 +63,9 @@ func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (regi
 	for _, each := range region.Classes() {
 		of := region.ClassDigest{Digest: fmt.Sprintf("%064x", 0)}
 		if each == class && bucket < 0 {
-			of.Buckets = slices.Repeat([]string{of.Digest}, region.DigestBuckets)
+			of.BucketHashes = slices.Repeat([]string{of.Digest}, region.DigestBuckets)
 		} else if each == class {
-			of.Keys = map[string]string{}
+			of.KeyHashes = map[string]string{}
 		}
 		d.Classes[each.String()] = of
 	}
@@ -97,8 +97,8 @@ func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bo
 }
 
 // Count always fails.
-func (*Region) Count(context.Context, region.Subject) (region.Matched, error) {
-	return region.Matched{}, region.ErrUnavailable
+func (*Region) Count(context.Context, region.Subject) (region.MatchCounts, error) {
+	return region.MatchCounts{}, region.ErrUnavailable
 }
 
 // Log returns fake entries of r's own log, whose payload is their sequence number.
@@ -116,9 +116,9 @@ func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 	if r.faults.ReadError != nil {
 		return r.faults.ReadError
 	}
-	h := region.SnapshotHeader{Donor: r.self.Region, Logs: map[crdt.Origin]region.Progress{}}
+	h := region.SnapshotHeader{Donor: r.self.Region, Logs: map[crdt.Origin]region.LogProgress{}}
 	for log, seq := range r.vector {
-		h.Logs[log] = region.Progress{Stored: seq, Applied: seq}
+		h.Logs[log] = region.LogProgress{Stored: seq, Applied: seq}
 	}
 	return snapshot.Write(w, h, func(func(state.Row, error) bool) {}, func(func(region.EncodedEntry, error) bool) {})
 }
@@ -127,9 +127,9 @@ func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 func (r *Region) Status(context.Context) (region.Status, error) {
 	ok, reason := r.Ready()
 	return region.Status{
-		Region: r.self.Region, Epoch: r.self.Epoch, Ready: ok, Reason: reason, Vector: r.Vector().String(),
+		Region: r.self.Region, Epoch: r.self.Epoch, Ready: ok, NotReadyReason: reason, Vector: r.Vector().String(),
 		Clock: region.Clock{Mode: string(state.HLC)}, Handles: region.HandleStatus{Durability: "local", AcceptsClaims: true},
-		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{},
+		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 	}, nil
 }
@@ -139,7 +139,7 @@ func (r *Region) Spellings(folded string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id := range r.rows {
-		if name := id.Key; id.Class == region.Handle && name != folded && region.Fold(name) == folded {
+		if name := id.Key; id.Class == region.Handle && name != folded && region.NormalizeHandleName(name) == folded {
 			names = append(names, name)
 		}
 	}

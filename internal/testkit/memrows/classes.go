@@ -87,7 +87,7 @@ func (r Rows) Reservations(limit int) (found []region.Reservation) {
 			found = append(found, *reserved)
 		}
 	}
-	slices.SortStableFunc(found, func(a, b region.Reservation) int { return cmp.Compare(a.For, b.For) })
+	slices.SortStableFunc(found, func(a, b region.Reservation) int { return cmp.Compare(a.Batch, b.Batch) })
 	return found[:min(len(found), limit)]
 }
 

@@ -55,20 +55,20 @@ func (r Rows) Class(class region.Class) (rows []state.Row) {
 func IsRelease(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
 // InAnySpan reports whether the string text lies in one of the key ranges in spans.
-func Within(spans []region.Span, text string) bool {
-	return slices.ContainsFunc(spans, func(s region.Span) bool { return s.From <= text && text < s.Below })
+func Within(spans []region.KeyRange, text string) bool {
+	return slices.ContainsFunc(spans, func(s region.KeyRange) bool { return s.From <= text && text < s.Below })
 }
 
 // RecordsInSpans returns, in order, the records of a data class that lie in the given key ranges and still have a row,
 // even if only a tombstone.
-func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.Remnant) {
+func (r Rows) Remnants(class region.Class, spans region.ErasureRanges) (found []region.ErasureMatch) {
 	for _, row := range r.Class(class) {
 		claimant := region.ParseHandleState(row.Register).Claimant
 		switch {
-		case class == region.Handle && (Within(spans.Names, row.Key) || Within(spans.Claimants, claimant)):
-			found = append(found, region.Remnant{Key: row.Key, Claimant: claimant, Live: !IsRelease(row)})
+		case class == region.Handle && (Within(spans.HandleNames, row.Key) || Within(spans.Claimants, claimant)):
+			found = append(found, region.ErasureMatch{Key: row.Key, Claimant: claimant, NeedsDeletion: !IsRelease(row)})
 		case class != region.Handle && Within(spans.Keys, row.Key):
-			found = append(found, region.Remnant{Key: row.Key, Live: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
+			found = append(found, region.ErasureMatch{Key: row.Key, NeedsDeletion: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
 		}
 	}
 	return slices.Compact(found)

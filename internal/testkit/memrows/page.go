@@ -24,7 +24,7 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 		default:
 			page.Items, maxBytes = append(page.Items, item), maxBytes-size
 		}
-		if skipped >= of.MaxSkipped {
+		if skipped >= of.MaxSkippedRows {
 			page.More, page.Next = true, key
 			return page
 		}
@@ -79,7 +79,7 @@ func (r Rows) item(ref region.Ref) (item region.Item, size int) {
 		}
 		part, exists := classOf(ref.Class).part(row)
 		if item.Exists = item.Exists || exists; exists && !part.Null {
-			item.Parts, size = append(item.Parts, part), size+len(part.Name)+len(part.Value)
+			item.Members, size = append(item.Members, part), size+len(part.Name)+len(part.Value)
 		}
 	}
 	return item, size

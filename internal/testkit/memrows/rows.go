@@ -113,7 +113,7 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 // removed.
 func (r Rows) Comparable() (shown []string) {
 	rows := r.Sorted()
-	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
+	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.MinFormat() >= format.Erasure
 	for _, row := range rows {
 		if purgesReleases && IsRelease(row) {
 			continue

@@ -119,8 +119,8 @@ func (w *World) lacksQuorum(at string) bool {
 		return w.machine(name).running != nil && !(lost && w.machine(name).mayLackVote)
 	}
 	latest := w.latestAssignment(runs)
-	known := cmp.Or(w.machines[at].database.current().vote.Assignment, latest)           // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
-	if lost && known.HasLeaders() && known.Generation < generationOf(w.latestTopology) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
+	known := cmp.Or(w.machines[at].database.current().vote.Assignment, latest)                   // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
+	if lost && known.HasLeaders() && known.TopologyGeneration < generationOf(w.latestTopology) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
 		return true
 	}
 	return !runs(at) || known.HasLeaders() && !(known.IsChosen(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))

@@ -60,7 +60,7 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next.Floor, next.Commits = max(next.Floor, c.Floor), next.Commits+1
 	next.Format = max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
-		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
+		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
 	change := captureChanges(c.Rows, c.Account)
 	err := s.write(ctx, c, func(t *tables) error {
@@ -90,15 +90,15 @@ func (s *session) ConfirmDurable(ctx context.Context) error {
 }
 
 // BeginEpoch implements writer.Session.
-func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.Suspicion) error {
+func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error {
 	old := s.head
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
 	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
-	ended := map[crdt.Origin]region.Progress{}
+	ended := map[crdt.Origin]region.LogProgress{}
 	if old.Seq > 0 {
-		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
+		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
 	escrowAccount := s.escrowAccount.ForNewLog(next.Origin)
 	err := s.write(ctx, nil, func(t *tables) error {
@@ -118,7 +118,7 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 }
 
 // SetSuspicion implements writer.Session.
-func (s *session) SetSuspicion(ctx context.Context, suspicion region.Suspicion) error {
+func (s *session) SetSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
 	err := s.write(ctx, nil, func(t *tables) error {
 		t.suspicion = suspicion
 		if suspicion == region.SuspectRollback {
@@ -138,7 +138,7 @@ func (s *session) SetSuspicion(ctx context.Context, suspicion region.Suspicion) 
 
 // SetEscrowVerified implements writer.Session.
 func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
-	escrowAccount := region.EscrowAccount{Name: s.escrowAccount.Name, Verified: verified}
+	escrowAccount := region.EscrowAccount{Name: s.escrowAccount.Name, BalanceVerified: verified}
 	err := s.write(ctx, nil, func(t *tables) error { t.escrowAccount = escrowAccount; return s.checkFence(t) })
 	if err == nil {
 		s.escrowAccount = escrowAccount

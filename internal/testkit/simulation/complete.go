@@ -14,7 +14,7 @@ import (
 
 // SaveCompleteness implements node.Store. It records the watermark so that checkCompletenessWatermarks can verify it
 // later.
-func (d *simStore) SaveCompleteness(_ context.Context, c region.Completeness) error {
+func (d *simStore) SaveCompleteness(_ context.Context, c region.WriteWatermarks) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.down || d.dead || d.tables == nil {
@@ -45,7 +45,7 @@ func (w *World) checkCompleteness() error {
 		for _, c := range claims {
 			if missing, at, found := w.findUncovered(c, kept); found {
 				return audit.Brokenf("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
-					m.name, missing.Origin.Region, c.Until[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
+					m.name, missing.Origin.Region, c.CompleteUntil[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
 			}
 		}
 	}
@@ -54,10 +54,10 @@ func (w *World) checkCompleteness() error {
 
 // findEntryMissingFromWatermark returns a log entry that disproves the watermark c: the entry was committed before the
 // watermark's time, but was not applied. Only entries covered by the version vector kept count.
-func (w *World) findUncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
+func (w *World) findUncovered(c region.WriteWatermarks, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
-		if at = w.commitTimes[next]; next.Seq <= last && !w.wasLost(next) && at.Add(2*w.maxSkew).Before(c.Until[log.Region]) {
+		if at = w.commitTimes[next]; next.Seq <= last && !w.wasLost(next) && at.Add(2*w.maxSkew).Before(c.CompleteUntil[log.Region]) {
 			return next, at, true
 		}
 	}

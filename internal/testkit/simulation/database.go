@@ -32,7 +32,7 @@ type database struct {
 	reregisteredAt  map[string]time.Time // for each de-registered peer, when the region last resumed retaining its log for that peer
 	ranWithoutPeers bool                 // whether all peers were de-registered at some time
 
-	watermarks []region.Completeness // every completeness watermark that the region has published in the SQL view report.complete
+	watermarks []region.WriteWatermarks // every completeness watermark that the region has published in the SQL view report.complete
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {

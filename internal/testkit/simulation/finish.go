@@ -120,9 +120,9 @@ func (w *World) whyNotElected() string {
 		if err := w.getJSON(name, "/world", &is); err != nil {
 			return err.Error()
 		}
-		ok := is.Agreed && is.AcceptsClaims && slices.Equal(is.Members, world.Voters()) && len(is.Homes) == len(world.Owners)
+		ok := is.OwnersElected && is.AcceptsClaims && slices.Equal(is.Members, world.Voters()) && len(is.Homes) == len(world.ShardsByHome)
 		for _, h := range is.Homes {
-			ok = ok && h.Owner == h.Home && h.Shards == world.Owners[h.Home]
+			ok = ok && h.Owner == h.Home && h.Shards == world.ShardsByHome[h.Home]
 		}
 		if !ok {
 			return fmt.Sprintf("%s says %+v, and topology.yaml %+v", name, is, world)

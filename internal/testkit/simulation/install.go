@@ -43,7 +43,7 @@ func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entr
 
 // Commit implements writer.Install. If the snapshot is ahead of the stored entries of a log, those entries are deleted,
 // so that the log has no gap.
-func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
+func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head
 	next.Floor, next.Commits = floor, next.Commits+1

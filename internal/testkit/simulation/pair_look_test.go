@@ -16,7 +16,7 @@ func (w *pair) look(p *party) {
 	ctx, s := context.Background(), p.session
 	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.EscrowAccount(), s.Synced(), s.StableUnsynced())
 	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
-		all.Header.Rows = 0
+		all.Header.EstimatedRows = 0
 		w.logf("snapshot %+v", all.Header)
 		for row, err := range all.Rows { // whose runs come in any order
 			row.Runs = slices.SortedFunc(slices.Values(row.Runs), func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
@@ -97,7 +97,7 @@ func (w *pair) readPages(p *party) {
 	for _, class := range region.Classes() {
 		r := region.Range{
 			Class: class, Prefix: one("", "", "a", "é"), After: one("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
-			Now: w.now, MaxSkipped: 1 + w.chance.IntN(6),
+			Now: w.now, MaxSkippedRows: 1 + w.chance.IntN(6),
 		}
 		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
 		w.logf("list %+v: %+v, %v", r, page, failure(err))

@@ -17,7 +17,7 @@ import (
 
 // merge stores some entries of the other region's logs, and applies some that are stored.
 func (w *pair) merge(p, other *party) {
-	ctx, c := context.Background(), &store.Commit{Positions: map[crdt.Origin]region.Progress{}}
+	ctx, c := context.Background(), &store.Commit{Positions: map[crdt.Origin]region.LogProgress{}}
 	var run []*region.Entry
 	applied := p.applied()
 	for _, log := range other.applied().Origins() {
@@ -89,7 +89,7 @@ func (w *pair) join(p, other *party) {
 	end := w.chance.IntN(6)
 	err := p.store.Snapshot(ctx, func(ours writer.Snapshot) error {
 		return other.store.Snapshot(ctx, func(theirs writer.Snapshot) error {
-			logs := map[crdt.Origin]region.Progress{}
+			logs := map[crdt.Origin]region.LogProgress{}
 			for log, at := range theirs.Header.Logs {
 				if log.Region != p.name {
 					joined, err := store.MergeProgress(log, ours.Header.Logs[log], at)
@@ -210,35 +210,35 @@ func (w *pair) trim(p, other *party) {
 func (w *pair) erase(p, _ *party) {
 	ctx, id, subject := context.Background(), fmt.Sprint(w.chance.IntN(3)), region.Subject{Prefixes: []string{"a/", "1/"}, Keys: []string{w.name(), w.name()}}
 	for _, class := range slices.DeleteFunc(region.Classes(), func(c region.Class) bool { return c == region.Stock }) {
-		found, err := p.store.FindErasable(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
+		found, err := p.store.FindErasable(ctx, class, subject.KeyRanges(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
 		w.logf("%s: %+v, %v", class, found, failure(err))
 	}
-	claimed, err := p.store.HandlesByClaimant(ctx, subject.Spans().Claimants, region.Remnant{Claimant: "1", Key: "B"}, 2)
+	claimed, err := p.store.HandlesByClaimant(ctx, subject.KeyRanges().Claimants, region.ErasureMatch{Claimant: "1", Key: "B"}, 2)
 	w.logf("claimed %+v, %v", claimed, failure(err))
-	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.Spans(), 1000)
+	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.KeyRanges(), 1000)
 	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
 	left, errLeft := p.store.ErasureResidue(ctx)
 	known, errKnown := p.store.Erasure(ctx, id)
-	open, errOpen := p.store.Erasures(ctx, region.Deleting, store.Erasure{}, 10)
+	open, errOpen := p.store.Erasures(ctx, region.StageDeleting, store.Erasure{}, 10)
 	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestRelease, known.Erasure, len(open),
 		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
-	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
+	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject}}
 	if known.Erasure != nil {
-		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: min(known.Stage+region.Stage(w.chance.IntN(2)), region.Erased)}
+		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: min(known.Stage+region.ErasureStage(w.chance.IntN(2)), region.StageErased)}
 	}
 	w.commit(p, w.plan(p, step))
 }
 
 func (w *pair) epoch(p, _ *party) {
 	for _, epoch := range []uint32{1, p.session.Head().Origin.Epoch + 1} {
-		w.logf("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.SuspectUnconfirmed)))
+		w.logf("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.SuspectUnconfirmedLogs)))
 	}
 }
 
 // keep stores what others than the writer's commits do.
 func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
-	suspicions := []region.Suspicion{region.NoSuspicion, region.SuspectUnconfirmed, region.SuspectRollback}
+	suspicions := []region.RollbackSuspicion{region.NoSuspicion, region.SuspectUnconfirmedLogs, region.SuspectRollback}
 	w.logf("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
 	w.logf("escrow verified: %v", failure(p.session.SetEscrowVerified(ctx, w.chance.IntN(2) == 0)))
 	w.logf("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))

@@ -187,9 +187,9 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	}, head.Floor, state.HLC)
 	plan.EscrowAccounts = region.EscrowAccounts{Own: p.session.EscrowAccount().Name, Peers: []region.PeerAccount{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Available: true, LogVerified: true}}}
 	for i := range group {
-		for line := range group[i].Each() {
-			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {
-				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].New).At
+		for line := range group[i].SingleWrites() {
+			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.AtomicBatch {
+				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].New).WrittenAt
 			}
 		}
 		result, err := plan.Do(&group[i])
@@ -217,9 +217,9 @@ func (w *pair) name() string { return []string{"a", "B", "é", "a b", "a/é"}[w.
 func (w *pair) draw() region.Write {
 	op := w.drawLine()
 	if w.chance.IntN(6) == 0 {
-		op = region.Write{Op: region.Atomic}
+		op = region.Write{Op: region.AtomicBatch}
 		for range 1 + w.chance.IntN(5) {
-			op.Lines = append(op.Lines, w.drawLine())
+			op.BatchWrites = append(op.BatchWrites, w.drawLine())
 		}
 	}
 	if w.chance.IntN(3) == 0 {
@@ -229,11 +229,11 @@ func (w *pair) draw() region.Write {
 }
 
 func (w *pair) drawLine() region.Write {
-	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.Atomic))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
-	op.Text.At, op.Text.Remove = w.chance.IntN(3)+region.EndOfText, w.chance.IntN(2)
+	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.AtomicBatch))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), Amount: int64(w.chance.IntN(9) - 4)}
+	op.Text.Offset, op.Text.RemoveCount = w.chance.IntN(3)+region.EndOfText, w.chance.IntN(2)
 	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
 	if w.chance.IntN(8) == 0 {
-		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, By: 1 + w.chance.Int64N(9), Stock: region.StockArgs{Recipient: crdt.Origin{Region: "ap", Epoch: 2}, Received: 3}}
+		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, Amount: 1 + w.chance.Int64N(9), Stock: region.StockArgs{Recipient: crdt.Origin{Region: "ap", Epoch: 2}, UnitsAlreadyReceived: 3}}
 	}
 	if w.chance.IntN(8) == 0 {
 		op.Op, op.RecordClass = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
@@ -248,7 +248,7 @@ func (w *pair) drawLine() region.Write {
 	case n < 4:
 		op.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.chance.IntN(30)) * time.Second))
 	case n == 4:
-		op.Expires = region.Never
+		op.Expires = region.NeverExpires
 	}
 	return op
 }

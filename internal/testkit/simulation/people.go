@@ -76,7 +76,7 @@ func (w *World) writePerson(words []string) {
 // finished deleting records. The final check requires the field to survive.
 func (w *World) writeAfterErasure(at string, p *person) {
 	t, field := w.machine(at).database.current(), fmt.Sprint("anew", p.writes)
-	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).InStage(region.Deleting) {
+	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).InStage(region.StageDeleting) {
 		return
 	}
 	ask := request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{%q:1}`, field))
@@ -139,11 +139,11 @@ func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
 }
 
 func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
-	p.deletionFinished = p.deletionFinished || len(step.Finished) > 0
-	if step.InStage(region.Aging) && len(step.Finished) > 0 {
+	p.deletionFinished = p.deletionFinished || len(step.StageFinishedIn) > 0
+	if step.InStage(region.StageAgingOut) && len(step.StageFinishedIn) > 0 {
 		p.aged[name] = true
 	}
-	if !step.InStage(region.Erased) {
+	if !step.InStage(region.StageErased) {
 		return
 	}
 	for _, other := range w.machines[name].topology.Names() {
@@ -198,9 +198,9 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 		switch e := rows.Erasure(p.erasureID); {
 		case e == nil: // the erasure was lost with a region's disks, or the regions have not converged
 			continue
-		case !e.InStage(region.Erased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
+		case !e.InStage(region.StageErased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
 			return seen
-		case !e.InStage(region.Erased):
+		case !e.InStage(region.StageErased):
 			return audit.Erasure{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.tracesOf(p))}
 		}
 		seen.Traces = append(seen.Traces, m.tracesOf(p)...)

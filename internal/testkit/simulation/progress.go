@@ -60,7 +60,7 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
 	p := w.people[name]
-	return p != nil && rows.Erasure(p.erasureID) != nil && rows.Erasure(p.erasureID).InStage(region.Deleting) &&
+	return p != nil && rows.Erasure(p.erasureID) != nil && rows.Erasure(p.erasureID).InStage(region.StageDeleting) &&
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 

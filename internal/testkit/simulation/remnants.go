@@ -22,7 +22,7 @@ func (d *simStore) Erasure(_ context.Context, id string) (store.Erasure, error) 
 	return store.Erasure{ID: id, Erasure: t.rows.Erasure(id)}, nil
 }
 
-func (d *simStore) Erasures(_ context.Context, stage region.Stage, after store.Erasure, limit int) (page []store.Erasure, err error) {
+func (d *simStore) Erasures(_ context.Context, stage region.ErasureStage, after store.Erasure, limit int) (page []store.Erasure, err error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
@@ -35,33 +35,33 @@ func (d *simStore) Erasures(_ context.Context, stage region.Stage, after store.E
 	return page, nil
 }
 
-func (d *simStore) FindErasable(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+func (d *simStore) FindErasable(_ context.Context, class region.Class, spans region.ErasureRanges, after string, limit int) ([]region.ErasureMatch, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
-	found := slices.DeleteFunc(t.rows.Remnants(class, region.Spans{Keys: spans.Keys, Names: spans.Names}), func(r region.Remnant) bool { return r.Key <= after })
+	found := slices.DeleteFunc(t.rows.Remnants(class, region.ErasureRanges{Keys: spans.Keys, HandleNames: spans.HandleNames}), func(r region.ErasureMatch) bool { return r.Key <= after })
 	return found[:min(len(found), limit)], nil
 }
 
-func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.KeyRange, after region.ErasureMatch, limit int) ([]region.ErasureMatch, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
-	order := func(a, b region.Remnant) int {
+	order := func(a, b region.ErasureMatch) int {
 		return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key))
 	}
-	found := slices.DeleteFunc(t.rows.Remnants(region.Handle, region.Spans{Claimants: spans}), func(r region.Remnant) bool { return order(r, after) <= 0 })
+	found := slices.DeleteFunc(t.rows.Remnants(region.Handle, region.ErasureRanges{Claimants: spans}), func(r region.ErasureMatch) bool { return order(r, after) <= 0 })
 	slices.SortFunc(found, order)
 	return found[:min(len(found), limit)], nil
 }
 
-func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
+func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
 	var movedOn error
 	err = d.edit(func(t *tables) {
-		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.Deleting }) {
-			movedOn = region.ErrStageChanged
+		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.StageDeleting }) {
+			movedOn = region.ErrErasureStageChanged
 			return
 		}
 		t.conflicts = slices.DeleteFunc(slices.Clone(t.conflicts), func(c state.Conflict) bool {
@@ -78,12 +78,12 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 // AnalyzeTables does nothing, because the simulated database has no query planner.
 func (d *simStore) AnalyzeTables(context.Context) error { return nil }
 
-func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
+func spansCoverConflict(spans region.ErasureRanges, c state.Conflict) bool {
 	if c.Class != region.Handle {
 		return memrows.Within(spans.Keys, c.Key)
 	}
 	lost, won := c.Claimants()
-	return lost+won == "" || memrows.Within(spans.Names, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
+	return lost+won == "" || memrows.Within(spans.HandleNames, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
 }
 
 // ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation these are only

@@ -25,10 +25,10 @@ type session struct {
 
 	head               store.Head
 	initialCommitCount int64 // the commit count when the session began
-	positions          map[crdt.Origin]region.Progress
+	positions          map[crdt.Origin]region.LogProgress
 	lastWriter         uuid.UUID
 	moved              string
-	suspicion          region.Suspicion
+	suspicion          region.RollbackSuspicion
 	escrowAccount      region.EscrowAccount
 	synced             bool
 	stableUnsynced     crdt.Vector
@@ -162,7 +162,7 @@ func (s *session) WasCommitted(e *region.Entry, head store.Head) (bool, error) {
 	switch {
 	case s.head.Origin == e.Origin && s.head.Seq == e.Seq && s.head.Checksum == e.Checksum:
 		return true, nil
-	case s.moved == "" && s.head.Origin == head.Origin && s.head.Head == head.Head && s.head.Commits > head.Commits:
+	case s.moved == "" && s.head.Origin == head.Origin && s.head.LogHead == head.LogHead && s.head.Commits > head.Commits:
 		return false, nil
 	}
 	return false, store.ErrUnknownOutcome
@@ -192,10 +192,10 @@ func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 
 // The accessors below implement writer.Session.
 
-func (s *session) ID() uuid.UUID                              { return s.id }
-func (s *session) LastWriter() uuid.UUID                      { return s.lastWriter }
-func (s *session) IdentityMismatch() string                   { return s.moved }
-func (s *session) Suspicion() region.Suspicion                { return s.suspicion }
-func (s *session) World() region.World                        { return s.world }
-func (s *session) Head() store.Head                           { return s.head }
-func (s *session) Positions() map[crdt.Origin]region.Progress { return s.positions }
+func (s *session) ID() uuid.UUID                                 { return s.id }
+func (s *session) LastWriter() uuid.UUID                         { return s.lastWriter }
+func (s *session) IdentityMismatch() string                      { return s.moved }
+func (s *session) Suspicion() region.RollbackSuspicion           { return s.suspicion }
+func (s *session) World() region.World                           { return s.world }
+func (s *session) Head() store.Head                              { return s.head }
+func (s *session) Positions() map[crdt.Origin]region.LogProgress { return s.positions }

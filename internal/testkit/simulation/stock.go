@@ -55,7 +55,7 @@ func (w *World) releaseOrDrop(at, key string, whole bool) {
 	if whole {
 		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, l.Frozen stays 0, so the release discards all frozen units
 	}
-	w.call(at, stockWrite("/release/"+key, l.Frozen))
+	w.call(at, stockWrite("/release/"+key, l.FrozenUnits))
 }
 
 // hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
@@ -124,7 +124,7 @@ func (w *World) checkStocks() error {
 func (w *World) release(key string, n int64) error {
 	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.latestTopology).Regions); time.Sleep(3 * time.Second) {
 		l := w.stockLevel(w.regions()[0], key)
-		if l.Frozen == 0 {
+		if l.FrozenUnits == 0 {
 			break
 		}
 		if time.Since(begun) > recoveryTimeout {

@@ -106,15 +106,15 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
+	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.Floor, EstimatedRows: int64(len(t.rows)), Format: format.Initial}
 	own := t.head
-	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
+	head.Logs[own.Origin] = region.LogProgress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
 		if at.Part == "" {
-			head.Format = max(head.Format, at.Class.Format())
+			head.Format = max(head.Format, at.Class.MinFormat())
 		}
 	}
-	head.Format, head.Deletions = max(head.Format, own.Format), own.Format > 0
+	head.Format, head.HasDeletions = max(head.Format, own.Format), own.Format > 0
 	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), Waiting: sequence(t.unapplied())})
 }
 

@@ -23,7 +23,7 @@ type tables struct {
 	head            store.Head
 	writer          uuid.UUID // the session that committed last
 	identity        int       // the database instance in which the current log began; a mismatch reveals a restored dump
-	suspicion       region.Suspicion
+	suspicion       region.RollbackSuspicion
 	escrowAccount   region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
 	synced          bool
 	stableUnsynced  crdt.Vector
@@ -32,7 +32,7 @@ type tables struct {
 	pins            region.Pins
 	knownPins       region.Pins
 	keyStoredAt     map[string]time.Time // when each idempotency key was stored
-	positions       map[crdt.Origin]region.Progress
+	positions       map[crdt.Origin]region.LogProgress
 	entries         map[crdt.Origin][]*region.Entry
 	partitionedUpTo map[crdt.Origin]uint64 // for each log, the highest sequence number for which a table partition exists
 	rows            memrows.Rows
@@ -47,7 +47,7 @@ type tables struct {
 
 // newTables returns the tables of a new database, as the region's first session creates them.
 func newTables(name string, by uuid.UUID, identity int) *tables {
-	t := (&tables{writer: by, identity: identity, suspicion: region.SuspectEmpty, world: region.World{Digest: "none"}}).clone()
+	t := (&tables{writer: by, identity: identity, suspicion: region.SuspectEmptyDatabase, world: region.World{Digest: "none"}}).clone()
 	t.head.Origin = crdt.Origin{Region: name, Epoch: 1}
 	return t
 }
