@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	maxSelectors           = state.MaxActivePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
-	maxSelectorBytes       = 256                     // length limit of one prefix or key
-	maxErasureRequestBytes = 63 << 10                // limit on the JSON size of one request's prefixes and keys; below the API's 64 KiB
+	maxSelectors           = state.MaxActiveErasurePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
+	maxSelectorBytes       = 256                            // length limit of one prefix or key
+	maxErasureRequestBytes = 63 << 10                       // limit on the JSON size of one request's prefixes and keys; below the API's 64 KiB
 )
 
 // parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.

@@ -29,7 +29,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, nil
 	}
 	view, unchanged := j.Tracker.View(), false
-	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
+	horizon := state.GCHorizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if j.after == (state.Member{}) {
 		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
 		j.stable, j.backlog = horizon.Stable, Progress{}
@@ -43,10 +43,10 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		if t.Stamp > horizon.MinClock {
 			j.stable = nil
 		}
-		if !t.MayBeLast && !horizon.Covers(t.Meta) {
+		if !t.MayBeLast && !horizon.CanCollect(t.Meta) {
 			j.backlog.addBlocked(view, t.Meta)
 		}
-		return t.MayBeLast || !horizon.Covers(t.Meta)
+		return t.MayBeLast || !horizon.CanCollect(t.Meta)
 	})
 	if len(page) == 0 || unchanged {
 		j.after = state.Member{}

@@ -111,7 +111,7 @@ func (c *Collector) Committed(rows *state.Rows) {
 	c.edited.add(rows)
 	for class, lifecycles := range rows.Lifecycles {
 		for key, cell := range lifecycles {
-			if !cell.Old.HiddenUpTo.Covers(cell.New.HiddenUpTo) {
+			if !cell.Old.SoftDeletedUpTo.Covers(cell.New.SoftDeletedUpTo) {
 				c.hasHiddenRows.Store(true)
 			}
 			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {

@@ -96,7 +96,7 @@ func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []sta
 		rows.AddLifecycleRead(ref)
 	}
 	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
-		tx.Sweep()
+		tx.SweepSoftDeleted()
 		for ref, cleared := range finished {
 			tx.FinishSweep(ref, cleared)
 		}

@@ -38,7 +38,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		return j.backlog, nil
 	}
 	view := j.Tracker.View()
-	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
+	horizon := state.GCHorizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if !view.AllReporting() {
 		horizon.Stable = nil
 	}
@@ -56,13 +56,13 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 
 // selectCollectable returns the records in the page whose tombstones may be garbage-collected now. It counts the other
 // tombstones as backlog.
-func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View, horizon state.Horizon) (due []region.Ref) {
+func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View, horizon state.GCHorizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
-		case strings.HasPrefix(part.Name, state.HiddenPart): // skip soft-deletion markers, which softDeletedRowsJob removes
-		case horizon.Covers(tombstone):
+		case strings.HasPrefix(part.Name, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
+		case horizon.CanCollect(tombstone):
 			due = append(due, part.Ref)
-		case part.Name != state.ExpiresPart: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
+		case part.Name != state.ExpiryRowName: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
 			j.backlog.addBlocked(view, tombstone)
 		default:
 			j.backlog.Backlog++
@@ -73,10 +73,10 @@ func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View,
 
 // removeOrphanedExpiries removes the expiries left behind by records that a local write deleted or emptied, once every
 // region has applied that write.
-func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.Horizon) error {
+func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.GCHorizon) error {
 	var writes []region.Write
 	for _, part := range page {
-		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
+		if part.Name == state.EmptiedByRowName && horizon.CanCollect(part.Meta) {
 			writes = append(writes, region.Write{Op: region.RemoveOrphanedExpiry, RecordClass: part.Class, Key: part.Key, BaseVersion: horizon.Stable})
 		}
 	}
@@ -91,17 +91,17 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Lifecyc
 
 // dropTombstones deletes the tombstones of the given records. Some tombstones are still needed, for soft-deleted rows
 // or to recognize delayed writes. The job's watermark is kept below those, so that they are not reported as collected.
-func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
+func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.GCHorizon) error {
 	rows := state.NewRows()
 	for _, ref := range refs {
-		rows.AddCollectionReads(ref)
+		rows.AddTombstoneGCReads(ref)
 	}
 	return j.transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
 			floor = max(floor, tx.CollectTombstones(ref, horizon))
 			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
-				if ref.Class == region.Prefs && len(lifecycle.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
+				if ref.Class == region.Prefs && len(lifecycle.SoftDeletedUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
 					j.watermark.upTo = j.watermark.upTo.Clone()
 					j.watermark.upTo[kept.Origin] = min(j.watermark.upTo[kept.Origin], kept.Seq-1)
 				}

@@ -26,8 +26,8 @@ func newClasses() *classes {
 		}
 		return 1, len(r.Value)
 	}}
-	c.Profile = NewKeyTable(&c.Cache, func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile }, registers)
-	c.Prefs = NewMemberTable(&c.Cache, func(r *state.Rows) map[state.Member]*state.Cell[crdt.Register] { return r.Prefs }, registers)
+	c.Profile = NewKeyTable(&c.Cache, func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }, registers)
+	c.Prefs = NewMemberTable(&c.Cache, func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }, registers)
 	c.Text = NewTexts(&c.Cache)
 	return c
 }
@@ -41,7 +41,7 @@ func newShared() *classes {
 func profiles(value string, keys ...string) *state.Rows {
 	rows := state.NewRows()
 	for _, key := range keys {
-		rows.Profile[key] = &state.Cell[crdt.Register]{New: written(value)}
+		rows.Profile[key] = &state.RowChange[crdt.Register]{New: written(value)}
 	}
 	return rows
 }
@@ -83,7 +83,7 @@ func TestCache_ShowsACommitAsAWhole(t *testing.T) {
 		for i := range 2000 {
 			rows := state.NewRows()
 			for _, field := range []string{"a", "b", "c"} {
-				rows.Prefs[state.Member{Key: "k", Name: field}] = &state.Cell[crdt.Register]{New: written(fmt.Sprint(i))}
+				rows.Prefs[state.Member{Key: "k", Name: field}] = &state.RowChange[crdt.Register]{New: written(fmt.Sprint(i))}
 			}
 			c.Update(rows, nil)
 		}
@@ -107,7 +107,7 @@ func TestCache_ShowsACommitAsAWhole(t *testing.T) {
 func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 	before := Rows[crdt.Register]{"k": {{Name: "f", Value: written("1")}}}
 	commit := state.NewRows()
-	commit.Prefs[state.Member{Key: "k", Name: "f"}] = &state.Cell[crdt.Register]{New: written("2")}
+	commit.Prefs[state.Member{Key: "k", Name: "f"}] = &state.RowChange[crdt.Register]{New: written("2")}
 	for name, c := range map[string]struct {
 		meanwhile, after func(c *classes)
 		want             string // "" is that it must be asked for
@@ -151,7 +151,7 @@ func TestTable_HasAllMembersOfAKey(t *testing.T) {
 	c := newShared()
 	put := func(i int, row crdt.Register) {
 		rows := state.NewRows()
-		rows.Prefs[state.Member{Key: "k", Name: fmt.Sprintf("%03d", i)}] = &state.Cell[crdt.Register]{New: row}
+		rows.Prefs[state.Member{Key: "k", Name: fmt.Sprintf("%03d", i)}] = &state.RowChange[crdt.Register]{New: row}
 		c.Update(rows, nil)
 	}
 	want := func(when string, n int) {
@@ -174,7 +174,7 @@ func TestTable_HasAllMembersOfAKey(t *testing.T) {
 	put(0, written("x"))
 	put(MaxRows, written("x"))
 	want("too many", -1)
-	if missing := c.Prefs.Fill(map[state.Member]*state.Cell[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.Names) != 1 || len(missing.FullLoads) != 0 {
+	if missing := c.Prefs.Fill(map[state.Member]*state.RowChange[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.Names) != 1 || len(missing.FullLoads) != 0 {
 		t.Errorf("of a large object %v is to be read, and all of %v", missing.Names, missing.FullLoads)
 	}
 }
@@ -184,7 +184,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 	c := newShared()
 	put := func(key, field, value string) {
 		rows := state.NewRows()
-		rows.Prefs[state.Member{Key: key, Name: field}] = &state.Cell[crdt.Register]{New: written(value)}
+		rows.Prefs[state.Member{Key: key, Name: field}] = &state.RowChange[crdt.Register]{New: written(value)}
 		c.Update(rows, nil)
 	}
 	load(c, "small", "giant")
@@ -209,7 +209,7 @@ func TestTable_IsBounded(t *testing.T) {
 		for round := range 2 { // the second one is of a row that is there
 			c.Update(profiles(value[:len(value)>>round], string(rune('a'+i%26))+strings.Repeat("k", i/26)), nil)
 		}
-		if missing := c.Profile.Fill(map[string]*state.Cell[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
+		if missing := c.Profile.Fill(map[string]*state.RowChange[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
 			t.Fatalf("after %d rows the one that is used all the time was evicted", i)
 		}
 		total := 0

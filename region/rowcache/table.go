@@ -26,7 +26,7 @@ const (
 // Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
 	cache        *Cache
-	cells        func(*state.Rows) map[K]*state.Cell[R] // selects the rows of this table's data class from a transaction
+	cells        func(*state.Rows) map[K]*state.RowChange[R] // selects the rows of this table's data class from a transaction
 	member       func(K) state.Member
 	values       ValueOps[R]
 	oneRowPerKey bool // true if each key has only one row
@@ -38,7 +38,7 @@ type Table[K comparable, R any] struct {
 }
 
 // NewKeyTable adds a table to c for a class that has one row per key.
-func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell[R], values ValueOps[R]) *Table[string, R] {
+func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.RowChange[R], values ValueOps[R]) *Table[string, R] {
 	byKey := func(key string) state.Member { return state.Member{Key: key} }
 	t := &Table[string, R]{cache: c, cells: cells, member: byKey, values: values, oneRowPerKey: true}
 	c.addTable(t)
@@ -46,7 +46,7 @@ func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell
 }
 
 // NewMemberTable adds a table to c for a class that has one row per tag or field.
-func NewMemberTable[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.Cell[R], values ValueOps[R]) *Table[state.Member, R] {
+func NewMemberTable[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.RowChange[R], values ValueOps[R]) *Table[state.Member, R] {
 	whole := func(m state.Member) state.Member { return m }
 	t := &Table[state.Member, R]{cache: c, cells: cells, member: whole, values: values}
 	c.addTable(t)
@@ -64,12 +64,12 @@ type Missing[R any] struct {
 	Keys, Names []string // the record key, and the tag or field name, of each missing row
 	FullLoads   []string // the subset of Keys whose rows should all be loaded and cached
 
-	cells []*state.Cell[R]
+	cells []*state.RowChange[R]
 }
 
 // FillFromCache fills a transaction's read set with the cached rows, and returns the cache misses. Only the region's
 // writer goroutine may call it, between commits.
-func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
+func (t *Table[K, R]) Fill(cells map[K]*state.RowChange[R]) (missing Missing[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	if t.keys.knownEmpty() {

@@ -31,9 +31,9 @@ func FuzzReader(f *testing.F) {
 	for _, row := range []state.Row{
 		{Class: region.Profile, Key: "k", Register: crdt.Register{Meta: meta, Value: "1"}},
 		{Class: region.Counter, Key: "k", Counter: crdt.Shares{us: {PN: crdt.PN{P: 2, N: 1}}}},
-		{Class: region.Counter, Key: "l", Part: "deleted:us", Register: crdt.Register{Meta: meta, Null: true}},
-		{Class: region.Tags, Key: "k", Name: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 1, Seq: 1}}},
-		{Class: region.Prefs, Key: "k", Name: "f", Register: crdt.Register{Meta: meta, Null: true}},
+		{Class: region.Counter, Key: "l", LifecycleRowName: "deleted:us", Register: crdt.Register{Meta: meta, Null: true}},
+		{Class: region.Tags, Key: "k", MemberName: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 1, Seq: 1}}},
+		{Class: region.Prefs, Key: "k", MemberName: "f", Register: crdt.Register{Meta: meta, Null: true}},
 		{Class: region.Text, Key: "k", Runs: []text.Run{{Seen: crdt.Vector{}}, {ID: text.ID{Origin: us, N: 1}, Place: 1, Text: "a", Seq: 1}}},
 	} {
 		if err := e.add(&row); err != nil {

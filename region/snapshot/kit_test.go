@@ -76,9 +76,9 @@ func sample(n int) content {
 	}
 	c.rows = append(c.rows,
 		state.Row{Class: region.Counter, Key: "k", Counter: crdt.Shares{us: {PN: crdt.PN{P: 1}}, eu: {PN: crdt.PN{N: crdt.MaxPN}}}},
-		state.Row{Class: region.Tags, Key: "k", Name: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 9, Seq: 1}, {Origin: eu9, Ordinal: 8, Seq: 2}}},
-		state.Row{Class: region.Tags, Key: "k", Name: "sql", Dots: crdt.Dots{{Origin: us, Ordinal: 10, Seq: 1}}},
-		state.Row{Class: region.Prefs, Key: "k", Name: "theme", Register: crdt.Register{Meta: meta, Null: true}},
+		state.Row{Class: region.Tags, Key: "k", MemberName: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 9, Seq: 1}, {Origin: eu9, Ordinal: 8, Seq: 2}}},
+		state.Row{Class: region.Tags, Key: "k", MemberName: "sql", Dots: crdt.Dots{{Origin: us, Ordinal: 10, Seq: 1}}},
+		state.Row{Class: region.Prefs, Key: "k", MemberName: "theme", Register: crdt.Register{Meta: meta, Null: true}},
 		state.Row{Class: region.Handle, Key: "k", Register: register},
 		state.Row{Class: region.Text, Key: "k", Runs: manyRuns(9)},
 		state.Row{Class: region.Text, Key: "l", Runs: manyRuns(1)},

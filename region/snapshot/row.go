@@ -53,7 +53,7 @@ func newEncoder(table []crdt.Origin, version format.Version) *encoder {
 // appendRow encodes a row into the current frame. It fails only for an invalid row, which no region should have stored
 // (I7).
 func (e *encoder) add(row *state.Row) error {
-	if e.body = append(e.body, byte(row.Class)); row.Part != "" {
+	if e.body = append(e.body, byte(row.Class)); row.LifecycleRowName != "" {
 		e.body[len(e.body)-1] += lifecycleFlag
 	}
 	switch row.Key {
@@ -72,8 +72,8 @@ func (e *encoder) add(row *state.Row) error {
 }
 
 func (e *encoder) value(row *state.Row) {
-	if row.Part != "" {
-		e.string(row.Part)
+	if row.LifecycleRowName != "" {
+		e.string(row.LifecycleRowName)
 		e.register(&row.Register)
 		return
 	}
@@ -83,10 +83,10 @@ func (e *encoder) value(row *state.Row) {
 	case region.Counter:
 		e.counter(row.Counter)
 	case region.Tags:
-		e.string(row.Name)
+		e.string(row.MemberName)
 		e.dots(row.Dots)
 	case region.Prefs:
-		e.string(row.Name)
+		e.string(row.MemberName)
 		e.register(&row.Register)
 	case region.Text:
 		e.runs(row.Runs)
@@ -163,8 +163,8 @@ func (d *decoder) row() (row state.Row) {
 	d.Expect(row.Key != "")
 	d.lastKey = row.Key
 	if row.Class > lifecycleFlag {
-		row.Class, row.Part, row.Register = row.Class-lifecycleFlag, d.Text(), d.register()
-		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= format.Deletion)
+		row.Class, row.LifecycleRowName, row.Register = row.Class-lifecycleFlag, d.Text(), d.register()
+		d.Expect(row.Class.Deletable() && row.LifecycleRowName != "" && d.format >= format.Deletion)
 		return row
 	}
 	switch row.Class {
@@ -173,10 +173,10 @@ func (d *decoder) row() (row state.Row) {
 	case region.Counter:
 		row.Counter = d.counter()
 	case region.Tags:
-		row.Name = d.Text()
+		row.MemberName = d.Text()
 		row.Dots = d.Dots(d.origins)
 	case region.Prefs:
-		row.Name = d.Text()
+		row.MemberName = d.Text()
 		row.Register = d.register()
 	case region.Text:
 		row.Runs = d.runs()

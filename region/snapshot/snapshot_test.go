@@ -76,7 +76,7 @@ func aRow(origins []crdt.Origin, text *rapid.Generator[string]) *rapid.Generator
 			row.Counter = crdt.Shares(rapid.MapOf(origin, share).Draw(t, "counter"))
 			return row
 		case region.Tags:
-			row.Name = text.Draw(t, "tag")
+			row.MemberName = text.Draw(t, "tag")
 			row.Dots = rapid.SliceOfN(rapid.Custom(func(t *rapid.T) crdt.Dot {
 				return crdt.Dot{Origin: origin.Draw(t, "origin"), Ordinal: number.Draw(t, "ordinal"), Seq: number.Draw(t, "seq")}
 			}), 0, 4).Draw(t, "dots")
@@ -88,7 +88,7 @@ func aRow(origins []crdt.Origin, text *rapid.Generator[string]) *rapid.Generator
 			row.Runs = manyRuns(rapid.IntRange(0, 300).Draw(t, "runs"))
 			return row
 		case region.Prefs:
-			row.Name = text.Draw(t, "field")
+			row.MemberName = text.Draw(t, "field")
 		}
 		r := &row.Register
 		r.Stamp, r.Origin = crdt.Stamp(rapid.Int64Min(0).Draw(t, "stamp")), origin.Draw(t, "origin")
@@ -185,7 +185,7 @@ func readsRelease(t *testing.T, commit string, rows []string, waiting int) {
 	}
 	var found []string
 	for _, r := range c.rows {
-		found = append(found, fmt.Sprintf("%s %s %s %s %v", r.Class, r.Key, r.Name, r.Register.Value, r.Register.Null))
+		found = append(found, fmt.Sprintf("%s %s %s %s %v", r.Class, r.Key, r.MemberName, r.Register.Value, r.Register.Null))
 	}
 	if diff := cmp.Diff(rows, found); diff != "" || len(c.waiting) != waiting {
 		t.Errorf("%s: %d entries wait, want %d; rows: want -, got +:\n%s", commit, len(c.waiting), waiting, diff)

@@ -16,7 +16,7 @@ import (
 // maxRunsPerRow is the number of text runs sent in one row. Texts are split because a text can be larger than a frame.
 const maxRunsPerRow = 100
 
-func isText(row state.Row) bool { return row.Class == region.Text && row.Part == "" }
+func isText(row state.Row) bool { return row.Class == region.Text && row.LifecycleRowName == "" }
 
 // splitText yields a text as rows of at most maxRunsPerRow runs. It yields any other row unchanged.
 func splitText(row state.Row) iter.Seq[state.Row] {

@@ -53,7 +53,7 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 		if err != nil {
 			return n, err
 		}
-		if row.Part != "" && e.format < format.Deletion { // older formats cannot encode deletion metadata, and are used only if nothing was ever deleted
+		if row.LifecycleRowName != "" && e.format < format.Deletion { // older formats cannot encode deletion metadata, and are used only if nothing was ever deleted
 			continue
 		}
 		for part := range splitText(row) {

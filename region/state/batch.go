@@ -19,33 +19,33 @@ const MaxEventBytes = region.MaxEntryBytes - 8<<10
 // bug. The rows hold part of the batch, so the plan must not be committed.
 var ErrPartialBatch = errors.New("a part of an atomic batch was applied")
 
-// planAtomic plans all writes of the batch w, or none. A write can be rejected after earlier writes have changed rows,
+// planAtomicBatch plans all writes of the batch w, or none. A write can be rejected after earlier writes have changed rows,
 // and a Plan cannot undo changes, so the batch first runs on a copy of the rows.
-func (p *Plan) planAtomic(w *region.Write) (region.Result, error) {
+func (p *Plan) planAtomicBatch(w *region.Write) (region.Result, error) {
 	if err := p.checkReserved(w); err != nil {
 		return region.Result{}, err
 	}
 	trial := p.newDryRun(w)
-	if _, err := trial.planLines(w); err != nil {
+	if _, err := trial.planBatchWrites(w); err != nil {
 		return region.Result{}, err
 	}
 	if trial.Entry.Encode(nil, region.Checksum{}); len(trial.Entry.Payload) > MaxEventBytes {
 		return region.Result{}, fmt.Errorf("%w: it takes %d bytes of the log, and may take %d", region.ErrLargeBatch, len(trial.Entry.Payload), MaxEventBytes)
 	}
-	result, err := p.planLines(w)
+	result, err := p.planBatchWrites(w)
 	if err != nil {
 		return result, fmt.Errorf("%w: %v", ErrPartialBatch, err)
 	}
 	return result, nil
 }
 
-// planLines plans the writes of the batch w in order, and stops at the first error.
-func (p *Plan) planLines(w *region.Write) (region.Result, error) {
+// planBatchWrites plans the writes of the batch w in order, and stops at the first error.
+func (p *Plan) planBatchWrites(w *region.Write) (region.Result, error) {
 	p.inBatch = true
 	defer func() { p.inBatch = false }()
 	all, values := region.Result{Outcome: region.Done}, make([]string, len(w.BatchWrites))
 	for i := range w.BatchWrites {
-		result, err := p.Do(&w.BatchWrites[i])
+		result, err := p.PlanWrite(&w.BatchWrites[i])
 		if err != nil {
 			return region.Result{}, &region.BatchLineError{Line: i, Err: err}
 		}
@@ -61,10 +61,10 @@ func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 // batch needs are copied.
 func (p *Plan) newDryRun(w *region.Write) *Plan {
 	rows := NewRows()
-	rows.Context, rows.scanLimit = p.Rows.Context, p.Rows.scanLimit
+	rows.Context, rows.existenceScanLimit = p.Rows.Context, p.Rows.existenceScanLimit
 	rows.AddWriteReads(w)
 	for class, lifecycles := range rows.Lifecycles {
-		copyCells(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
+		copyRowChanges(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
 	}
 	rows.AddExpiryReads(w, p.Now)
 	p.addLoadedMembers(rows)
@@ -72,16 +72,16 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	trial := *p
 	trial.Tx, trial.Entry.Events = NewTx(p.localRegion, rows), nil
 	trial.Pins, trial.Entry.FirstOrdinal = p.Pins, p.Entry.FirstOrdinal+uint64(len(p.Entry.Events))
-	trial.borrowTexts(p.Rows, w.TextsReusedAfterEdit())
+	trial.shareOrCopyTexts(p.Rows, w.TextsReusedAfterEdit())
 	return &trial
 }
 
 // shareOrCopyTexts gives a dry run access to the text documents of the real transaction. Copying a long text is slow,
 // so only the texts whose keys are in the set changed are copied. The other texts are shared, and must not be modified.
-func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
-	c.borrowedTexts = map[string]bool{}
+func (c *Tx) shareOrCopyTexts(from *Rows, changed map[string]bool) {
+	c.readOnlyTexts = map[string]bool{}
 	for key := range c.Rows.Text {
-		if c.Rows.Text[key], c.borrowedTexts[key] = from.Text[key], !changed[key]; changed[key] {
+		if c.Rows.Text[key], c.readOnlyTexts[key] = from.Text[key], !changed[key]; changed[key] {
 			c.Rows.Text[key] = text.New(slices.Collect(from.Text[key].Runs()))
 		}
 	}
@@ -90,13 +90,13 @@ func (c *Tx) borrowTexts(from *Rows, changed map[string]bool) {
 // addLoadedMembers completes the read set of a dry run, which cannot query the database. Wherever the dry run needs to
 // list a record's tags or fields, it gets those that the real transaction has already loaded.
 func (c *Tx) addLoadedMembers(rows *Rows) {
-	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.membersToList)), maps.Keys(rows.pendingDeletions))
+	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.memberListLimits)), maps.Keys(rows.pendingDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
 	for _, ref := range refs {
-		if c.Rows.fullyLoaded[ref] {
-			addToSet(&rows.fullyLoaded, ref)
+		if c.Rows.fullyLoadedRecords[ref] {
+			addToSet(&rows.fullyLoadedRecords, ref)
 		}
-		for _, name := range c.membersOf(ref.Class, ref.Key) {
+		for _, name := range c.loadedMemberNames(ref.Class, ref.Key) {
 			rows.AddMemberRead(ref.Class, Member{ref.Key, name})
 		}
 	}
@@ -106,16 +106,16 @@ func (c *Tx) addLoadedMembers(rows *Rows) {
 // transaction. Texts are not copied.
 func (r *Rows) copyFrom(from *Rows) {
 	same := func(r crdt.Register) crdt.Register { return r }
-	copyCells(r.Profile, from.Profile, same)
-	copyCells(r.Counter, from.Counter, maps.Clone)
-	copyCells(r.Tags, from.Tags, slices.Clone)
-	copyCells(r.Prefs, from.Prefs, same)
-	copyCells(r.Handle, from.Handle, same)
-	copyCells(r.Stock, from.Stock, maps.Clone)
-	copyCells(r.Erasures, from.Erasures, func(e *region.Erasure) *region.Erasure { return e })
+	copyRowChanges(r.Profile, from.Profile, same)
+	copyRowChanges(r.Counter, from.Counter, maps.Clone)
+	copyRowChanges(r.Tags, from.Tags, slices.Clone)
+	copyRowChanges(r.Prefs, from.Prefs, same)
+	copyRowChanges(r.Handle, from.Handle, same)
+	copyRowChanges(r.Stock, from.Stock, maps.Clone)
+	copyRowChanges(r.Erasures, from.Erasures, func(e *region.Erasure) *region.Erasure { return e })
 }
 
-func copyCells[K comparable, T any](to, from map[K]*Cell[T], clone func(T) T) {
+func copyRowChanges[K comparable, T any](to, from map[K]*RowChange[T], clone func(T) T) {
 	for key, cell := range to {
 		cell.Old, cell.New = from[key].Old, clone(from[key].New)
 	}

@@ -25,12 +25,12 @@ func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 		if i == runs {
 			edit.Key = "u"
 		}
-		if _, err := plan.Do(&edit); err != nil {
+		if _, err := plan.PlanWrite(&edit); err != nil {
 			t.Fatal(err)
 		}
 	}
 	allocations := testing.AllocsPerRun(1, func() {
-		if _, err := plan.Do(&batch); !errors.Is(err, region.ErrNotFound) {
+		if _, err := plan.PlanWrite(&batch); !errors.Is(err, region.ErrNotFound) {
 			t.Errorf("got %v, want the last line refused", err)
 		}
 	})

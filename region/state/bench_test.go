@@ -47,11 +47,11 @@ func BenchmarkPlan_Do(b *testing.B) {
 				Origin: origin, Seq: seq, Deps: deps, FirstOrdinal: (seq-1)*uint64(n) + 1, CommittedAt: now,
 			}, 1, state.HLC)
 			for i := range group {
-				if _, err := p.Do(&group[i]); err != nil {
+				if _, err := p.PlanWrite(&group[i]); err != nil {
 					b.Fatal(err)
 				}
 			}
-			_ = p.Vector()
+			_ = p.VectorAfterCommit()
 		}
 	})
 }

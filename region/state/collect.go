@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Horizon determines which tombstones may be garbage-collected.
-type Horizon struct {
+// GCHorizon determines which tombstones may be garbage-collected.
+type GCHorizon struct {
 	// Stable covers the log entries that every region has applied. Their tombstones are no longer needed, because no
 	// concurrent write can still arrive.
 	Stable crdt.Vector
@@ -20,28 +20,28 @@ type Horizon struct {
 	MinClock crdt.Stamp
 }
 
-// Covers reports whether the tombstone m may be garbage-collected.
-func (h Horizon) Covers(m crdt.Meta) bool {
+// CanCollect reports whether the tombstone m may be garbage-collected.
+func (h GCHorizon) CanCollect(m crdt.Meta) bool {
 	return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.MinClock
 }
 
 // AwaitsLateWrites reports whether the tombstone of a record that has just expired must be kept a little longer. The
 // tombstone is needed to recognize delayed client writes that were meant for the expired record.
-func (h Horizon) AwaitsLateWrites(d crdt.Deletion) bool {
+func (h GCHorizon) AwaitsLateWrites(d crdt.Deletion) bool {
 	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.MinClock.Time().Add(-delayedWriteWindow))
 }
 
 // TombstoneOf returns the log position and timestamp that determine when a stored row of a Lifecycle may be
 // garbage-collected. part is the row's name. For a deletion, the timestamp is crdt.Deletion.Start.
 func TombstoneOf(part string, r crdt.Register) crdt.Meta {
-	if strings.HasPrefix(part, deletedPart) || strings.HasPrefix(part, expiredPart) {
+	if strings.HasPrefix(part, deletionRowPrefix) || strings.HasPrefix(part, expiryDeletionRowPrefix) {
 		r.Stamp = parseDeletion(r).Start()
 	}
 	return r.Meta
 }
 
-// AddCollectionReads adds the rows that Tx.CollectTombstones needs to the read set.
-func (r *Rows) AddCollectionReads(ref region.Ref) {
+// AddTombstoneGCReads adds the rows that Tx.CollectTombstones needs to the read set.
+func (r *Rows) AddTombstoneGCReads(ref region.Ref) {
 	r.AddLifecycleRead(ref)
 	if ref.Class == region.Counter {
 		addToReadSet(r.Counter, ref.Key)
@@ -53,20 +53,20 @@ func (r *Rows) AddCollectionReads(ref region.Ref) {
 //
 // It returns the highest timestamp that it dropped. The caller must stamp all later local writes above that value, or
 // they could lose to a tombstone that a peer still stores.
-func (c *Tx) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
+func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (floor crdt.Stamp) {
 	lifecycle := c.Rows.lifecycle(ref)
 	gone := func(m crdt.Meta) bool {
-		if h.Covers(m) {
+		if h.CanCollect(m) {
 			floor = max(floor, m.Stamp)
 		}
-		return h.Covers(m)
+		return h.CanCollect(m)
 	}
-	maps.DeleteFunc(lifecycle.Shadows, func(_ string, r crdt.Register) bool { return gone(r.Meta) })
-	if _, shaded := lifecycle.Shadows[expiryField]; lifecycle.Expiry.Null && !shaded && gone(lifecycle.Expiry.Meta) {
+	maps.DeleteFunc(lifecycle.RevivableWrites, func(_ string, r crdt.Register) bool { return gone(r.Meta) })
+	if _, shaded := lifecycle.RevivableWrites[expiryPseudoField]; lifecycle.Expiry.Null && !shaded && gone(lifecycle.Expiry.Meta) {
 		lifecycle.Expiry = crdt.Register{}
 	}
-	if lifecycle.Expires() == "" && h.Covers(lifecycle.Emptied) {
-		lifecycle.Emptied = crdt.Meta{}
+	if lifecycle.Expires() == "" && h.CanCollect(lifecycle.EmptiedBy) {
+		lifecycle.EmptiedBy = crdt.Meta{}
 	}
 	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].New.Collect(h.Stable)
 	for _, deletions := range []*crdt.Lifecycle{&lifecycle.LastDeletion, &lifecycle.LastExpiryDeletion} {
@@ -86,18 +86,18 @@ func (c *Tx) CollectTombstones(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 //   - The record has an expiry that is not later than the tombstone. The deletion for that expiry must be ordered after
 //     the tombstone, and needs its timestamp for that.
 func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle) bool {
-	if deletions != l.generation(class) {
+	if deletions != l.generationTombstones(class) {
 		return false
 	}
-	return class == region.Prefs && len(l.HiddenUpTo) > 0 || l.Expires() != "" && l.nextGenerationStart() <= deletions.Start()
+	return class == region.Prefs && len(l.SoftDeletedUpTo) > 0 || l.Expires() != "" && l.nextGenerationStart() <= deletions.Start()
 }
 
 // CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field
 // has been rewritten, or if Lifecycle.RevivableWrites still holds a write to the field.
 func (c *Tx) CollectFieldTombstone(field Member, tombstone crdt.Meta) bool {
-	c.purgeHidden(region.Prefs, field)
+	c.purgeSoftDeleted(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
-	if _, shaded := c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.New.Meta != tombstone {
+	if _, shaded := c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: field.Key}).RevivableWrites[field.Name]; shaded || cell.New.Meta != tombstone {
 		return false
 	}
 	c.RecordRemoval(region.Prefs, cell.New)

@@ -26,7 +26,7 @@ func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Counter[ev.Key]
-	if !c.admitsAdd(ev, at, deps) {
+	if !c.isInCurrentGeneration(ev, at, deps) {
 		return false
 	}
 	if cell.New == nil {
@@ -36,14 +36,14 @@ func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vecto
 	return false
 }
 
-func (counterRules) join(j *joiner, ours, theirs *Row) {
-	we, they := j.staleSides()
-	now := crdt.JoinShares(survivingShares(ours.Counter, we), survivingShares(theirs.Counter, they), j.ours, j.theirs)
+func (counterRules) join(j *stateJoiner, ours, theirs *Row) {
+	we, they := j.sidesMissingDeletion()
+	now := crdt.JoinShares(survivingShares(ours.Counter, we), survivingShares(theirs.Counter, they), j.ourVersion, j.theirVersion)
 	if !j.hasDeletions { // without deletions the per-origin totals only grow, so their maximum is the merge
 		now = ours.Counter.Union(theirs.Counter)
 	}
 	if !maps.EqualFunc(now, ours.Counter, crdt.Share.Equal) {
-		j.Rows.Counter[ours.Key] = &Cell[crdt.Shares]{Old: ours.Counter, New: now}
+		j.Rows.Counter[ours.Key] = &RowChange[crdt.Shares]{Old: ours.Counter, New: now}
 	}
 }
 

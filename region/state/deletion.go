@@ -38,15 +38,15 @@ func notFoundUnless(exists bool) error {
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	generational  bool // true if the deletion follows the newer rules of format.Generation
-	deletedShares crdt.Counter
-	lifecycle     *Lifecycle // the record's deletion and expiry metadata, modified in place
-	previous      Lifecycle  // the record's deletion and expiry metadata before this deletion; set by beginGeneration
+	usesGenerationFormat bool // true if the deletion follows the newer rules of format.Generation
+	deletedShares        crdt.Counter
+	lifecycle            *Lifecycle // the record's deletion and expiry metadata, modified in place
+	previousLifecycle    Lifecycle  // the record's deletion and expiry metadata before this deletion; set by beginGeneration
 }
 
 func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.UsesGenerationFormat, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, usesGenerationFormat: ev.UsesGenerationFormat, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
@@ -55,27 +55,27 @@ func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 
 // endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.
 func (d *deletion) endsGeneration() bool {
-	return deletionWins(d.Class) || d.Expired && d.generational
+	return deletionWins(d.Class) || d.Expired && d.usesGenerationFormat
 }
 
 // beginGeneration makes d the record's latest deletion if d wins against the stored deletion, and reports whether it
 // did. The record then starts afresh, as a new generation. An equivalent deletion is merged into the stored one, and a
 // losing deletion is ignored, so regions converge in any delivery order (I7).
 func (d *deletion) beginGeneration() bool {
-	present, next := d.lifecycle.generation(d.Class), crdt.Lifecycle{d.Deletion}
+	present, next := d.lifecycle.generationTombstones(d.Class), crdt.Lifecycle{d.Deletion}
 	if next.Compare(*present) <= 0 {
 		*present = present.Join(next)
 		return false
 	}
-	d.previous, *present = *d.lifecycle, next
-	d.lifecycle.Expiry, d.lifecycle.Shadows, d.lifecycle.Emptied = d.survivor(expiryField, d.previous.Expiry), nil, crdt.Meta{}
+	d.previousLifecycle, *present = *d.lifecycle, next
+	d.lifecycle.Expiry, d.lifecycle.RevivableWrites, d.lifecycle.EmptiedBy = d.survivingWrite(expiryPseudoField, d.previousLifecycle.Expiry), nil, crdt.Meta{}
 	return true
 }
 
 // survivingWrite returns the content of a field after the deletion, given its previous register r. The result is
 // normally empty. A write survives only if the deletion had not observed it and crdt.Lifecycle.Spares exempts it.
-func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
-	if kept := d.previous.survivor(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
+func (d *deletion) survivingWrite(field string, r crdt.Register) crdt.Register {
+	if kept := d.previousLifecycle.survivingWrite(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
@@ -86,7 +86,7 @@ func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 //
 // The result is 0 if no TTL caused the deletion, or if the named region set the expiry itself.
 func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
-	if !d.Expired || d.previous.Expiry.Origin.Region == name {
+	if !d.Expired || d.previousLifecycle.Expiry.Origin.Region == name {
 		return 0
 	}
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
@@ -94,34 +94,34 @@ func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
 
 // clearRegister applies the winning deletion of a record to one of its fields, and counts the removed write in the
 // ledger.
-func (c *Tx) clearRegister(d *deletion, field string, cell *Cell[crdt.Register]) {
+func (c *Tx) clearRegister(d *deletion, field string, cell *RowChange[crdt.Register]) {
 	was := cell.New
-	if cell.New = d.survivor(field, was); cell.New == was {
+	if cell.New = d.survivingWrite(field, was); cell.New == was {
 		return
 	}
 	if !was.Empty() {
-		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
+		c.recordDeletedWrite(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
 	}
 	if back := cell.New.Origin; back.Region == c.localRegion { // the deletion revived a write that the ledger had counted as lost, so count it as a new event
-		c.Ledger.tally(back, d.Class).Committed++
+		c.Ledger.countsFor(back, d.Class).Committed++
 	}
 }
 
 // recordDeletedWrite counts a write that a deletion has removed in the ledger. The write counts as a conflict if the
 // deletion had not observed it, or if it was made after the record had expired. late is the time of that expiry, or 0.
-func (c *Tx) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
+func (c *Tx) recordDeletedWrite(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.RecordRemoval(class, write)
 	} else {
-		c.loseToDeletion(class, m, write, by[0].Meta)
+		c.recordLossToDeletion(class, m, write, by[0].Meta)
 	}
 }
 
 // recordLossToDeletion records a conflict for a write that lost to a concurrent deletion, and counts it in the ledger.
 // It ignores writes of other regions.
-func (c *Tx) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
+func (c *Tx) recordLossToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if write.Origin.Region == c.localRegion {
-		c.Ledger.tally(write.Origin, class).Add(crdt.Concurrent, 1)
+		c.Ledger.countsFor(write.Origin, class).Add(crdt.Concurrent, 1)
 		c.addDeletionConflict(class, m, write, by)
 	}
 }

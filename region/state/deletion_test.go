@@ -71,7 +71,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 			ap.rows.Fill(rows)
 		}
 		p := state.NewPlan(state.NewTx("ap", rows), region.Entry{Origin: ap.origin, Seq: 9, Deps: crdt.Vector{}}, 0, state.HLC)
-		if _, err := p.Do(&write); !errors.Is(err, c.want) || len(rows.Tags) > 1100 {
+		if _, err := p.PlanWrite(&write); !errors.Is(err, c.want) || len(rows.Tags) > 1100 {
 			t.Errorf("%d deleted tags, a newer one %t: got %v after %d tags, want %v", c.deleted, c.newer, err, len(rows.Tags), c.want)
 		}
 	}

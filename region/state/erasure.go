@@ -10,7 +10,7 @@ import (
 
 // These limits bound the erasures that are still deleting records: their number, and their total number of prefixes and
 // keys. A region rejects new erasures while either limit is reached.
-const MaxActiveErasures, MaxActivePatterns = 10_000, 200_000
+const MaxActiveErasures, MaxActiveErasurePatterns = 10_000, 200_000
 
 // erasureRules implements classRules for region.Erasures (I17).
 type erasureRules struct{}
@@ -20,7 +20,7 @@ func (erasureRules) addEventReads(r *Rows, ev *region.Event) { r.addErasureRead(
 
 func (r *Rows) addErasureRead(id string) {
 	if r.Erasures == nil {
-		r.Erasures = map[string]*Cell[*region.Erasure]{}
+		r.Erasures = map[string]*RowChange[*region.Erasure]{}
 	}
 	addToReadSet(r.Erasures, id)
 }
@@ -30,7 +30,7 @@ func (r *Rows) addErasureRead(id string) {
 func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	step, now := *w.Erasure, p.Rows.Erasures[w.Key].New
 	switch {
-	case w.Op == region.StartErasure && (p.ActiveErasures.Len() >= MaxActiveErasures || p.ActiveErasures.PatternCount() >= MaxActivePatterns):
+	case w.Op == region.StartErasure && (p.ActiveErasures.Len() >= MaxActiveErasures || p.ActiveErasures.PatternCount() >= MaxActiveErasurePatterns):
 		return region.Result{}, &region.RetryLaterError{Reason: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.ActiveErasures.Len(), p.ActiveErasures.PatternCount())}
 	case w.Op == region.StartErasure:
 	case now == nil || now.Stage > step.Stage || !p.Entry.Deps.Covers(w.BaseVersion):
@@ -48,8 +48,8 @@ func (erasureRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) b
 	return false
 }
 
-func (erasureRules) join(j *joiner, ours, theirs *Row) {
-	cell := &Cell[*region.Erasure]{Old: ours.Erasure, New: ours.Erasure}
+func (erasureRules) join(j *stateJoiner, ours, theirs *Row) {
+	cell := &RowChange[*region.Erasure]{Old: ours.Erasure, New: ours.Erasure}
 	if theirs.Erasure == nil || ours.Erasure.InStage(region.StageErased) {
 		return
 	}
@@ -65,12 +65,12 @@ func (erasureRules) join(j *joiner, ours, theirs *Row) {
 //
 // An erasure discards its list of keys after the deletion stage. A database that missed that stage cannot determine
 // which conflict records contain erased data, so it drops all of them (I17).
-func (c *Tx) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
+func (c *Tx) joinErasureStep(cell *RowChange[*region.Erasure], step *region.Erasure) {
 	received, was := *step, cell.New
-	received.StageFinishedIn = slices.DeleteFunc(slices.Clone(step.StageFinishedIn), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
+	received.StageFinishedIn = slices.DeleteFunc(slices.Clone(step.StageFinishedIn), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.localOrigin })
 	cell.New = was.Join(&received)
 	if step.Stage > region.StageDeleting && (was == nil || was.InStage(region.StageDeleting) && !was.FinishedBy(c.localRegion)) {
-		c.Ledger.DropConflicts = true
+		c.Ledger.DeleteAllConflicts = true
 	}
 }
 

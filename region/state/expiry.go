@@ -30,13 +30,13 @@ const delayedWriteWindow = 2 * time.Second
 // knowledge of the record's latest deletion, so that an old TTL cannot delete a recreated record (expiry property 1).
 func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
-	if !lifecycle.generation(ev.RecordClass).Admits(at, deps) {
+	if !lifecycle.generationTombstones(ev.RecordClass).Admits(at, deps) {
 		return
 	}
 	winner, loss, lost := crdt.Put(lifecycle.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
 	lifecycle.Expiry = winner
 	if lost {
-		lifecycle.shadowLoser(expiryField, loss)
+		lifecycle.keepLoserIfRevivable(expiryPseudoField, loss)
 	}
 }
 
@@ -45,13 +45,13 @@ func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 //
 // A write from a possibly restored region (crdt.Origin.Unsynced) always survives. Regions that have garbage-collected
 // the tombstone could not reject it, and all regions must agree.
-func (c *Tx) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (c *Tx) isInCurrentGeneration(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
 
-// writeRecord plans a write to a deletable record. It checks the write's precondition, and handles both the stored and
+// planRecordWrite plans a write to a deletable record. It checks the write's precondition, and handles both the stored and
 // the requested expiry.
-func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
+func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle := p.Rows.lifecycle(ref)
 	expired := lifecycle.Expires().Passed(p.Now)
@@ -66,9 +66,9 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 		}
 		return result, nil
 	case region.RemoveOrphanedExpiry:
-		if lifecycle.Emptied.Seq > 0 && w.BaseVersion[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
+		if lifecycle.EmptiedBy.Seq > 0 && w.BaseVersion[lifecycle.EmptiedBy.Origin] >= lifecycle.EmptiedBy.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
 			p.removeExpiry(ref)
-			lifecycle.Emptied = crdt.Meta{}
+			lifecycle.EmptiedBy = crdt.Meta{}
 		}
 		return result, nil
 	case region.DeleteRecord: // The expiry is kept, so that concurrent writes that survive the deletion still expire (expiry property 3).
@@ -79,9 +79,9 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	default:
 		result, err = p.planUpdate(w, ref, expired)
 	}
-	marks := max(p.Rows.Context.Format, p.Rows.Format) >= format.Generation // set the EmptiedBy marker only in the newer format, because an older build would never clean it up
-	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.exists(ref, w) {
-		lifecycle.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
+	marks := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // set the EmptiedBy marker only in the newer format, because an older build would never clean it up
+	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.recordExists(ref, w) {
+		lifecycle.EmptiedBy = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
 }
@@ -90,13 +90,13 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 // record that does not exist. A recreated record does not inherit the expiry of the deleted one (expiry property 4).
 func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
 	if p.targetsExpiredGeneration(w, ref) {
-		return p.tryOnEmpty(w)
+		return p.dryRunOnEmptyRecord(w)
 	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.lifecycle(ref).Expires()
-	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresBy(w, stored)
-	inherits := !expired && stored != "" && (near || w.Expires == "") && ensuresExistence(w) && !p.exists(ref, nil)
+	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresNoLaterThan(w, stored)
+	inherits := !expired && stored != "" && (near || w.Expires == "") && leavesRecordExisting(w) && !p.recordExists(ref, nil)
 	if expired || inherits && near {
-		if p.expiresAtOnce(w) {
+		if p.carriesPastExpiry(w) {
 			return p.recreateExpired(w) // This call only deletes the record, so there is no expiry to set.
 		}
 		plan = (*Plan).recreateExpired
@@ -104,7 +104,7 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	result, err := plan(p, w)
 	switch {
 	case err != nil:
-	case w.Expires == region.NeverExpires || w.Expires != "" && p.exists(ref, w):
+	case w.Expires == region.NeverExpires || w.Expires != "" && p.recordExists(ref, w):
 		result.Position = p.emitExpiry(ref, w.Expires).Position
 	case inherits:
 		p.removeExpiry(ref)
@@ -116,14 +116,14 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 //
 // Such a write must expire together with the old record, and must not recreate it. Otherwise its data would remain
 // visible in a record that another region recreates after the expiry (expiry property 2).
-func (p *Plan) expiresBy(w *region.Write, stored region.Expiry) bool {
+func (p *Plan) expiresNoLaterThan(w *region.Write, stored region.Expiry) bool {
 	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
 
-// expiresAtOnce reports whether the expiry of w has already passed, for example because w was sent just before the
+// carriesPastExpiry reports whether the expiry of w has already passed, for example because w was sent just before the
 // record expired. Such a write must not create a new record, because its expiry would also delete the records that
 // other regions have created in the meantime.
-func (p *Plan) expiresAtOnce(w *region.Write) bool {
+func (p *Plan) carriesPastExpiry(w *region.Write) bool {
 	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
 }
 
@@ -131,15 +131,15 @@ func (p *Plan) expiresAtOnce(w *region.Write) bool {
 // carrying exactly that record's expiry time. The caller discards such a write, because its past expiry would delete a
 // record that has been recreated since (expiry property 1).
 func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
-	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
+	if !p.carriesPastExpiry(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
 	}
 	expiry, _ := w.Expires.Time()
-	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(expiry) })
+	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generationTombstones(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(expiry) })
 }
 
-// ensuresExistence reports whether the record is certain to exist after w.
-func ensuresExistence(w *region.Write) bool {
+// leavesRecordExisting reports whether the record is certain to exist after w.
+func leavesRecordExisting(w *region.Write) bool {
 	switch w.Op {
 	case region.PutProfile, region.IncrCounter, region.AddTag:
 		return true
@@ -154,12 +154,12 @@ func ensuresExistence(w *region.Write) bool {
 //
 // The search for a live row gives up after too many soft-deleted rows. The record is then assumed to exist, unless its
 // expiry was set before the deletion.
-func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
-	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.RemoveOrphanedExpiry) {
-		return ensuresExistence(last)
+func (p *Plan) recordExists(ref region.Ref, last *region.Write) bool {
+	if last != nil && (leavesRecordExisting(last) || last.Op.Deletes() || last.Op == region.RemoveOrphanedExpiry) {
+		return leavesRecordExisting(last)
 	}
 	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Tx, ref.Key), p.Rows.lifecycle(ref)
-	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.HidesField(lifecycle.Expiry)
+	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.IsFieldSoftDeleted(lifecycle.Expiry)
 }
 
 func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
@@ -179,12 +179,12 @@ func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 // write is first validated in a dry run. A valid write deletes the record even if it changes nothing, or the extension
 // would bring back data that the write was meant to remove.
 func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
-	result, err := p.tryOnEmpty(w)
+	result, err := p.dryRunOnEmptyRecord(w)
 	if err != nil {
 		return result, err
 	}
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
-	if !p.expiresAtOnce(w) {
+	if !p.carriesPastExpiry(w) {
 		anew := *w
 		anew.BaseVersion = nil
 		result, err = rulesOf(w.Class()).plan(p, &anew)
@@ -193,8 +193,8 @@ func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// tryOnEmpty returns the result that a write would have on an empty record. It changes nothing.
-func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
+// dryRunOnEmptyRecord returns the result that a write would have on an empty record. It changes nothing.
+func (p *Plan) dryRunOnEmptyRecord(w *region.Write) (region.Result, error) {
 	anew := *w
 	anew.BaseVersion = nil
 	empty := NewRows()
@@ -219,7 +219,7 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unsynced()}
 	ev.UsesGenerationFormat = p.Rows.Context.GenerationsEnabled
 	spared := p.prepareDeletion(&ev, lifecycle)
-	previous := *lifecycle.generation(ref.Class)
+	previous := *lifecycle.generationTombstones(ref.Class)
 	above := max(previous.Start(), lifecycle.LastDeletion.Stamp(), spared)
 	switch {
 	case !ev.Expired:
@@ -256,7 +256,7 @@ func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared c
 		}
 	}
 	spare(lifecycle.Expiry)
-	for _, shadow := range lifecycle.Shadows {
+	for _, shadow := range lifecycle.RevivableWrites {
 		spare(shadow)
 	}
 	deletionRulesOf(ev.RecordClass).prepareDeletion(p, ev, spare)
@@ -283,7 +283,7 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 func (p *Plan) emitExpiry(ref region.Ref, expiry region.Expiry) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.NeverExpires, UsesGenerationFormat: p.Rows.Context.GenerationsEnabled}
-	ev.Stamp = max(lifecycle.generation(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
+	ev.Stamp = max(lifecycle.generationTombstones(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(expiry)
 	}

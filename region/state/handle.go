@@ -21,9 +21,9 @@ func (handleRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	case reserved != nil:
 		return region.Result{}, reserved
 	case w.Op == region.ClaimHandle:
-		return p.claim(w)
+		return p.planHandleClaim(w)
 	case w.Op == region.ReleaseHandle:
-		return p.release(w)
+		return p.planHandleRelease(w)
 	}
 	return region.Result{}, fmt.Errorf("unknown op %d", w.Op)
 }
@@ -48,19 +48,19 @@ func (c *Tx) CollectReleasedHandle(name string, release crdt.Meta) {
 	}
 }
 
-func (handleRules) join(j *joiner, ours, theirs *Row) {
+func (handleRules) join(j *stateJoiner, ours, theirs *Row) {
 	merge := crdt.JoinRegister
 	if j.hasErasures { // either replica may have garbage-collected the tombstone of a released handle
 		merge = crdt.JoinField
 	}
-	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
+	now, loss, lost := merge(ours.Register, theirs.Register, j.ourVersion, j.theirVersion)
 	if lost {
-		j.recordLoss(region.Handle, ours.member(), loss)
+		j.recordLostWrite(region.Handle, ours.member(), loss)
 	}
 	setIfChanged(j.Rows.Handle, ours.Key, ours.Register, now)
 }
 
-func (p *Plan) claim(w *region.Write) (region.Result, error) {
+func (p *Plan) planHandleClaim(w *region.Write) (region.Result, error) {
 	held := p.Rows.Handle[w.Key].New
 	switch {
 	case w.Handle.OnlyIfHeld && (held.Empty() || held.Null):
@@ -70,9 +70,9 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 		result.Outcome, result.Value = region.HandleClaimed, w.Value
 		return result, err
 	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return resultFromRow(region.HandleAlreadyHeld, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleAlreadyHeld, p.rewriteClaimInTerm(w, held)), nil
 	default:
-		return resultFromRow(region.HandleTaken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, held)), nil
 	}
 }
 
@@ -80,7 +80,7 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 // the resulting register. It does so only if the write asks for it and the claim is from an earlier term.
 //
 // Otherwise a delayed write of a deposed leader could override the claim after a client has been shown it (I10).
-func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
+func (p *Plan) rewriteClaimInTerm(w *region.Write, held crdt.Register) crdt.Register {
 	stamp := held.Stamp.NextInTerm(w.Handle.Term)
 	if !w.Handle.RewriteInCurrentTerm || stamp == held.Stamp+1 {
 		return held
@@ -89,7 +89,7 @@ func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
 	return p.Rows.Handle[w.Key].New
 }
 
-func (p *Plan) release(w *region.Write) (region.Result, error) {
+func (p *Plan) planHandleRelease(w *region.Write) (region.Result, error) {
 	held := p.Rows.Handle[w.Key].New
 	switch {
 	case held.Empty():
@@ -97,7 +97,7 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	case held.Null:
 		return resultFromRow(region.HandleFree, held), nil
 	case held.Value != w.Value:
-		return resultFromRow(region.HandleTaken, p.reconfirm(w, held)), nil
+		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, held)), nil
 	default:
 		return p.emitHandleChange(w, held, region.Event{Null: true})
 	}

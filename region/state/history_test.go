@@ -101,7 +101,7 @@ func (h *history) collect(r *replica) {
 	}
 	for _, row := range prefs {
 		if dead := row.Register; dead.Null && stable[dead.Origin] >= dead.Seq && left[row.Key] > 1 {
-			rows.Prefs[state.Member{Key: row.Key, Name: row.Name}] = &state.Cell[crdt.Register]{Old: dead}
+			rows.Prefs[state.Member{Key: row.Key, Name: row.MemberName}] = &state.RowChange[crdt.Register]{Old: dead}
 			tx.RecordRemoval(region.Prefs, dead)
 			r.floor = max(r.floor, dead.Stamp)
 			left[row.Key]--

@@ -34,8 +34,8 @@ type JoinInput struct {
 // that certainly lost to a concurrent write. It counts neither the other local events that it drops, nor local events
 // that it recovers from the snapshot.
 func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
-	j := &joiner{Tx: NewTx(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
-	j.Rows.Format, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
+	j := &stateJoiner{Tx: NewTx(self, NewRows()), ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
+	j.Rows.NewestAppliedFormat, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
 		if err != nil {
 			return err
@@ -43,61 +43,63 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 		if err := j.join(&p); err != nil {
 			return err
 		}
-		if j.pendingSize() < size {
+		if j.pendingRowCount() < size {
 			continue
 		}
 		if err := write(j.Rows, &j.Ledger); err != nil {
 			return err
 		}
-		j.Tx, j.textChars = NewTx(self, NewRows()), 0
+		j.Tx, j.pendingTextChars = NewTx(self, NewRows()), 0
 	}
-	if j.finishRecord(); j.pendingSize() == 0 && j.Rows.Format == 0 {
+	if j.finishRecord(); j.pendingRowCount() == 0 && j.Rows.NewestAppliedFormat == 0 {
 		return nil
 	}
 	return write(j.Rows, &j.Ledger)
 }
 
 // stateJoiner is a transaction that merges a peer's snapshot into the local state, instead of applying events.
-type joiner struct {
+type stateJoiner struct {
 	*Tx
-	ours, theirs crdt.Vector
-	hasDeletions bool // true if either side may have applied a deletion
-	hasErasures  bool // true if either side may have applied an erasure
-	textChars    int  // the number of characters in the changed texts of this batch
-	record       joinedRecord
+	ourVersion, theirVersion crdt.Vector
+	hasDeletions             bool // true if either side may have applied a deletion
+	hasErasures              bool // true if either side may have applied an erasure
+	pendingTextChars         int  // the number of characters in the changed texts of this batch
+	currentRecord            joinedRecord
 }
 
-// pendingSize estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
+// pendingRowCount estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
 // not always change a row.
-func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Ledger.Conflicts) + j.textChars/10 }
+func (j *stateJoiner) pendingRowCount() int {
+	return j.Rows.Len() + len(j.Ledger.Conflicts) + j.pendingTextChars/10
+}
 
-func (j *joiner) join(p *rowPair) error {
+func (j *stateJoiner) join(p *rowPair) error {
 	rules := rulesOf(p.ours.Class)
 	if rules == nil {
 		return fmt.Errorf("join %s: this region does not know the class: upgrade it", &p.ours)
 	}
-	r := &j.record
+	r := &j.currentRecord
 	if r.Ref != p.ours.ref() {
 		j.finishRecord()
 		*r = joinedRecord{Ref: p.ours.ref()}
 	}
 	r.theirsHasData = r.theirsHasData || p.theirsHasData
-	if p.ours.Part == "" {
+	if p.ours.LifecycleRowName == "" {
 		j.mergeLifecycles()
 		rules.join(j, &p.ours, &p.theirs)
 		return nil
 	}
 	for lifecycle, row := range map[*Lifecycle]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
 		if !row.Register.Empty() {
-			lifecycle.AddPart(row.Part, row.Register)
+			lifecycle.MergeEncodedRegister(row.LifecycleRowName, row.Register)
 		}
 	}
 	return nil
 }
 
 // setIfChanged records a change of the row with the given key, if its new value differs from its old value.
-func setIfChanged[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
+func setIfChanged[K comparable](cells map[K]*RowChange[crdt.Register], key K, was, now crdt.Register) {
 	if now != was {
-		cells[key] = &Cell[crdt.Register]{Old: was, New: now}
+		cells[key] = &RowChange[crdt.Register]{Old: was, New: now}
 	}
 }

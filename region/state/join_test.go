@@ -34,10 +34,10 @@ func TestJoin_Rows(t *testing.T) {
 	profile := func(r crdt.Register) []state.Row { return []state.Row{{Class: region.Profile, Key: "k", Register: r}} }
 	handle := func(r crdt.Register) []state.Row { return []state.Row{{Class: region.Handle, Key: "k", Register: r}} }
 	prefs := func(r crdt.Register) []state.Row {
-		return []state.Row{{Class: region.Prefs, Key: "k", Name: "n", Register: r}}
+		return []state.Row{{Class: region.Prefs, Key: "k", MemberName: "n", Register: r}}
 	}
 	tags := func(d ...crdt.Dot) []state.Row {
-		return []state.Row{{Class: region.Tags, Key: "k", Name: "n", Dots: d}}
+		return []state.Row{{Class: region.Tags, Key: "k", MemberName: "n", Dots: d}}
 	}
 	counter := func(c crdt.Shares) []state.Row {
 		return []state.Row{{Class: region.Counter, Key: "k", Counter: c}}
@@ -53,25 +53,25 @@ func TestJoin_Rows(t *testing.T) {
 		ov, tv       crdt.Vector
 		want         func(*state.Rows)
 	}{
-		{"a profile arrives", nil, profile(eu1), unseen, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{New: eu1} }},
-		{"a later profile", profile(us1), profile(eu1), crdt.Vector{us: 1}, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{Old: us1, New: eu1} }},
+		{"a profile arrives", nil, profile(eu1), unseen, seen, func(r *state.Rows) { r.Profile["k"] = &state.RowChange[crdt.Register]{New: eu1} }},
+		{"a later profile", profile(us1), profile(eu1), crdt.Vector{us: 1}, seen, func(r *state.Rows) { r.Profile["k"] = &state.RowChange[crdt.Register]{Old: us1, New: eu1} }},
 		{"an earlier profile", profile(eu1), profile(us1), seen, crdt.Vector{us: 1}, nil},
 		{"a profile only here", profile(us1), nil, crdt.Vector{us: 1}, seen, nil},
-		{"a handle arrives", nil, handle(dead), unseen, seen, func(r *state.Rows) { r.Handle["k"] = &state.Cell[crdt.Register]{New: dead} }},
+		{"a handle arrives", nil, handle(dead), unseen, seen, func(r *state.Rows) { r.Handle["k"] = &state.RowChange[crdt.Register]{New: dead} }},
 		{"a released handle only here", handle(dead), nil, seen, seen, nil},
-		{"a field arrives", nil, prefs(eu1), unseen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{New: eu1} }},
-		{"a field collected at the donor", prefs(eu1), nil, seen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{Old: eu1, New: tombstone(eu, 3, 1)} }},
+		{"a field arrives", nil, prefs(eu1), unseen, seen, func(r *state.Rows) { r.Prefs[m] = &state.RowChange[crdt.Register]{New: eu1} }},
+		{"a field collected at the donor", prefs(eu1), nil, seen, seen, func(r *state.Rows) { r.Prefs[m] = &state.RowChange[crdt.Register]{Old: eu1, New: tombstone(eu, 3, 1)} }},
 		{"a tombstone collected at the donor", prefs(dead), nil, seen, seen, nil},
 		{"a field the donor never had", prefs(eu1), nil, seen, unseen, nil},
 		{"a field collected here", nil, prefs(eu1), seen, seen, nil},
-		{"a dot arrives", nil, tags(dot), unseen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{New: crdt.Dots{dot}} }},
-		{"a dot removed at the donor", tags(dot), nil, seen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{Old: crdt.Dots{dot}} }},
+		{"a dot arrives", nil, tags(dot), unseen, seen, func(r *state.Rows) { r.Tags[m] = &state.RowChange[crdt.Dots]{New: crdt.Dots{dot}} }},
+		{"a dot removed at the donor", tags(dot), nil, seen, seen, func(r *state.Rows) { r.Tags[m] = &state.RowChange[crdt.Dots]{Old: crdt.Dots{dot}} }},
 		{"a dot the donor never had", tags(dot), nil, seen, unseen, nil},
 		{"a dot removed here", nil, tags(dot), seen, seen, nil},
 		{
 			"shares of a counter", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}), counter(crdt.Shares{us: {PN: crdt.PN{P: 2}}, eu: {PN: crdt.PN{P: 2, N: 2}}}), seen, seen,
 			func(r *state.Rows) {
-				r.Counter["k"] = &state.Cell[crdt.Shares]{Old: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}, New: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 2, N: 2}}}}
+				r.Counter["k"] = &state.RowChange[crdt.Shares]{Old: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}, New: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 2, N: 2}}}}
 			},
 		},
 		{"a counter only here", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}}), nil, seen, seen, nil},
@@ -109,7 +109,7 @@ func TestJoin_OwnConcurrentLossIsRecordedOnce(t *testing.T) {
 
 	here.join(t, there, 10)
 	key := state.LedgerKey{Origin: us, Class: region.Profile}
-	want := state.Tally{Committed: 1, Concurrent: 1}
+	want := state.EventCounts{Committed: 1, Concurrent: 1}
 	if got := here.ledger[key]; got != want || len(here.lost) != 1 || here.lost[0].Key != "p" || here.lost[0].Loser.Value != `"us"` {
 		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
@@ -119,7 +119,7 @@ func TestJoin_OwnConcurrentLossIsRecordedOnce(t *testing.T) {
 	if got := here.ledger[key]; got != want || len(here.lost) != 1 {
 		t.Errorf("again, us records %+v and %+v", got, here.lost)
 	}
-	if got := there.ledger[state.LedgerKey{Origin: eu, Class: region.Profile}]; got != (state.Tally{Committed: 1}) {
+	if got := there.ledger[state.LedgerKey{Origin: eu, Class: region.Profile}]; got != (state.EventCounts{Committed: 1}) {
 		t.Errorf("eu records %+v", got)
 	}
 }
@@ -138,7 +138,7 @@ func TestJoin_LossInOwnPreviousLogIsRecorded(t *testing.T) {
 	here.reborn(2)
 	deliver(here, third)
 	here.join(t, donor, 10)
-	if got := here.ledger[state.LedgerKey{Origin: us, Class: region.Profile}]; got != (state.Tally{Concurrent: 1}) || len(here.lost) != 1 {
+	if got := here.ledger[state.LedgerKey{Origin: us, Class: region.Profile}]; got != (state.EventCounts{Concurrent: 1}) || len(here.lost) != 1 {
 		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
 	if got := here.rows.Profile["p"].New.Value; got != `"ap"` {
@@ -157,7 +157,7 @@ func TestJoin_ALossTheDonorHasAppliedIsNotRecorded(t *testing.T) {
 
 	here.join(t, there, 10)
 	key := state.LedgerKey{Origin: us, Class: region.Profile}
-	if got := here.ledger[key]; got != (state.Tally{Committed: 1}) || len(here.lost) != 0 || here.owed[key] != 1 {
+	if got := here.ledger[key]; got != (state.EventCounts{Committed: 1}) || len(here.lost) != 0 || here.owed[key] != 1 {
 		t.Errorf("us records %+v and %+v, owes %d", got, here.lost, here.owed[key])
 	}
 }

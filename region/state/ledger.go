@@ -5,9 +5,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Tally counts the events of one log and class by their outcome (I9). Committed events that are in no other count are
+// EventCounts counts the events of one log and class by their outcome (I9). Committed events that are in no other count are
 // live, that is, still stored in a row.
-type Tally struct {
+type EventCounts struct {
 	Committed  int64 // all events, whatever their outcome
 	Merged     int64 // events that were folded into an aggregate value: counter updates, tag removals, text edits
 	Superseded int64
@@ -18,12 +18,12 @@ type Tally struct {
 }
 
 // Add counts n more events that were dropped for the reason v.
-func (t *Tally) Add(v crdt.Verdict, n int64) { *t.counterFor(v) += n }
+func (t *EventCounts) Add(v crdt.Verdict, n int64) { *t.counterFor(v) += n }
 
 // Count returns the number of events that were dropped for the reason v.
-func (t *Tally) Count(v crdt.Verdict) int64 { return *t.counterFor(v) }
+func (t *EventCounts) Count(v crdt.Verdict) int64 { return *t.counterFor(v) }
 
-func (t *Tally) counterFor(v crdt.Verdict) *int64 {
+func (t *EventCounts) counterFor(v crdt.Verdict) *int64 {
 	switch v {
 	case crdt.Superseded:
 		return &t.Superseded
@@ -39,11 +39,11 @@ func (t *Tally) counterFor(v crdt.Verdict) *int64 {
 // LedgerDelta holds the counts and conflicts that one transaction adds to the ledger, the table that accounts for the
 // outcome of every event. Each region counts only its own events, so every event is counted exactly once (I9).
 type LedgerDelta struct {
-	Tallies   map[LedgerKey]*Tally
-	Conflicts []Conflict
-	// DropConflicts makes the commit delete all recorded conflicts, including those in Conflicts. It is set if the
+	EventCounts map[LedgerKey]*EventCounts
+	Conflicts   []Conflict
+	// DeleteAllConflicts makes the commit delete all recorded conflicts, including those in Conflicts. It is set if the
 	// database has missed an erasure, and can no longer determine which conflicts contain erased data.
-	DropConflicts bool
+	DeleteAllConflicts bool
 }
 
 // LedgerKey identifies a row of the ledger.
@@ -60,10 +60,10 @@ type Conflict struct {
 	crdt.Loss
 }
 
-func (a *LedgerDelta) tally(o crdt.Origin, c region.Class) *Tally {
+func (a *LedgerDelta) countsFor(o crdt.Origin, c region.Class) *EventCounts {
 	key := LedgerKey{o, c}
-	if a.Tallies[key] == nil {
-		a.Tallies[key] = new(Tally)
+	if a.EventCounts[key] == nil {
+		a.EventCounts[key] = new(EventCounts)
 	}
-	return a.Tallies[key]
+	return a.EventCounts[key]
 }

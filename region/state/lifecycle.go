@@ -28,17 +28,17 @@ type Lifecycle struct {
 	// EmptiedBy identifies the local write that deleted or emptied the record and left its expiry behind. The expiry
 	// must still apply to concurrent writes, so the garbage collector removes it only after every region has applied
 	// this write. Adding data to the record resets EmptiedBy.
-	Emptied crdt.Meta
+	EmptiedBy crdt.Meta
 	// RevivableWrites holds, for each field, the latest overwritten write from a possibly restored region
 	// (crdt.Origin.Unsynced).
 	//
 	// Such a write can survive a deletion that removes the write that overwrote it. Regions that receive the deletion
 	// first then show the overwritten value, so this region must be able to bring it back in order to converge (I7).
-	Shadows map[string]crdt.Register
+	RevivableWrites map[string]crdt.Register
 	// SoftDeletedUpTo marks the record's rows as deleted if they were written at or before this version vector. A
 	// record can be too large to drop in one transaction, so reads ignore these rows until the garbage collector has
 	// dropped them.
-	HiddenUpTo crdt.Vector
+	SoftDeletedUpTo crdt.Vector
 	// LateWriteThreshold is the timestamp at which the record expired, if another region set the expiry and
 	// soft-deleted fields remain. Otherwise it is 0. Fields that this region wrote after that time are reported as
 	// conflicts when they are purged.
@@ -48,21 +48,21 @@ type Lifecycle struct {
 // A record's Lifecycle is stored as several named rows, called parts. These constants are the names of the rows, or
 // their prefixes.
 const (
-	ExpiresPart = "expires"
-	EmptiedPart = "emptied"
-	HiddenPart  = "cleared:" // the row name continues with the log whose writes are soft-deleted
-	expiredPart = "expired:" // the row name continues with the log that deleted the expired record
-	deletedPart = "deleted:" // the row name continues with the log that deleted the record
-	ShadowPart  = "shadow:"  // the row name continues with the name of the written field
+	ExpiryRowName           = "expires"
+	EmptiedByRowName        = "emptied"
+	SoftDeletedRowPrefix    = "cleared:" // the row name continues with the log whose writes are soft-deleted
+	expiryDeletionRowPrefix = "expired:" // the row name continues with the log that deleted the expired record
+	deletionRowPrefix       = "deleted:" // the row name continues with the log that deleted the record
+	RevivableWriteRowPrefix = "shadow:"  // the row name continues with the name of the written field
 )
 
 // expiryPseudoField stands for a record's expiry in maps that are keyed by field name. Clients cannot use it as a field
 // name, so it cannot collide with a real field.
-const expiryField = "\t"
+const expiryPseudoField = "\t"
 
 // generationTombstones returns a pointer to the tombstone that suppresses concurrent writes to the record: LastDeletion
 // or LastExpiryDeletion, depending on the data class.
-func (l *Lifecycle) generation(class region.Class) *crdt.Lifecycle {
+func (l *Lifecycle) generationTombstones(class region.Class) *crdt.Lifecycle {
 	if deletionWins(class) {
 		return &l.LastDeletion
 	}
@@ -74,65 +74,65 @@ func (l *Lifecycle) Expires() region.Expiry { return region.Expiry(l.Expiry.Valu
 
 // Clone returns an independent copy.
 func (l Lifecycle) Clone() Lifecycle {
-	l.Shadows, l.HiddenUpTo = maps.Clone(l.Shadows), maps.Clone(l.HiddenUpTo)
+	l.RevivableWrites, l.SoftDeletedUpTo = maps.Clone(l.RevivableWrites), maps.Clone(l.SoftDeletedUpTo)
 	return l
 }
 
 // Empty reports whether l is the zero Lifecycle.
 func (l *Lifecycle) Empty() bool {
-	return len(l.LastDeletion)+len(l.LastExpiryDeletion)+len(l.Shadows)+len(l.HiddenUpTo) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
+	return len(l.LastDeletion)+len(l.LastExpiryDeletion)+len(l.RevivableWrites)+len(l.SoftDeletedUpTo) == 0 && l.Expiry.Empty() && l.EmptiedBy.Seq == 0
 }
 
-// Parts encodes l as named registers, the form used in the database and in snapshots.
-func (l *Lifecycle) Parts() map[string]crdt.Register {
+// EncodeAsRegisters encodes l as named registers, the form used in the database and in snapshots.
+func (l *Lifecycle) EncodeAsRegisters() map[string]crdt.Register {
 	if l.Empty() {
 		return nil
 	}
 	parts := map[string]crdt.Register{}
 	for _, d := range l.LastDeletion {
-		parts[deletedPart+d.Origin.String()] = deletionRegister(d)
+		parts[deletionRowPrefix+d.Origin.String()] = encodeDeletion(d)
 	}
 	for _, d := range l.LastExpiryDeletion {
-		parts[expiredPart+d.Origin.String()] = deletionRegister(d)
+		parts[expiryDeletionRowPrefix+d.Origin.String()] = encodeDeletion(d)
 	}
-	if l.Emptied.Seq > 0 {
-		parts[EmptiedPart] = crdt.Register{Meta: l.Emptied, Null: true}
+	if l.EmptiedBy.Seq > 0 {
+		parts[EmptiedByRowName] = crdt.Register{Meta: l.EmptiedBy, Null: true}
 	}
 	if !l.Expiry.Empty() {
-		parts[ExpiresPart] = l.Expiry
+		parts[ExpiryRowName] = l.Expiry
 	}
-	for field, r := range l.Shadows {
-		parts[ShadowPart+field] = r
+	for field, r := range l.RevivableWrites {
+		parts[RevivableWriteRowPrefix+field] = r
 	}
-	for log, seq := range l.HiddenUpTo {
-		parts[HiddenPart+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.LateWriteThreshold, Origin: log, Seq: seq}, Null: true}
+	for log, seq := range l.SoftDeletedUpTo {
+		parts[SoftDeletedRowPrefix+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.LateWriteThreshold, Origin: log, Seq: seq}, Null: true}
 	}
 	return parts
 }
 
 // MergeEncodedRegister decodes one of the registers that EncodeAsRegisters returns, and merges it into the lifecycle.
-func (l *Lifecycle) AddPart(part string, r crdt.Register) {
+func (l *Lifecycle) MergeEncodedRegister(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
-	case deletedPart:
+	case deletionRowPrefix:
 		l.LastDeletion = l.LastDeletion.Join(crdt.Lifecycle{parseDeletion(r)})
-	case expiredPart:
+	case expiryDeletionRowPrefix:
 		l.LastExpiryDeletion = l.LastExpiryDeletion.Join(crdt.Lifecycle{parseDeletion(r)})
-	case EmptiedPart + ":":
-		l.Emptied = r.Meta
-	case ExpiresPart + ":":
+	case EmptiedByRowName + ":":
+		l.EmptiedBy = r.Meta
+	case ExpiryRowName + ":":
 		l.Expiry = r
-	case ShadowPart:
-		l.addShadow(field, r)
-	case HiddenPart:
-		l.hideUpTo(crdt.Vector{r.Origin: r.Seq})
+	case RevivableWriteRowPrefix:
+		l.addRevivableWrite(field, r)
+	case SoftDeletedRowPrefix:
+		l.softDeleteUpTo(crdt.Vector{r.Origin: r.Seq})
 		l.LateWriteThreshold = r.Stamp
 	}
 }
 
-// deletionRegister encodes d as a register. The value is "DEPS" for an explicit deletion, "expired DEPS" for an expiry
+// encodeDeletion encodes d as a register. The value is "DEPS" for an explicit deletion, "expired DEPS" for an expiry
 // deletion, and "expired STAMP PREVIOUS DEPS" for a deletion with a crdt.ExpiryRank. DEPS and PREVIOUS are version
 // vectors.
-func deletionRegister(d crdt.Deletion) crdt.Register {
+func encodeDeletion(d crdt.Deletion) crdt.Register {
 	r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
 	if d.Expiry != 0 {
 		r.Value = fmt.Sprintf("%d %s %s", d.Expiry, crdt.Vector{d.Previous.Origin: d.Previous.Seq}.Canonical(), r.Value)
@@ -143,7 +143,7 @@ func deletionRegister(d crdt.Deletion) crdt.Register {
 	return r
 }
 
-// parseDeletion is the inverse of deletionRegister. It ignores errors, because only that function writes such values.
+// parseDeletion is the inverse of encodeDeletion. It ignores errors, because only that function writes such values.
 func parseDeletion(r crdt.Register) crdt.Deletion {
 	words := strings.Split(r.Value, " ")
 	d := crdt.Deletion{Meta: r.Meta, Expired: len(words) > 1}
@@ -161,9 +161,9 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 
 // ChangedLifecycleRows compares two versions of a record's Lifecycle, and yields the name and new value of each stored
 // row that differs. A removed row is yielded as an empty register.
-func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
+func ChangedLifecycleRows(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
-		before, after := was.Parts(), now.Parts()
+		before, after := was.EncodeAsRegisters(), now.EncodeAsRegisters()
 		for part := range before {
 			if _, remains := after[part]; !remains && !yield(part, crdt.Register{}) {
 				return
@@ -179,25 +179,25 @@ func ChangedParts(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
 
 // addRevivableWrite keeps an overwritten write to a field in RevivableWrites, unless a later write is already kept
 // there.
-func (l *Lifecycle) addShadow(field string, r crdt.Register) {
-	if l.Shadows == nil {
-		l.Shadows = map[string]crdt.Register{}
+func (l *Lifecycle) addRevivableWrite(field string, r crdt.Register) {
+	if l.RevivableWrites == nil {
+		l.RevivableWrites = map[string]crdt.Register{}
 	}
-	l.Shadows[field] = crdt.Merge(l.Shadows[field], r)
+	l.RevivableWrites[field] = crdt.Merge(l.RevivableWrites[field], r)
 }
 
 // keepLoserIfRevivable keeps the losing write of a merge if a future deletion could remove the winner but not the
 // loser. The loser would then become the field's value again.
-func (l *Lifecycle) shadowLoser(field string, loss crdt.Loss) {
+func (l *Lifecycle) keepLoserIfRevivable(field string, loss crdt.Loss) {
 	if loss.Loser.Origin.Unsynced() && !loss.Winner.Origin.Unsynced() {
-		l.addShadow(field, loss.Loser)
+		l.addRevivableWrite(field, loss.Loser)
 	}
 }
 
 // survivingWrite returns the write to a field that survives the given deletion. It tries the field's current register
 // r, and then the overwritten write in RevivableWrites. It returns an empty register if neither survives.
-func (l *Lifecycle) survivor(field string, r crdt.Register, later crdt.Lifecycle) crdt.Register {
-	for _, write := range []crdt.Register{r, l.Shadows[field]} {
+func (l *Lifecycle) survivingWrite(field string, r crdt.Register, later crdt.Lifecycle) crdt.Register {
+	for _, write := range []crdt.Register{r, l.RevivableWrites[field]} {
 		if later.Spares(write.Meta) {
 			return write
 		}
@@ -206,23 +206,23 @@ func (l *Lifecycle) survivor(field string, r crdt.Register, later crdt.Lifecycle
 }
 
 // softDeleteUpTo marks the record's rows as deleted if they were written at or before the version vector v.
-func (l *Lifecycle) hideUpTo(v crdt.Vector) {
+func (l *Lifecycle) softDeleteUpTo(v crdt.Vector) {
 	for log, seq := range v {
-		if seq > l.HiddenUpTo[log] {
-			if l.HiddenUpTo == nil {
-				l.HiddenUpTo = crdt.Vector{}
+		if seq > l.SoftDeletedUpTo[log] {
+			if l.SoftDeletedUpTo == nil {
+				l.SoftDeletedUpTo = crdt.Vector{}
 			}
-			l.HiddenUpTo[log] = seq
+			l.SoftDeletedUpTo[log] = seq
 		}
 	}
 }
 
 // IsSoftDeleted reports whether the row that the given event wrote is logically deleted, and only awaits garbage
 // collection.
-func (l *Lifecycle) Hides(add crdt.Dot) bool { return l.HiddenUpTo[add.Origin] >= add.Seq }
+func (l *Lifecycle) IsSoftDeleted(add crdt.Dot) bool { return l.SoftDeletedUpTo[add.Origin] >= add.Seq }
 
 // IsFieldSoftDeleted reports whether a field's stored value is logically deleted, and only awaits garbage collection.
 // It returns false for an empty register.
-func (l *Lifecycle) HidesField(r crdt.Register) bool {
-	return !r.Empty() && l.HiddenUpTo[r.Origin] >= r.Seq
+func (l *Lifecycle) IsFieldSoftDeleted(r crdt.Register) bool {
+	return !r.Empty() && l.SoftDeletedUpTo[r.Origin] >= r.Seq
 }

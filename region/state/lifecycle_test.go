@@ -117,7 +117,7 @@ func (w *lifecycleWorld) fail(format string, args ...any) {
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
 func (k *memRegion) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Context = state.TxContext{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxDropped: 2}
+	rows.Context = state.TxContext{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxPurgedRowsPerTx: 2}
 	return rows
 }
 
@@ -125,8 +125,8 @@ func (k *memRegion) commit(rows *state.Rows, account *state.LedgerDelta) {
 	for _, c := range memrows.Changes(rows) {
 		k.rows.Apply(c)
 	}
-	k.deletes = max(k.deletes, rows.Format)
-	for key, t := range account.Tallies {
+	k.deletes = max(k.deletes, rows.NewestAppliedFormat)
+	for key, t := range account.EventCounts {
 		k.open[key] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
 	}
 }
@@ -179,7 +179,7 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	p.Now = w.now
 	for i := range writes {
 		before := len(p.Entry.Events)
-		if _, err := p.Do(&writes[i]); err != nil && len(p.Entry.Events) > before {
+		if _, err := p.PlanWrite(&writes[i]); err != nil && len(p.Entry.Events) > before {
 			w.fail("%+v is refused with %v, and has made %+v", writes[i], err, p.Entry.Events[before:])
 		}
 	}
@@ -242,17 +242,17 @@ func (w *lifecycleWorld) collectStable(k *memRegion) {
 	if k.syncTarget == nil && k.applied.Covers(k.claim.heads) {
 		w.logf("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
-		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.Emptied.Seq > 0 && k.stable[lifecycle.Emptied.Origin] >= lifecycle.Emptied.Seq {
+		if lifecycle := k.rows.Lifecycle(region.Ref{Class: w.class, Key: "k"}); lifecycle.EmptiedBy.Seq > 0 && k.stable[lifecycle.EmptiedBy.Origin] >= lifecycle.EmptiedBy.Seq {
 			w.reclaim(k, region.Write{Op: region.RemoveOrphanedExpiry, RecordClass: w.class, Key: "k", BaseVersion: k.stable})
 		}
-		k.collectTombstones(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
+		k.collectTombstones(region.Ref{Class: w.class, Key: "k"}, state.GCHorizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
 	}
 }
 
-func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
+func (k *memRegion) collectTombstones(ref region.Ref, h state.GCHorizon) {
 	rows := state.NewRows()
-	rows.AddCollectionReads(ref)
+	rows.AddTombstoneGCReads(ref)
 	for id := range k.rows {
 		if id.Name != "" {
 			rows.AddMemberRead(id.Class, state.Member{Key: id.Key, Name: id.Name})
@@ -264,7 +264,7 @@ func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
 	c := state.NewTx(k.origin.Region, rows)
 	k.floor = max(k.floor, c.CollectTombstones(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.CollectFieldTombstone(x, cell.New.Meta) {
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Lifecycle(ref).SoftDeletedUpTo) == 0 && cell.New.Null && h.CanCollect(cell.New.Meta) && c.CollectFieldTombstone(x, cell.New.Meta) {
 		k.floor = max(k.floor, cell.Old.Stamp)
 	}
 	for _, doc := range rows.Text {
@@ -276,7 +276,7 @@ func (k *memRegion) collectTombstones(ref region.Ref, h state.Horizon) {
 // sweep drops all hidden rows of the record.
 func (w *lifecycleWorld) sweep(k *memRegion) {
 	ref := region.Ref{Class: w.class, Key: "k"}
-	if len(k.rows.Lifecycle(ref).HiddenUpTo) == 0 {
+	if len(k.rows.Lifecycle(ref).SoftDeletedUpTo) == 0 {
 		return
 	}
 	w.logf("%s drops hidden rows", k.origin)
@@ -284,7 +284,7 @@ func (w *lifecycleWorld) sweep(k *memRegion) {
 	rows.AddSweepReads(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
 	k.rows.Fill(rows)
 	c := state.NewTx(k.origin.Region, rows)
-	c.Sweep()
+	c.SweepSoftDeleted()
 	c.FinishSweep(ref, k.applied)
 	k.commit(rows, &c.Ledger)
 }

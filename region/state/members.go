@@ -17,22 +17,22 @@ import (
 const (
 	// minPurgedRowsPerRecord is the number of rows of each deleted record that a transaction may drop even if its
 	// overall row budget is used up. Small records thus never wait for the garbage collector.
-	minDroppedPerRecord = 8
+	minPurgedRowsPerRecord = 8
 	// These limits bound the soft-deleted rows that the writer scans when it checks whether a set or prefs record still
 	// has a live tag or field.
-	maxScanPerRecord, maxScanPerTx = 1000, 10_000
+	maxScannedRowsPerRecord, maxScannedRowsPerTx = 1000, 10_000
 )
 
 // requestMembers requests that up to n of the record's tags or fields be loaded, in addition to those that the
 // transaction changes. ResolveMembers later looks up their names.
 func (r *Rows) requestMembers(ref region.Ref, n int) {
-	if r.fullyLoaded[ref] {
+	if r.fullyLoadedRecords[ref] {
 		return
 	}
-	if r.membersToList == nil {
-		r.membersToList = map[region.Ref]int{}
+	if r.memberListLimits == nil {
+		r.memberListLimits = map[region.Ref]int{}
 	}
-	r.membersToList[ref] = max(r.membersToList[ref], n)
+	r.memberListLimits[ref] = max(r.memberListLimits[ref], n)
 }
 
 // addToSet adds ref to *set, allocating the map if it is nil.
@@ -43,8 +43,8 @@ func addToSet(set *map[region.Ref]bool, ref region.Ref) {
 	(*set)[ref] = true
 }
 
-// maxDropped returns the approximate number of rows of deleted records that this transaction may drop.
-func (r *Rows) maxDropped() int { return cmp.Or(r.Context.MaxDropped, MaxDropped) }
+// purgedRowLimit returns the approximate number of rows of deleted records that this transaction may drop.
+func (r *Rows) purgedRowLimit() int { return cmp.Or(r.Context.MaxPurgedRowsPerTx, MaxPurgedRowsPerTx) }
 
 // MemberLister lists the names of the stored tags or fields of records, including soft-deleted ones.
 type MemberLister interface {
@@ -60,30 +60,30 @@ type MemberLister interface {
 // ResolveMembers lists the tags or fields of the records that the transaction may delete or check for existence, and
 // adds them to the read set. The store calls it before it loads the rows.
 func (r *Rows) ResolveMembers(from MemberLister) error {
-	if len(r.membersToList)+len(r.pendingDeletions) == 0 {
+	if len(r.memberListLimits)+len(r.pendingDeletions) == 0 {
 		return nil
 	}
-	if err := r.resolveUnsyncedFields(from); err != nil {
+	if err := r.addSurvivingFieldReads(from); err != nil {
 		return err
 	}
-	needed, limits, changed := r.membersToList, map[region.Ref]int{}, r.memberNames()
+	needed, limits, changed := r.memberListLimits, map[region.Ref]int{}, r.memberNames()
 	for ref := range needed {
-		if r.existenceScans[ref] {
-			r.scanLimit = min(maxScanPerRecord, max(maxScanPerTx/len(r.existenceScans), minDroppedPerRecord))
-			needed[ref] = max(needed[ref], r.scanLimit)
+		if r.needsExistenceScan[ref] {
+			r.existenceScanLimit = min(maxScannedRowsPerRecord, max(maxScannedRowsPerTx/len(r.needsExistenceScan), minPurgedRowsPerRecord))
+			needed[ref] = max(needed[ref], r.existenceScanLimit)
 		}
 		needed[ref] += len(changed[ref])
 		limits[ref] = needed[ref]
 	}
 	for ref := range r.pendingDeletions {
-		limits[ref] = max(limits[ref], 1+max(r.maxDropped()/len(r.pendingDeletions), min(minDroppedPerRecord, r.maxDropped())))
+		limits[ref] = max(limits[ref], 1+max(r.purgedRowLimit()/len(r.pendingDeletions), min(minPurgedRowsPerRecord, r.purgedRowLimit())))
 	}
-	r.membersToList, r.pendingDeletions = nil, nil
+	r.memberListLimits, r.pendingDeletions = nil, nil
 	found, err := from.FirstMembers(limits)
 	for ref := range limits {
 		names := found[ref]
 		if len(names) < limits[ref] {
-			addToSet(&r.fullyLoaded, ref)
+			addToSet(&r.fullyLoadedRecords, ref)
 		} else {
 			names = names[:needed[ref]]
 		}
@@ -97,17 +97,17 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 // addSurvivingFieldReads extends the read set by the prefs fields that may still have a value after their record is
 // deleted; see crdt.Lifecycle.Spares. The deletion must examine these fields individually, and cannot soft-delete them
 // in bulk.
-func (r *Rows) resolveUnsyncedFields(from MemberLister) error {
-	if len(r.unsyncedAfter) == 0 || len(r.pendingDeletions) == 0 {
+func (r *Rows) addSurvivingFieldReads(from MemberLister) error {
+	if len(r.loadFieldsWrittenAfter) == 0 || len(r.pendingDeletions) == 0 {
 		return nil
 	}
 	var keys []string
 	for ref := range r.pendingDeletions {
 		keys = append(keys, ref.Key)
 	}
-	fields, err := from.FieldsAfter(keys, r.unsyncedAfter)
+	fields, err := from.FieldsAfter(keys, r.loadFieldsWrittenAfter)
 	for _, field := range fields {
-		if field.Name != expiryField {
+		if field.Name != expiryPseudoField {
 			r.AddMemberRead(region.Prefs, field)
 		}
 	}
@@ -129,21 +129,21 @@ func (r *Rows) memberNames() map[region.Ref][]string {
 	return names
 }
 
-// membersOf returns the names of the record's tags or fields that the transaction has loaded.
-func (c *Tx) membersOf(class region.Class, key string) []string {
-	if c.members == nil {
-		c.members = c.Rows.memberNames()
+// loadedMemberNames returns the names of the record's tags or fields that the transaction has loaded.
+func (c *Tx) loadedMemberNames(class region.Class, key string) []string {
+	if c.memberNamesByRecord == nil {
+		c.memberNamesByRecord = c.Rows.memberNames()
 	}
-	return c.members[region.Ref{Class: class, Key: key}]
+	return c.memberNamesByRecord[region.Ref{Class: class, Key: key}]
 }
 
 // checkHasLiveMember returns nil if a set or prefs record has a live tag or field, and otherwise an error as
 // deletionRules.checkExists does. The callback reports whether a tag or field was stored when the transaction began,
 // and whether it is still live.
-func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)) error {
+func (c *Tx) checkHasLiveMember(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
-	for _, name := range c.membersOf(ref.Class, ref.Key) {
-		c.purgeHidden(ref.Class, Member{ref.Key, name})
+	for _, name := range c.loadedMemberNames(ref.Class, ref.Key) {
+		c.purgeSoftDeleted(ref.Class, Member{ref.Key, name})
 		stored, left := row(Member{ref.Key, name})
 		if left {
 			return nil
@@ -152,7 +152,7 @@ func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)
 			rows++
 		}
 	}
-	if rows >= cmp.Or(c.Rows.scanLimit, maxScanPerRecord) && !c.Rows.fullyLoaded[ref] && len(c.Rows.lifecycle(ref).HiddenUpTo) > 0 {
+	if rows >= cmp.Or(c.Rows.existenceScanLimit, maxScannedRowsPerRecord) && !c.Rows.fullyLoadedRecords[ref] && len(c.Rows.lifecycle(ref).SoftDeletedUpTo) > 0 {
 		return &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
 	}
 	return region.ErrNotFound
@@ -160,15 +160,15 @@ func (c *Tx) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)
 
 // purgeSoftDeleted drops the soft-deleted writes to one tag or field, and counts them in the ledger. It must run before
 // the tag or field is used, so that a deleted write never takes part in a merge.
-func (c *Tx) purgeHidden(class region.Class, m Member) {
+func (c *Tx) purgeSoftDeleted(class region.Class, m Member) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: class, Key: m.Key})
 	switch {
-	case len(lifecycle.HiddenUpTo) == 0:
+	case len(lifecycle.SoftDeletedUpTo) == 0:
 	case class == region.Tags:
-		c.dropAdds(c.Rows.Tags[m], lifecycle.Hides)
-	case lifecycle.HidesField(c.Rows.Prefs[m].New):
+		c.dropTagAdds(c.Rows.Tags[m], lifecycle.IsSoftDeleted)
+	case lifecycle.IsFieldSoftDeleted(c.Rows.Prefs[m].New):
 		cell := c.Rows.Prefs[m]
-		c.recordDeleted(region.Prefs, m, cell.New, lifecycle.LastDeletion, lifecycle.LateWriteThreshold)
+		c.recordDeletedWrite(region.Prefs, m, cell.New, lifecycle.LastDeletion, lifecycle.LateWriteThreshold)
 		cell.New = crdt.Register{}
 	}
 }

@@ -35,41 +35,41 @@ func outerJoin(ours, theirs iter.Seq2[Row, error]) iter.Seq2[rowPair, error] {
 }
 
 // nextPair consumes and returns the rows with the lowest remaining key.
-func nextPair(a, b *cursor) rowPair {
+func nextPair(a, b *rowCursor) rowPair {
 	switch order := a.compare(b); {
 	case order < 0:
 		row := a.advance()
-		return rowPair{row, row.keyOnly(), b.row != nil && b.row.ref() == row.ref() && b.row.Part == ""}
+		return rowPair{row, row.keyOnly(), b.row != nil && b.row.ref() == row.ref() && b.row.LifecycleRowName == ""}
 	case order > 0:
 		row := b.advance()
-		return rowPair{row.keyOnly(), row, row.Part == ""}
+		return rowPair{row.keyOnly(), row, row.LifecycleRowName == ""}
 	default:
 		row := b.advance()
-		return rowPair{a.advance(), row, row.Part == ""}
+		return rowPair{a.advance(), row, row.LifecycleRowName == ""}
 	}
 }
 
-// cursor reads a sequence of rows with one row of lookahead. row is nil at the end of the sequence.
-type cursor struct {
-	sideName string
-	pull     func() (Row, error, bool)
-	row      *Row
-	err      error
+// rowCursor reads a sequence of rows with one row of lookahead. row is nil at the end of the sequence.
+type rowCursor struct {
+	sideName    string
+	pullNextRow func() (Row, error, bool)
+	row         *Row
+	err         error
 }
 
-func newCursor(whose string, rows iter.Seq2[Row, error]) (c *cursor, stop func()) {
-	c = &cursor{sideName: whose}
-	c.pull, stop = iter.Pull2(rows)
+func newCursor(whose string, rows iter.Seq2[Row, error]) (c *rowCursor, stop func()) {
+	c = &rowCursor{sideName: whose}
+	c.pullNextRow, stop = iter.Pull2(rows)
 	c.advance()
 	return c, stop
 }
 
 // advance returns the current row and moves to the next.
-func (c *cursor) advance() (passed Row) {
+func (c *rowCursor) advance() (passed Row) {
 	if c.row != nil {
 		passed = *c.row
 	}
-	next, err, more := c.pull()
+	next, err, more := c.pullNextRow()
 	c.row = nil
 	switch {
 	case err != nil:
@@ -83,7 +83,7 @@ func (c *cursor) advance() (passed Row) {
 }
 
 // compare orders cursors by their current rows. An exhausted cursor sorts last.
-func (c *cursor) compare(d *cursor) int {
+func (c *rowCursor) compare(d *rowCursor) int {
 	switch {
 	case c.row == nil:
 		return 1

@@ -24,11 +24,11 @@ const (
 // writes in the group see its effect.
 type Plan struct {
 	*Tx
-	Entry          region.Entry        // the entry under construction
-	Now            time.Time           // the time against which expiries are evaluated
-	ActiveErasures region.ErasureIndex // the active erasures; writes to their keys are rejected
-	EscrowAccounts region.EscrowAccounts
-	Collected      *CollectedTexts // the text deletions whose tombstones were collected; may be nil
+	Entry               region.Entry        // the entry under construction
+	Now                 time.Time           // the time against which expiries are evaluated
+	ActiveErasures      region.ErasureIndex // the active erasures; writes to their keys are rejected
+	EscrowAccounts      region.EscrowAccounts
+	PurgedTextDeletions *PurgedTextDeletions // the text deletions whose tombstones were collected; may be nil
 
 	stampFloor crdt.Stamp
 	mode       ClockMode
@@ -38,12 +38,12 @@ type Plan struct {
 // NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
 // physical time. floor is an upper bound on the stamps of all tombstones that this region has collected.
 func NewPlan(c *Tx, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
-	c.log = entry.Origin
+	c.localOrigin = entry.Origin
 	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}
 }
 
-// Vector returns the version vector that the region will have applied once the entry is committed.
-func (p *Plan) Vector() crdt.Vector {
+// VectorAfterCommit returns the version vector that the region will have applied once the entry is committed.
+func (p *Plan) VectorAfterCommit() crdt.Vector {
 	v := p.Entry.Deps.Clone()
 	if len(p.Entry.Events) > 0 {
 		v[p.Entry.Origin] = p.Entry.Seq
@@ -56,19 +56,19 @@ func (p *Plan) Vector() crdt.Vector {
 //
 // After the last write of the group commit, the caller must set each Result.Vector to p.VectorAfterCommit(), except in
 // replayed results of idempotent retries.
-func (p *Plan) Do(w *region.Write) (region.Result, error) {
+func (p *Plan) PlanWrite(w *region.Write) (region.Result, error) {
 	if w.Op == region.AtomicBatch {
-		return p.planIdempotent(w, (*Plan).planAtomic)
+		return p.planIdempotent(w, (*Plan).planAtomicBatch)
 	}
 	if !w.Class().Deletable() {
 		return p.planIdempotent(w, rulesOf(w.Class()).plan)
 	}
-	result, err := p.planIdempotent(w, (*Plan).writeRecord)
+	result, err := p.planIdempotent(w, (*Plan).planRecordWrite)
 	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w
 	if result.Replayed {
 		made = nil
 	}
-	if p.Rows.lifecycle(ref).Expires() != "" && p.exists(ref, made) {
+	if p.Rows.lifecycle(ref).Expires() != "" && p.recordExists(ref, made) {
 		result.Expires = p.Rows.lifecycle(ref).Expires()
 	}
 	return result, err
@@ -78,7 +78,7 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 // stores the result in the same transaction as the write, so that a retry cannot apply the write twice.
 func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
 	once := p.Rows.Idempotency[w.Idempotency.Key]
-	if once != nil && once.New.Used() {
+	if once != nil && once.New.KeyAlreadyUsed() {
 		if once.New.Hash != w.Idempotency.Hash || once.New.Flags != 0 && once.New.Flags != w.Idempotency.Flags {
 			return region.Result{}, fmt.Errorf("%w: %q", region.ErrIdempotencyKeyReused, w.Idempotency.Key)
 		}

@@ -143,7 +143,7 @@ func TestTx_PreviousLogIsRecordedAsItWas(t *testing.T) {
 	if diff := cmp.Diff(r.ledger, restored.ledger); diff != "" {
 		t.Errorf("the ledgers differ:\n%s", diff)
 	}
-	if got := r.ledger[state.LedgerKey{Origin: r.origin, Class: region.Tags}]; got != (state.Tally{Committed: 3, Merged: 1, Superseded: 1, Removed: 1}) {
+	if got := r.ledger[state.LedgerKey{Origin: r.origin, Class: region.Tags}]; got != (state.EventCounts{Committed: 3, Merged: 1, Superseded: 1, Removed: 1}) {
 		t.Errorf("tags are recorded as %+v", got)
 	}
 }

@@ -25,7 +25,7 @@ func (prefsRules) addEventReads(r *Rows, ev *region.Event) {
 func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
-		p.purgeHidden(region.Prefs, Member{w.Key, f.Name})
+		p.purgeSoftDeleted(region.Prefs, Member{w.Key, f.Name})
 		old := p.Rows.Prefs[Member{w.Key, f.Name}].New
 		gone := old.Empty() || old.Null
 		if f.Null && gone {
@@ -42,7 +42,7 @@ func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.purgeHidden(region.Prefs, Member{ev.Key, ev.Member})
+	c.purgeSoftDeleted(region.Prefs, Member{ev.Key, ev.Member})
 	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
@@ -52,10 +52,10 @@ func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 //
 // The substitute keeps an empty prefs object in existence. Such an object is stored only as one field tombstone, and
 // the two replicas may have kept different ones, so dropping both would delete the object.
-func (prefsRules) join(j *joiner, ours, theirs *Row) {
+func (prefsRules) join(j *stateJoiner, ours, theirs *Row) {
 	now := j.joinRegister(ours, theirs)
-	behind, _ := j.staleSides()
-	if now.Empty() && !ours.Register.Empty() && !behind && (j.record.theirsHasData || !j.hasDeletions) {
+	behind, _ := j.sidesMissingDeletion()
+	if now.Empty() && !ours.Register.Empty() && !behind && (j.currentRecord.theirsHasData || !j.hasDeletions) {
 		now = j.replacementTombstone(ours.Register)
 	}
 	setIfChanged(j.Rows.Prefs, ours.member(), ours.Register, now)
@@ -64,7 +64,7 @@ func (prefsRules) join(j *joiner, ours, theirs *Row) {
 // replacementTombstone returns a tombstone for the field value r, in place of the tombstone that the peer has
 // garbage-collected. The substitute must not be stamped later than the original, or it could win against newer writes.
 // If the whole record may have been deleted, the only safe timestamp is 0.
-func (j *joiner) replacementTombstone(r crdt.Register) crdt.Register {
+func (j *stateJoiner) replacementTombstone(r crdt.Register) crdt.Register {
 	switch {
 	case j.hasDeletions:
 		r.Stamp = 0
@@ -79,7 +79,7 @@ func (prefsRules) addDeletionReads(r *Rows, key string, mayHide bool) {
 	ref := region.Ref{Class: region.Prefs, Key: key}
 	if !mayHide {
 		r.requestMembers(ref, math.MaxInt32)
-	} else if !r.fullyLoaded[ref] {
+	} else if !r.fullyLoadedRecords[ref] {
 		addToSet(&r.pendingDeletions, ref)
 	}
 }
@@ -89,21 +89,21 @@ func (prefsRules) addExistenceReads(r *Rows, key string) {
 }
 
 func (prefsRules) checkExists(c *Tx, key string) error {
-	return c.checkAnyMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
+	return c.checkHasLiveMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
 		return !c.Rows.Prefs[m].Old.Empty(), !c.Rows.Prefs[m].New.Empty()
 	})
 }
 
 func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register)) {
-	for _, field := range p.membersOf(region.Prefs, ev.Key) {
+	for _, field := range p.loadedMemberNames(region.Prefs, ev.Key) {
 		spare(p.Rows.Prefs[Member{ev.Key, field}].New)
 	}
 }
 
 func (prefsRules) applyDeletion(c *Tx, d *deletion) {
-	fields := c.membersOf(region.Prefs, d.Key)
+	fields := c.loadedMemberNames(region.Prefs, d.Key)
 	for _, field := range fields { // first purge the fields that an earlier deletion soft-deleted, so that the ledger attributes them to that deletion
-		c.purgeHidden(region.Prefs, Member{d.Key, field})
+		c.purgeSoftDeleted(region.Prefs, Member{d.Key, field})
 	}
 	if !d.beginGeneration() {
 		return
@@ -111,8 +111,8 @@ func (prefsRules) applyDeletion(c *Tx, d *deletion) {
 	for _, field := range fields {
 		c.clearRegister(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
-	if !c.Rows.fullyLoaded[d.Ref] {
-		d.lifecycle.hideUpTo(c.Rows.Context.hideable(d.Deletion))
+	if !c.Rows.fullyLoadedRecords[d.Ref] {
+		d.lifecycle.softDeleteUpTo(c.Rows.Context.softDeletableUpTo(d.Deletion))
 		d.lifecycle.LateWriteThreshold = d.lateWriteThreshold(c.localRegion)
 	}
 }

@@ -20,7 +20,7 @@ func (profileRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vecto
 	return true
 }
 
-func (profileRules) join(j *joiner, ours, theirs *Row) {
+func (profileRules) join(j *stateJoiner, ours, theirs *Row) {
 	setIfChanged(j.Rows.Profile, ours.Key, ours.Register, j.joinRegister(ours, theirs))
 }
 

@@ -11,9 +11,9 @@ import (
 // Member identifies one tag of a set, or one field of a prefs record.
 type Member struct{ Key, Name string }
 
-// Cell holds the value of a row, or of all rows of one key, as it was read (Old) and as the transaction has changed it
+// RowChange holds the value of a row, or of all rows of one key, as it was read (Old) and as the transaction has changed it
 // (New).
-type Cell[T any] struct{ Old, New T }
+type RowChange[T any] struct{ Old, New T }
 
 // StoredResult is the result of a write, stored under the write's idempotency key.
 type StoredResult struct {
@@ -22,8 +22,8 @@ type StoredResult struct {
 	Result region.Result
 }
 
-// Used reports whether a write has already used the idempotency key.
-func (a StoredResult) Used() bool { return a.Result.Outcome != 0 }
+// KeyAlreadyUsed reports whether a write has already used the idempotency key.
+func (a StoredResult) KeyAlreadyUsed() bool { return a.Result.Outcome != 0 }
 
 // AddWriteReads adds the rows needed to plan w to the read set.
 func (r *Rows) AddWriteReads(w *region.Write) {
@@ -63,11 +63,11 @@ func (r *Rows) addLocalDeletionReads(ref region.Ref) {
 func (r *Rows) addDeletionReads(ref region.Ref, generational bool, seen crdt.Vector) {
 	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, generational)
 	for log, applied := range r.Context.Applied {
-		if last, listed := r.unsyncedAfter[log]; log.Unsynced() && seen[log] < applied && (!listed || seen[log] < last) {
-			if r.unsyncedAfter == nil {
-				r.unsyncedAfter = crdt.Vector{}
+		if last, listed := r.loadFieldsWrittenAfter[log]; log.Unsynced() && seen[log] < applied && (!listed || seen[log] < last) {
+			if r.loadFieldsWrittenAfter == nil {
+				r.loadFieldsWrittenAfter = crdt.Vector{}
 			}
-			r.unsyncedAfter[log] = seen[log]
+			r.loadFieldsWrittenAfter[log] = seen[log]
 		}
 	}
 }
@@ -100,7 +100,7 @@ func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 			r.addSingleExpiryReads(line, now)
 		}
 	}
-	return len(r.membersToList)+len(r.pendingDeletions) > 0
+	return len(r.memberListLimits)+len(r.pendingDeletions) > 0
 }
 
 func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
@@ -114,17 +114,17 @@ func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	if near && !w.Op.Deletes() {
 		r.addLocalDeletionReads(ref)
 	}
-	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.Used()
+	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.KeyAlreadyUsed()
 	expires := lifecycle.Expires() != "" || r.pendingExpiries[ref] != ""
-	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && ensuresExistence(w) && !near)) {
+	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && leavesRecordExisting(w) && !near)) {
 		return
 	}
 	if !w.MustExist {
 		rules.addExistenceReads(r, w.Key)
 	}
-	if len(lifecycle.HiddenUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
+	if len(lifecycle.SoftDeletedUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
 		r.requestMembers(ref, 0)
-		addToSet(&r.existenceScans, ref)
+		addToSet(&r.needsExistenceScan, ref)
 	}
 }
 
@@ -144,10 +144,10 @@ func (r *Rows) AddLifecycleRead(ref region.Ref) {
 		return
 	}
 	if r.Lifecycles == nil {
-		r.Lifecycles = map[region.Class]map[string]*Cell[Lifecycle]{}
+		r.Lifecycles = map[region.Class]map[string]*RowChange[Lifecycle]{}
 	}
 	if r.Lifecycles[ref.Class] == nil {
-		r.Lifecycles[ref.Class] = map[string]*Cell[Lifecycle]{}
+		r.Lifecycles[ref.Class] = map[string]*RowChange[Lifecycle]{}
 	}
 	addToReadSet(r.Lifecycles[ref.Class], ref.Key)
 }
@@ -164,8 +164,8 @@ func (r *Rows) AddMemberRead(class region.Class, m Member) {
 	}
 }
 
-func addToReadSet[K comparable, T any](cells map[K]*Cell[T], key K) {
+func addToReadSet[K comparable, T any](cells map[K]*RowChange[T], key K) {
 	if cells[key] == nil {
-		cells[key] = new(Cell[T])
+		cells[key] = new(RowChange[T])
 	}
 }

@@ -18,7 +18,7 @@ type replica struct {
 	origin  crdt.Origin
 	mode    state.ClockMode
 	rows    *state.Rows
-	ledger  map[state.LedgerKey]state.Tally
+	ledger  map[state.LedgerKey]state.EventCounts
 	lost    []state.Conflict
 	owed    map[state.LedgerKey]int64 // own events that joins dropped and did not record, less those that they brought
 	applied crdt.Vector
@@ -33,7 +33,7 @@ type replica struct {
 func newReplica(name string, mode state.ClockMode) *replica {
 	return &replica{
 		origin: crdt.Origin{Region: name, Epoch: 1}, mode: mode, rows: state.NewRows(),
-		ledger: map[state.LedgerKey]state.Tally{}, owed: map[state.LedgerKey]int64{}, applied: crdt.Vector{},
+		ledger: map[state.LedgerKey]state.EventCounts{}, owed: map[state.LedgerKey]int64{}, applied: crdt.Vector{},
 	}
 }
 
@@ -55,7 +55,7 @@ func (r *replica) fill(rows *state.Rows) {
 
 func same[T any](v T) T { return v }
 
-func fill[K comparable, T any](wanted, kept map[K]*state.Cell[T], clone func(T) T) {
+func fill[K comparable, T any](wanted, kept map[K]*state.RowChange[T], clone func(T) T) {
 	for key, cell := range wanted {
 		if row := kept[key]; row != nil {
 			cell.Old, cell.New = clone(row.New), clone(row.New)
@@ -75,7 +75,7 @@ func (r *replica) keep(rows *state.Rows, account *state.LedgerDelta) {
 			r.rows.Text[key] = text.New(runs)
 		}
 	}
-	for key, t := range account.Tallies {
+	for key, t := range account.EventCounts {
 		sum := r.ledger[key]
 		sum.Committed += t.Committed
 		sum.Merged += t.Merged
@@ -99,7 +99,7 @@ func (r *replica) write(now time.Time, writes ...region.Write) ([]region.Result,
 	}, r.floor, r.mode)
 	results, errs := make([]region.Result, len(writes)), make([]error, len(writes))
 	for i := range writes {
-		results[i], errs[i] = p.Do(&writes[i])
+		results[i], errs[i] = p.PlanWrite(&writes[i])
 	}
 	r.keep(p.Rows, &p.Ledger)
 	if len(p.Entry.Events) > 0 {
@@ -220,8 +220,8 @@ func (r *replica) clone() *replica {
 	return &c
 }
 
-func wanted[K comparable, T any](wanted, kept map[K]*state.Cell[T]) {
+func wanted[K comparable, T any](wanted, kept map[K]*state.RowChange[T]) {
 	for key := range kept {
-		wanted[key] = new(state.Cell[T])
+		wanted[key] = new(state.RowChange[T])
 	}
 }

@@ -24,7 +24,7 @@ type classRules interface {
 	// counter increment.
 	apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
 	// join merges two rows of one key, either of which may be empty.
-	join(j *joiner, ours, theirs *Row)
+	join(j *stateJoiner, ours, theirs *Row)
 }
 
 // rulesOf returns the rules of class c, or nil if this build does not know the class.
@@ -53,10 +53,10 @@ func rulesOf(c region.Class) classRules {
 // deletionRulesOf returns the deletion rules of class c, which must be deletable.
 func deletionRulesOf(c region.Class) deletionRules { return rulesOf(c).(deletionRules) }
 
-// MaxDropped is the approximate number of rows of deleted prefs and texts that one transaction drops. The rows of
+// MaxPurgedRowsPerTx is the approximate number of rows of deleted prefs and texts that one transaction drops. The rows of
 // larger records are only soft-deleted, and the garbage collector drops them in steps, so that a deletion does not stall the
 // writer.
-const MaxDropped = 500
+const MaxPurgedRowsPerTx = 500
 
 // TxContext is the replication state of the region at the start of a transaction.
 type TxContext struct {
@@ -70,13 +70,13 @@ type TxContext struct {
 	GenerationsEnabled bool
 	// MaxPurgedRowsPerTx limits the rows of deleted records that the transaction drops. Zero selects the package
 	// constant of the same name.
-	MaxDropped int
+	MaxPurgedRowsPerTx int
 }
 
 // softDeletableUpTo returns the version vector up to which a deletion may soft-delete rows without examining them. It
 // excludes unobserved writes from possibly restored regions (crdt.Origin.Unsynced), because those may survive the
 // deletion.
-func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
+func (b *TxContext) softDeletableUpTo(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
 		if log.Unsynced() && log != d.Origin {
@@ -89,48 +89,48 @@ func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
 // Rows is the read set of a transaction, together with the transaction's changes. The caller adds the keys, the store
 // loads the values, and a Tx modifies them. A zero RowChange stands for a row that does not exist.
 type Rows struct {
-	Profile     map[string]*Cell[crdt.Register]
-	Counter     map[string]*Cell[crdt.Shares]
-	Tags        map[Member]*Cell[crdt.Dots]
-	Prefs       map[Member]*Cell[crdt.Register]
-	Handle      map[string]*Cell[crdt.Register]
-	Text        map[string]*text.Document    // documents track their own changes, so no old value is kept
-	Stock       map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
-	Idempotency map[string]*Cell[StoredResult]
-	Lifecycles  map[region.Class]map[string]*Cell[Lifecycle]
-	Erasures    map[string]*Cell[*region.Erasure]
+	Profile     map[string]*RowChange[crdt.Register]
+	Counter     map[string]*RowChange[crdt.Shares]
+	Tags        map[Member]*RowChange[crdt.Dots]
+	Prefs       map[Member]*RowChange[crdt.Register]
+	Handle      map[string]*RowChange[crdt.Register]
+	Text        map[string]*text.Document         // documents track their own changes, so no old value is kept
+	Stock       map[string]*RowChange[crdt.Stock] // the values are replaced, never modified in place
+	Idempotency map[string]*RowChange[StoredResult]
+	Lifecycles  map[region.Class]map[string]*RowChange[Lifecycle]
+	Erasures    map[string]*RowChange[*region.Erasure]
 
 	// Sweep lists the key ranges from which the transaction purges soft-deleted rows. The transaction must not change
 	// any other rows of the same data class.
-	Sweep Sweep
+	Sweep SoftDeleteSweep
 
-	// Format is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
+	// NewestAppliedFormat is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
 	// commit, only builds that read this format can use the database.
-	Format format.Version
+	NewestAppliedFormat format.Version
 
 	// Context must be set before any row is added to the read set.
 	Context TxContext
 
-	membersToList       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
-	pendingDeletions    map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
-	existenceScans      map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
-	scanLimit           int                          // the maximum number of tags or fields that an existence check scans in one record
-	unsyncedAfter       crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
-	fullyLoaded         map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
-	pendingSetDeletions map[region.Ref]bool          // the sets that the transaction may delete
-	pendingExpiries     map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
+	memberListLimits       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
+	pendingDeletions       map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
+	needsExistenceScan     map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
+	existenceScanLimit     int                          // the maximum number of tags or fields that an existence check scans in one record
+	loadFieldsWrittenAfter crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
+	fullyLoadedRecords     map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
+	pendingSetDeletions    map[region.Ref]bool          // the sets that the transaction may delete
+	pendingExpiries        map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 
 // NewRows returns an empty read set.
 func NewRows() *Rows {
 	return &Rows{
-		Profile:     map[string]*Cell[crdt.Register]{},
-		Counter:     map[string]*Cell[crdt.Shares]{},
-		Tags:        map[Member]*Cell[crdt.Dots]{},
-		Prefs:       map[Member]*Cell[crdt.Register]{},
-		Handle:      map[string]*Cell[crdt.Register]{},
+		Profile:     map[string]*RowChange[crdt.Register]{},
+		Counter:     map[string]*RowChange[crdt.Shares]{},
+		Tags:        map[Member]*RowChange[crdt.Dots]{},
+		Prefs:       map[Member]*RowChange[crdt.Register]{},
+		Handle:      map[string]*RowChange[crdt.Register]{},
 		Text:        map[string]*text.Document{},
-		Idempotency: map[string]*Cell[StoredResult]{},
+		Idempotency: map[string]*RowChange[StoredResult]{},
 	}
 }
 
@@ -145,36 +145,40 @@ func (r *Rows) Len() (n int) {
 // Row is one row of a snapshot, such as a whole counter, one tag of a set, a whole text, or one item of a record's
 // deletion and expiry metadata.
 type Row struct {
-	Class    region.Class
-	Key      string
-	Name     string        // the tag, or the name of the prefs field
-	Part     string        // which item of the record's deletion and expiry metadata this row holds; "" for a data row
-	Register crdt.Register // the value of a last-writer-wins row: a profile, a prefs field, a handle, or Lifecycle metadata
-	Counter  crdt.Shares
-	Dots     crdt.Dots
-	Runs     []text.Run // all runs of a text
-	Stock    crdt.Stock
-	Erasure  *region.Erasure
+	Class            region.Class
+	Key              string
+	MemberName       string        // the tag, or the name of the prefs field
+	LifecycleRowName string        // which item of the record's deletion and expiry metadata this row holds; "" for a data row
+	Register         crdt.Register // the value of a last-writer-wins row: a profile, a prefs field, a handle, or Lifecycle metadata
+	Counter          crdt.Shares
+	Dots             crdt.Dots
+	Runs             []text.Run // all runs of a text
+	Stock            crdt.Stock
+	Erasure          *region.Erasure
 }
 
 // Compare orders rows bytewise by class, key and name. A record's Lifecycle rows sort before its data rows.
 func (r *Row) Compare(s *Row) int {
-	parts := strings.Compare(r.Part, s.Part)
-	if r.Part == "" || s.Part == "" {
+	parts := strings.Compare(r.LifecycleRowName, s.LifecycleRowName)
+	if r.LifecycleRowName == "" || s.LifecycleRowName == "" {
 		parts = -parts
 	}
-	return cmp.Or(cmp.Compare(r.Class, s.Class), strings.Compare(r.Key, s.Key), parts, strings.Compare(r.Name, s.Name))
+	return cmp.Or(cmp.Compare(r.Class, s.Class), strings.Compare(r.Key, s.Key), parts, strings.Compare(r.MemberName, s.MemberName))
 }
 
 // String identifies the row in error messages.
-func (r *Row) String() string { return fmt.Sprintf("%s %q %q", r.Class, r.Key, r.Part+r.Name) }
+func (r *Row) String() string {
+	return fmt.Sprintf("%s %q %q", r.Class, r.Key, r.LifecycleRowName+r.MemberName)
+}
 
 func (r *Row) ref() region.Ref { return region.Ref{Class: r.Class, Key: r.Key} }
 
-func (r *Row) member() Member { return Member{r.Key, r.Name} }
+func (r *Row) member() Member { return Member{r.Key, r.MemberName} }
 
 // keyOnly returns a row with the same key as r and no value.
-func (r *Row) keyOnly() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
+func (r *Row) keyOnly() Row {
+	return Row{Class: r.Class, Key: r.Key, MemberName: r.MemberName, LifecycleRowName: r.LifecycleRowName}
+}
 
 // deletionWins reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
 // deletion removes only the writes that it had observed.

@@ -47,12 +47,12 @@ func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, e
 
 // Conditional writes to many deleted records share the hidden rows that a transaction reads.
 func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
-	for records, want := range map[int]int{1: maxScanPerRecord, 250: maxScanPerTx} {
+	for records, want := range map[int]int{1: maxScannedRowsPerRecord, 250: maxScannedRowsPerTx} {
 		rows := NewRows()
 		for i := range records {
 			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
 			rows.AddWriteReads(w)
-			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).hideUpTo(crdt.Vector{{Region: "us"}: 1})
+			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).softDeleteUpTo(crdt.Vector{{Region: "us"}: 1})
 			rows.AddExpiryReads(w, time.Now())
 		}
 		if err := rows.ResolveMembers(endless{}); err != nil || len(rows.Prefs) != want {
@@ -65,5 +65,5 @@ func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 }
 
 func hiddenOnly(rows *Rows) error {
-	return NewTx("eu", rows).checkAnyMember(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
+	return NewTx("eu", rows).checkHasLiveMember(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
 }

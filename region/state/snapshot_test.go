@@ -31,9 +31,9 @@ func sequence(rows []state.Row) iter.Seq2[state.Row, error] {
 // snapshot lists the rows that are not empty, in order.
 func (r *replica) snapshot() []state.Row {
 	var rows []state.Row
-	register := func(class region.Class, key, name string, c *state.Cell[crdt.Register]) {
+	register := func(class region.Class, key, name string, c *state.RowChange[crdt.Register]) {
 		if !c.New.Empty() {
-			rows = append(rows, state.Row{Class: class, Key: key, Name: name, Register: c.New})
+			rows = append(rows, state.Row{Class: class, Key: key, MemberName: name, Register: c.New})
 		}
 	}
 	for key, c := range r.rows.Profile {
@@ -52,7 +52,7 @@ func (r *replica) snapshot() []state.Row {
 	}
 	for m, c := range r.rows.Tags {
 		if len(c.New) > 0 {
-			rows = append(rows, state.Row{Class: region.Tags, Key: m.Key, Name: m.Name, Dots: c.New})
+			rows = append(rows, state.Row{Class: region.Tags, Key: m.Key, MemberName: m.Name, Dots: c.New})
 		}
 	}
 	for key, doc := range r.rows.Text {
@@ -73,7 +73,7 @@ func (r *replica) join(t rapid.TB, donor *replica, size int) {
 		}
 		r.checkChanged(t, rows)
 		r.keep(rows, account)
-		for key, sum := range account.Tallies {
+		for key, sum := range account.EventCounts {
 			for _, v := range crdt.Verdicts() {
 				ended[key] += sum.Count(v)
 			}
@@ -105,7 +105,7 @@ func (r *replica) checkChanged(t rapid.TB, rows *state.Rows) {
 	changed(t, rows.Tags, r.rows.Tags)
 }
 
-func changed[K comparable, T any](t rapid.TB, cells, kept map[K]*state.Cell[T]) {
+func changed[K comparable, T any](t rapid.TB, cells, kept map[K]*state.RowChange[T]) {
 	t.Helper()
 	for key, cell := range cells {
 		var was T

@@ -17,7 +17,7 @@ func (stockRules) addEventReads(r *Rows, ev *region.Event) { r.addStockRead(ev.K
 
 func (r *Rows) addStockRead(key string) {
 	if r.Stock == nil {
-		r.Stock = map[string]*Cell[crdt.Stock]{}
+		r.Stock = map[string]*RowChange[crdt.Stock]{}
 	}
 	addToReadSet(r.Stock, key)
 }
@@ -60,7 +60,7 @@ func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: transferAmount(w, units[own])}, nil
 	case region.ReleaseFrozenStock:
-		return p.releaseFrozen(w, units)
+		return p.releaseFrozenUnits(w, units)
 	}
 	return p.distributeUnits(w), nil
 }
@@ -89,7 +89,7 @@ func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 
 // releaseFrozenUnits writes off all stock in abandoned (frozen) escrow accounts, and puts the w.Amount units that an
 // operator has confirmed to be unsold back on sale.
-func (p *Plan) releaseFrozen(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
+func (p *Plan) releaseFrozenUnits(w *region.Write, units map[crdt.Origin]int64) (crdt.Stock, error) {
 	if frozen := p.EscrowAccounts.StockLevel(units).FrozenUnits; frozen < w.Amount {
 		return nil, fmt.Errorf("%w: %d", region.ErrTooFewFrozenUnits, frozen)
 	}
@@ -108,9 +108,9 @@ func (stockRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) boo
 	return false
 }
 
-func (stockRules) join(j *joiner, ours, theirs *Row) {
+func (stockRules) join(j *stateJoiner, ours, theirs *Row) {
 	if now := ours.Stock.Join(theirs.Stock); !maps.Equal(now, ours.Stock) {
 		j.Rows.addStockRead(ours.Key)
-		j.Rows.Stock[ours.Key] = &Cell[crdt.Stock]{Old: ours.Stock, New: now}
+		j.Rows.Stock[ours.Key] = &RowChange[crdt.Stock]{Old: ours.Stock, New: now}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sweep describes one garbage collection step over the soft-deleted rows of deleted records of one class: tags, fields, or
+// SoftDeleteSweep describes one garbage collection step over the soft-deleted rows of deleted records of one class: tags, fields, or
 // text runs. The store reads and deletes them by range, which is much faster than row by row.
-type Sweep struct {
+type SoftDeleteSweep struct {
 	Class  region.Class
 	Ranges []MemberRange
 }
@@ -34,16 +34,16 @@ func (r *Rows) AddSweepReads(class region.Class, members []Member) {
 
 // SoftDeletedUpTo returns the version vector up to which the rows in the given range were soft-deleted when the
 // transaction began.
-func (r *Rows) HiddenUpTo(of MemberRange) crdt.Vector {
-	return r.Lifecycles[r.Sweep.Class][of.Key].Old.HiddenUpTo
+func (r *Rows) SoftDeletedUpTo(of MemberRange) crdt.Vector {
+	return r.Lifecycles[r.Sweep.Class][of.Key].Old.SoftDeletedUpTo
 }
 
 // SweepSoftDeleted updates the ledger's event counts for the soft-deleted tags and fields that the store is about to
 // drop. Rows of texts need no such update.
-func (c *Tx) Sweep() {
+func (c *Tx) SweepSoftDeleted() {
 	for _, r := range c.Rows.Sweep.Ranges {
-		for _, name := range c.membersOf(c.Rows.Sweep.Class, r.Key) {
-			c.purgeHidden(c.Rows.Sweep.Class, Member{r.Key, name})
+		for _, name := range c.loadedMemberNames(c.Rows.Sweep.Class, r.Key) {
+			c.purgeSoftDeleted(c.Rows.Sweep.Class, Member{r.Key, name})
 		}
 	}
 }
@@ -52,8 +52,8 @@ func (c *Tx) Sweep() {
 // The marker of any later deletion remains.
 func (c *Tx) FinishSweep(ref region.Ref, cleared crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(ref)
-	maps.DeleteFunc(lifecycle.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
-	if len(lifecycle.HiddenUpTo) == 0 {
+	maps.DeleteFunc(lifecycle.SoftDeletedUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
+	if len(lifecycle.SoftDeletedUpTo) == 0 {
 		lifecycle.LateWriteThreshold = 0
 	}
 }

@@ -18,7 +18,7 @@ func (tagRules) addEventReads(r *Rows, ev *region.Event) {
 }
 
 func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
-	p.purgeHidden(region.Tags, Member{w.Key, w.Member})
+	p.purgeSoftDeleted(region.Tags, Member{w.Key, w.Member})
 	ev := region.Event{Kind: region.TagAdd, Key: w.Key, Member: w.Member, Dots: p.Rows.Tags[Member{w.Key, w.Member}].New}
 	if w.Op == region.RemoveTag {
 		if ev.Kind = region.TagRemove; len(ev.Dots) == 0 {
@@ -29,44 +29,44 @@ func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
-	c.purgeHidden(region.Tags, Member{ev.Key, ev.Member})
+	c.purgeSoftDeleted(region.Tags, Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
 		gone    crdt.Dots
 		verdict = crdt.Removed
 	)
-	if tracked = ev.Kind == region.TagAdd && c.admitsAdd(ev, at, deps); tracked {
+	if tracked = ev.Kind == region.TagAdd && c.isInCurrentGeneration(ev, at, deps); tracked {
 		verdict = crdt.Superseded
 		cell.New, gone = cell.New.Add(crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, ev.Dots)
 	} else {
 		cell.New, gone = cell.New.Remove(ev.Dots)
 	}
-	c.recordDroppedAdds(gone, verdict)
+	c.recordDroppedTagAdds(gone, verdict)
 	return tracked
 }
 
 // recordDroppedTagAdds counts dropped additions of a tag in the ledger, under the given reason. It ignores additions
 // that other regions made.
-func (c *Tx) recordDroppedAdds(gone crdt.Dots, verdict crdt.Verdict) {
+func (c *Tx) recordDroppedTagAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.localRegion {
-			c.Ledger.tally(d.Origin, region.Tags).Add(verdict, 1)
+			c.Ledger.countsFor(d.Origin, region.Tags).Add(verdict, 1)
 		}
 	}
 }
 
 // dropTagAdds removes those additions of a tag that match the predicate, and counts them as removed in the ledger.
-func (c *Tx) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
+func (c *Tx) dropTagAdds(cell *RowChange[crdt.Dots], deleted func(crdt.Dot) bool) {
 	gone := slices.DeleteFunc(slices.Clone(cell.New), func(d crdt.Dot) bool { return !deleted(d) })
 	cell.New, gone = cell.New.Remove(gone)
-	c.recordDroppedAdds(gone, crdt.Removed)
+	c.recordDroppedTagAdds(gone, crdt.Removed)
 }
 
-func (tagRules) join(j *joiner, ours, theirs *Row) {
-	we, they := j.staleSides()
-	now := crdt.JoinDots(survivingAdds(ours.Dots, we), survivingAdds(theirs.Dots, they), j.ours, j.theirs)
+func (tagRules) join(j *stateJoiner, ours, theirs *Row) {
+	we, they := j.sidesMissingDeletion()
+	now := crdt.JoinDots(survivingAdds(ours.Dots, we), survivingAdds(theirs.Dots, they), j.ourVersion, j.theirVersion)
 	if !slices.Equal(now, ours.Dots) {
-		j.Rows.Tags[ours.member()] = &Cell[crdt.Dots]{Old: ours.Dots, New: now}
+		j.Rows.Tags[ours.member()] = &RowChange[crdt.Dots]{Old: ours.Dots, New: now}
 	}
 }
 
@@ -88,7 +88,7 @@ func (tagRules) addExistenceReads(r *Rows, key string) {
 }
 
 func (tagRules) checkExists(c *Tx, key string) error {
-	return c.checkAnyMember(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, left bool) {
+	return c.checkHasLiveMember(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, left bool) {
 		return len(c.Rows.Tags[m].Old) > 0, len(c.Rows.Tags[m].New) > 0
 	})
 }
@@ -104,9 +104,9 @@ func (tagRules) applyDeletion(c *Tx, d *deletion) {
 			taken[log] = seq
 		}
 	}
-	d.lifecycle.hideUpTo(taken)
-	for _, tag := range c.membersOf(region.Tags, d.Key) {
-		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool {
+	d.lifecycle.softDeleteUpTo(taken)
+	for _, tag := range c.loadedMemberNames(region.Tags, d.Key) {
+		c.dropTagAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool {
 			return begins && !add.Origin.Unsynced() || d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq})
 		})
 	}

@@ -36,7 +36,7 @@ func (textRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) 
 		}
 		return false
 	}
-	if !c.borrowedTexts[ev.Key] {
+	if !c.readOnlyTexts[ev.Key] {
 		c.Rows.Text[ev.Key].Apply(*ev.Splice, crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, deps)
 	}
 	return false
@@ -44,7 +44,7 @@ func (textRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) 
 
 func (textRules) addDeletionReads(r *Rows, key string, mayHide bool) {
 	if r.AddTextRead(key); !mayHide {
-		addToSet(&r.fullyLoaded, region.Ref{Class: region.Text, Key: key})
+		addToSet(&r.fullyLoadedRecords, region.Ref{Class: region.Text, Key: key})
 	}
 }
 
@@ -56,7 +56,7 @@ func (textRules) checkExists(c *Tx, key string) error {
 func (textRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
 func (textRules) applyDeletion(c *Tx, d *deletion) {
-	if c.borrowedTexts[d.Key] {
+	if c.readOnlyTexts[d.Key] {
 		c.Rows.Text[d.Key] = text.New(nil)
 	}
 	if !d.beginGeneration() {
@@ -64,18 +64,18 @@ func (textRules) applyDeletion(c *Tx, d *deletion) {
 	}
 	doc := c.Rows.Text[d.Key]
 	c.addTextConflict(d.Key, doc, d.Saw, d.Meta)
-	if !c.Rows.fullyLoaded[d.Ref] && c.exceedsDropBudget(doc) {
+	if !c.Rows.fullyLoadedRecords[d.Ref] && c.exceedsRowPurgeBudget(doc) {
 		doc = text.New(nil) // the text is too large to drop now: drop only its sentinel row, and soft-delete the other rows
 		c.Rows.Text[d.Key] = doc
-		d.lifecycle.hideUpTo(c.Rows.Context.Applied)
+		d.lifecycle.softDeleteUpTo(c.Rows.Context.Applied)
 	}
 	doc.Replace(text.New(nil))
 }
 
-// exceedsDropBudget reports whether doc has more rows than the transaction may still drop. If not, it charges the rows
+// exceedsRowPurgeBudget reports whether doc has more rows than the transaction may still drop. If not, it charges the rows
 // to that budget.
-func (c *Tx) exceedsDropBudget(doc *text.Document) bool {
-	rows, limit := 0, max(c.Rows.maxDropped()-c.droppedTextRows, min(minDroppedPerRecord, c.Rows.maxDropped()))
+func (c *Tx) exceedsRowPurgeBudget(doc *text.Document) bool {
+	rows, limit := 0, max(c.Rows.purgedRowLimit()-c.droppedTextRows, min(minPurgedRowsPerRecord, c.Rows.purgedRowLimit()))
 	for range doc.Runs() {
 		if rows++; rows > limit {
 			return true
@@ -101,21 +101,21 @@ func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta)
 //
 // The deletion's tombstone may already be garbage-collected. The deletion is then inferred: one replica has applied all
 // edits of the other's text, yet stores no text or a newer one.
-func (textRules) join(j *joiner, ours, theirs *Row) {
+func (textRules) join(j *stateJoiner, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
-	switch we, they := j.staleSides(); {
+	switch we, they := j.sidesMissingDeletion(); {
 	case we:
-		j.addTextConflict(ours.Key, now, j.record.joined.LastDeletion.Saw, j.record.joined.LastDeletion[0].Meta)
+		j.addTextConflict(ours.Key, now, j.currentRecord.joinedLifecycle.LastDeletion.Saw, j.currentRecord.joinedLifecycle.LastDeletion[0].Meta)
 		now.Replace(other)
-	case they || j.hasDeletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
-	case j.hasDeletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):
+	case they || j.hasDeletions && len(ours.Runs) == 0 && other.AppliedIn(j.ourVersion):
+	case j.hasDeletions && now.AppliedIn(j.theirVersion) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ourVersion)):
 		now.Replace(other)
 	default:
-		now = text.Join(now, other, j.ours, j.theirs)
+		now = text.Join(now, other, j.ourVersion, j.theirVersion)
 	}
 	if now.Edits() > 0 {
 		j.Rows.Text[ours.Key] = now
-		j.textChars += now.Len()
+		j.pendingTextChars += now.Len()
 	}
 }
 
@@ -157,7 +157,7 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(seen) {
 		return true
 	}
-	return p.Rows.Text[key].LenAt(seen) == 0 && p.Collected.MayLack(seen, key)
+	return p.Rows.Text[key].LenAt(seen) == 0 && p.PurgedTextDeletions.MayPredateDeletion(seen, key)
 }
 
 // isExactVersion reports whether a client's version vector identifies exactly the text that the client read. The

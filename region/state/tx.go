@@ -17,17 +17,17 @@ type Tx struct {
 	Pins region.Pins
 
 	localRegion string      // the name of this region; Ledger counts only its events
-	log         crdt.Origin // the log to which local writes are appended; zero if the transaction makes no local writes
+	localOrigin crdt.Origin // the log to which local writes are appended; zero if the transaction makes no local writes
 
-	members         map[region.Ref][]string // the sorted names of each record's loaded tags or fields; built lazily
-	borrowedTexts   map[string]bool         // texts shared with another transaction, which must not be modified
-	droppedTextRows int                     // the number of rows of deleted texts dropped so far
-	conflictIndex   map[entryAndKey]int     // the index in Ledger.Conflicts of the conflict that combines the lost fields of one log entry and prefs record
+	memberNamesByRecord map[region.Ref][]string // the sorted names of each record's loaded tags or fields; built lazily
+	readOnlyTexts       map[string]bool         // texts shared with another transaction, which must not be modified
+	droppedTextRows     int                     // the number of rows of deleted texts dropped so far
+	conflictIndex       map[entryAndKey]int     // the index in Ledger.Conflicts of the conflict that combines the lost fields of one log entry and prefs record
 }
 
 // NewTx returns a transaction on rows for the region named self.
 func NewTx(self string, rows *Rows) *Tx {
-	return &Tx{Rows: rows, Ledger: LedgerDelta{Tallies: map[LedgerKey]*Tally{}}, localRegion: self}
+	return &Tx{Rows: rows, Ledger: LedgerDelta{EventCounts: map[LedgerKey]*EventCounts{}}, localRegion: self}
 }
 
 // ApplyEntry applies the events of e, in order.
@@ -52,7 +52,7 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	if !own {
 		return
 	}
-	tally := c.Ledger.tally(at.Origin, class)
+	tally := c.Ledger.countsFor(at.Origin, class)
 	tally.Committed++
 	switch {
 	case ev.Kind == region.PinnedPlaceholder: // the key was never replicated, so a restored database gets back only a placeholder, and the data is lost
@@ -66,7 +66,7 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 // rather than being folded into an aggregate; see classRules.apply.
 func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
 	if version := ev.MinFormat(); version >= format.Deletion {
-		c.Rows.Format = max(c.Rows.Format, version)
+		c.Rows.NewestAppliedFormat = max(c.Rows.NewestAppliedFormat, version)
 	}
 	switch ev.Kind {
 	case region.PinnedPlaceholder:
@@ -77,7 +77,7 @@ func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (trac
 		c.applyExpiry(ev, at, deps)
 	default:
 		if ev.Class().Deletable() && ev.Kind != region.TagRemove {
-			c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).Emptied = crdt.Meta{}
+			c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).EmptiedBy = crdt.Meta{}
 		}
 		return rulesOf(ev.Class()).apply(c, ev, at, deps)
 	}
@@ -86,31 +86,31 @@ func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (trac
 
 // putRegister merges a last-writer-wins event into a row, and records the losing write. An event that the record's
 // latest deletion suppresses (see crdt.Lifecycle.Admits) loses to that deletion instead.
-func (c *Tx) putRegister(lifecycle *Lifecycle, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Tx) putRegister(lifecycle *Lifecycle, cell *RowChange[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
 	if !lifecycle.LastDeletion.Admits(at, deps) {
-		c.loseToDeletion(ev.Class(), m, arriving, lifecycle.LastDeletion[0].Meta)
+		c.recordLossToDeletion(ev.Class(), m, arriving, lifecycle.LastDeletion[0].Meta)
 		return
 	}
 	winner, loss, lost := crdt.Put(cell.New, arriving, deps)
 	cell.New = winner
 	if lost {
-		lifecycle.shadowLoser(m.Name, loss)
-		c.recordLoss(ev.Class(), m, loss)
+		lifecycle.keepLoserIfRevivable(m.Name, loss)
+		c.recordLostWrite(ev.Class(), m, loss)
 	}
 }
 
 // recordLostWrite counts a write that lost a merge in the ledger, if this region wrote it. For a key that is pinned to
 // this region it stores no conflict record, because dashboards in other regions display conflicts with their values
 // (I11).
-func (c *Tx) recordLoss(class region.Class, m Member, loss crdt.Loss) {
+func (c *Tx) recordLostWrite(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.localRegion {
 		return
 	}
 	if class == region.Handle {
 		loss = stripReservations(loss)
 	}
-	c.Ledger.tally(loss.Loser.Origin, class).Add(loss.Verdict, 1)
+	c.Ledger.countsFor(loss.Loser.Origin, class).Add(loss.Verdict, 1)
 	if loss.Verdict != crdt.Superseded && !c.Pins.IsPinned(class, m.Key) {
 		c.Ledger.Conflicts = append(c.Ledger.Conflicts, Conflict{Class: class, Member: m, Loss: loss})
 	}
@@ -120,6 +120,6 @@ func (c *Tx) recordLoss(class region.Class, m Member, loss crdt.Loss) {
 // that is being garbage-collected.
 func (c *Tx) RecordRemoval(class region.Class, tombstone crdt.Register) {
 	if tombstone.Origin.Region == c.localRegion {
-		c.Ledger.tally(tombstone.Origin, class).Add(crdt.Removed, 1)
+		c.Ledger.countsFor(tombstone.Origin, class).Add(crdt.Removed, 1)
 	}
 }

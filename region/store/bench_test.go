@@ -91,7 +91,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: r.applied, FirstOrdinal: head.Ordinal + 1, CommittedAt: begin,
 	}, head.Floor, state.HLC)
 	for i := range group {
-		if _, err := p.Do(&group[i]); err != nil {
+		if _, err := p.PlanWrite(&group[i]); err != nil {
 			b.Fatal(err)
 		}
 	}

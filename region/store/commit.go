@@ -47,7 +47,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	}
 	next := w.head
 	next.Floor = max(next.Floor, c.Floor)
-	next.Commits, next.Format = next.Commits+1, max(next.Format, c.Rows.Format)
+	next.Commits, next.Format = next.Commits+1, max(next.Format, c.Rows.NewestAppliedFormat)
 	if c.Entry != nil {
 		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}

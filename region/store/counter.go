@@ -15,7 +15,7 @@ import (
 
 func newCounters(s *Store) *table[string, crdt.Shares] {
 	const rows = "select key, origin, p + taken_p, n + taken_n, taken_p, taken_n, born, ended from counter"
-	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Shares] { return r.Counter }
+	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Shares] { return r.Counter }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Shares]{
 		Measure:       func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
 		CloneForWrite: maps.Clone[crdt.Shares],
@@ -66,7 +66,7 @@ func (c *shareRows) add(key string, origin crdt.Origin, s crdt.Share) {
 	c.born, c.ended = append(c.born, s.Born), append(c.ended, vectorColumn(s.Ended))
 }
 
-func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
+func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
 	var put, gone shareRows
 	for key, cell := range cells {
 		for origin, share := range cell.Old {

@@ -69,7 +69,7 @@ func (s *Store) Erasures(ctx context.Context, stage region.ErasureStage, after E
 	return page, wrapUnavailable("read erasures", err)
 }
 
-func queueReadErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
+func queueReadErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.Erasure]) {
 	if len(cells) == 0 {
 		return
 	}
@@ -85,7 +85,7 @@ func queueReadErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasur
 var upsertErasures = newInsert("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
 	since = case when erasure.stage = excluded.stage then erasure.since else clock_timestamp() end`)
 
-func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
+func putErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.Erasure]) {
 	var (
 		ids, states []string
 		stages      []int16

@@ -48,7 +48,7 @@ func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, e
 	}
 	found, _ := w.conn.Query(w.ctx, `select key, field from prefs join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1)
 		union all select key, substr(part, length($5) + 1) from life where class = $4 and key = any($1) and starts_with(part, $5)`,
-		keys, logs, seqs, region.Prefs.String(), state.ShadowPart)
+		keys, logs, seqs, region.Prefs.String(), state.RevivableWriteRowPrefix)
 	fields, err := pgx.CollectRows(found, pgx.RowToStructByPos[state.Member])
 	return fields, wrapUnavailable("list the fields that a deletion may spare", err)
 }
@@ -81,9 +81,9 @@ func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string
 // have after the commit.
 func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	s, version := w.store, w.schemaVersion
-	if rows.Format > w.head.Format {
+	if rows.NewestAppliedFormat > w.head.Format {
 		s.mayHaveDeletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
-		version = max(version, schemaVersionFor(rows.Format))
+		version = max(version, schemaVersionFor(rows.NewestAppliedFormat))
 	}
 	for class := range rows.Lifecycles {
 		s.classes.lifecycles[class].write(b, rows)

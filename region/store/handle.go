@@ -42,7 +42,7 @@ func newHandles(s *Store) handleStore {
 			selectReport: "select name as key, claimant as value from handle where claimant is not null",
 		},
 		readBatcher: readBatcher[string, crdt.Register]{store: s, selectByKeys: selectHandles + " where name = any($1)", scan: scanRegisters},
-		cells:       func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle },
+		cells:       func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle },
 		put:         putHandles, toRow: registerRow,
 		selectRange: selectHandles + whereInRange("handle", "name") + " order by name",
 		selectDigest: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
@@ -57,7 +57,7 @@ func (h handleStore) fill(b *pgx.Batch, rows *state.Rows) {
 	}
 	b.Queue(h.selectByKeys, slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
 		return scanRegisters(rows, func(name, _ string, r crdt.Register) error {
-			*cells[name] = state.Cell[crdt.Register]{Old: r, New: r}
+			*cells[name] = state.RowChange[crdt.Register]{Old: r, New: r}
 			return nil
 		})
 	})
@@ -66,7 +66,7 @@ func (h handleStore) fill(b *pgx.Batch, rows *state.Rows) {
 var upsertHandles = newInsert("handle", "name text, claimant text, reserved text, "+versionColumns,
 	"on conflict (name) do update set claimant = excluded.claimant, reserved = excluded.reserved, "+setVersionColumns)
 
-func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
+func putHandles(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) {
 	var (
 		c, gone             registerRows
 		claimants, reserved []*string

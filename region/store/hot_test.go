@@ -109,7 +109,7 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: crdt.Vector{head.Origin: head.Seq}, FirstOrdinal: head.Ordinal + 1, CommittedAt: time.Now(),
 	}, head.Floor, state.HLC)
 	for i := range group {
-		if _, err := p.Do(&group[i]); err != nil && !errors.Is(err, text.ErrPlace) {
+		if _, err := p.PlanWrite(&group[i]); err != nil && !errors.Is(err, text.ErrPlace) {
 			t.Fatal(err)
 		}
 	}
@@ -200,7 +200,7 @@ func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	}
 	rows := state.NewRows()
 	joined := crdt.Register{Value: "joined", Meta: crdt.Meta{Stamp: 1 << 62, Origin: eu, Seq: 1, Ordinal: 1}}
-	rows.Profile["k"] = &state.Cell[crdt.Register]{New: joined}
+	rows.Profile["k"] = &state.RowChange[crdt.Register]{New: joined}
 	if err := j.WriteRows(t.Context(), rows, new(state.LedgerDelta)); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 
 // queueReadIdempotency queues a query for the stored result of each idempotency key in the map cells, and puts the
 // results into that map.
-func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.StoredResult]) {
+func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	if len(cells) == 0 {
 		return
 	}
@@ -40,7 +40,7 @@ func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.Store
 			if len(hash) > len(a.Hash) {
 				a.Flags = region.RequestFlags(hash[len(a.Hash)])
 			}
-			*cells[key] = state.Cell[state.StoredResult]{Old: a, New: a}
+			*cells[key] = state.RowChange[state.StoredResult]{Old: a, New: a}
 			return nil
 		})
 		return err
@@ -49,9 +49,9 @@ func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.Store
 
 // queueWriteIdempotency queues an insert of the result for each newly used idempotency key. The request's conditions
 // (region.RequestFlags) are stored as one byte after the request hash, where older builds ignore them.
-func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.Cell[state.StoredResult]) {
+func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	for key, cell := range cells {
-		if cell.Old.Used() || !cell.New.Used() {
+		if cell.Old.KeyAlreadyUsed() || !cell.New.KeyAlreadyUsed() {
 			continue
 		}
 		r, origin := cell.New.Result, ""

@@ -54,7 +54,7 @@ func (j *Install) Rollback(ctx context.Context) {
 func (j *Install) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
-	j.format = max(j.format, rows.Format)
+	j.format = max(j.format, rows.NewestAppliedFormat)
 	queueLedgerDelta(batch, account)
 	return j.send(ctx, batch)
 }

@@ -21,14 +21,14 @@ var (
 // queueLedgerDelta queues the statements that add a transaction's counts of writes by outcome to the ledger table, and
 // that record the transaction's conflicts (I9).
 func queueLedgerDelta(b *pgx.Batch, a *state.LedgerDelta) {
-	queueTallies(b, a.Tallies)
+	queueTallies(b, a.EventCounts)
 	queueConflicts(b, a.Conflicts)
-	if a.DropConflicts {
+	if a.DeleteAllConflicts {
 		b.Queue("delete from conflicts")
 	}
 }
 
-func queueTallies(b *pgx.Batch, tallies map[state.LedgerKey]*state.Tally) {
+func queueTallies(b *pgx.Batch, tallies map[state.LedgerKey]*state.EventCounts) {
 	if len(tallies) == 0 {
 		return
 	}

@@ -20,12 +20,12 @@ const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 
 func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
-	cells := func(r *state.Rows) map[string]*state.Cell[state.Lifecycle] { return r.Lifecycles[class] }
+	cells := func(r *state.Rows) map[string]*state.RowChange[state.Lifecycle] { return r.Lifecycles[class] }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: measureLifecycle, Detach: detachLifecycle, CloneForWrite: state.Lifecycle.Clone})
 	return &lifecycleTable{
 		tableLayout: tableLayout{class: class, table: rows},
 		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
-		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Lifecycle]) { putLifecycles(b, class, cells) },
+		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
 		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereExpiry,
 	}
 }
@@ -34,8 +34,8 @@ func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 256 + 320*(len(l.LastDeletion)+len(l.LastExpiryDeletion)) + 64*len(l.HiddenUpTo)
-	for field, r := range l.Shadows {
+	bytes = 256 + 320*(len(l.LastDeletion)+len(l.LastExpiryDeletion)) + 64*len(l.SoftDeletedUpTo)
+	for field, r := range l.RevivableWrites {
 		bytes += 96 + len(field) + len(r.Value)
 	}
 	return 1, bytes
@@ -44,12 +44,12 @@ func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 // detachLifecycle returns l with copies of its strings. The originals may point into a log entry's buffer, which the
 // cache would otherwise keep alive.
 func detachLifecycle(l state.Lifecycle) state.Lifecycle {
-	keep, shadows := registerValues().Detach, l.Shadows
+	keep, shadows := registerValues().Detach, l.RevivableWrites
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
-		l.Shadows = map[string]crdt.Register{}
+		l.RevivableWrites = map[string]crdt.Register{}
 	}
 	for field, r := range shadows {
-		l.Shadows[strings.Clone(field)] = keep(r)
+		l.RevivableWrites[strings.Clone(field)] = keep(r)
 	}
 	return l
 }
@@ -66,7 +66,7 @@ func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle
 			err, lifecycle = each(last, "", lifecycle), state.Lifecycle{}
 		}
 		last = key
-		lifecycle.AddPart(part, r)
+		lifecycle.MergeEncodedRegister(part, r)
 		return err
 	})
 	if err != nil || last == "" {
@@ -80,13 +80,13 @@ var (
 	deleteLifecycles = deleteSQL("life", "class text, key text, part text")
 )
 
-func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[state.Lifecycle]) {
+func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.RowChange[state.Lifecycle]) {
 	var put, gone struct {
 		registerRows
 		classes []string
 	}
 	for key, cell := range cells {
-		for part, r := range state.ChangedParts(&cell.Old, &cell.New) {
+		for part, r := range state.ChangedLifecycleRows(&cell.Old, &cell.New) {
 			to := &put
 			if r.Empty() {
 				to = &gone
@@ -124,7 +124,7 @@ func (s *Store) readWithLifecycle(ctx context.Context, ref region.Ref, read func
 			break
 		}
 		var after state.Lifecycle
-		if after, err = s.readLifecycle(ctx, ref); before.HiddenUpTo.Covers(after.HiddenUpTo) {
+		if after, err = s.readLifecycle(ctx, ref); before.SoftDeletedUpTo.Covers(after.SoftDeletedUpTo) {
 			break
 		}
 		before = after

@@ -46,7 +46,7 @@ func (s *Store) ListMembers(ctx context.Context, class region.Class, keys []stri
 func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
-		vector, _ := json.Marshal(rows.HiddenUpTo(r)) // Marshaling a version vector cannot fail.
+		vector, _ := json.Marshal(rows.SoftDeletedUpTo(r)) // Marshaling a version vector cannot fail.
 		keys, firsts, lasts, hidden = append(keys, r.Key), append(firsts, r.First), append(lasts, r.Last), append(hidden, string(vector))
 	}
 	m := memberColumnsOf(rows.Sweep.Class)
@@ -68,9 +68,9 @@ func (c *classStores) fillSweep(b *pgx.Batch, rows *state.Rows) {
 	}
 }
 
-func addCells[R any](cells map[state.Member]*state.Cell[R]) func(key, name string, row R) error {
+func addCells[R any](cells map[state.Member]*state.RowChange[R]) func(key, name string, row R) error {
 	return func(key, name string, row R) error {
-		cells[state.Member{Key: key, Name: name}] = &state.Cell[R]{Old: row, New: row}
+		cells[state.Member{Key: key, Name: name}] = &state.RowChange[R]{Old: row, New: row}
 		return nil
 	}
 }

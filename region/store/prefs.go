@@ -14,7 +14,7 @@ import (
 func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 	const rows = "select key, field, value, stamp, origin, seq, ordinal from prefs"
 	left := whereVisible(region.Prefs, "prefs")
-	cells := func(r *state.Rows) map[state.Member]*state.Cell[crdt.Register] { return r.Prefs }
+	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }
 	return &table[state.Member, crdt.Register]{
 		tableLayout: tableLayout{
 			class: region.Prefs, table: "prefs", rowsAreEvents: true,
@@ -38,7 +38,7 @@ func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, o
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Prefs, Key: key}, func(lifecycle *state.Lifecycle) error {
 		fields, ok = fields[:0], false
 		return s.classes.prefs.forEachRow(ctx, key, func(name string, r crdt.Register) {
-			if lifecycle.HidesField(r) {
+			if lifecycle.IsFieldSoftDeleted(r) {
 				return
 			}
 			ok = true
@@ -55,7 +55,7 @@ var (
 	deletePrefs = deleteSQL("prefs", "key text, field text")
 )
 
-func putPrefs(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Register]) {
+func putPrefs(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Register]) {
 	var c, gone registerRows
 	for m, cell := range cells {
 		if cell.New.Empty() {

@@ -11,7 +11,7 @@ import (
 
 func newProfiles(s *Store) *table[string, crdt.Register] {
 	const rows = "select key, '', value, stamp, origin, seq, ordinal from profile"
-	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile }
+	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }
 	return &table[string, crdt.Register]{
 		tableLayout: tableLayout{
 			class: region.Profile, table: "profile", rowsAreEvents: true,

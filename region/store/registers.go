@@ -17,10 +17,10 @@ const (
 )
 
 // putRegisters returns a function that queues the writes of changed registers to table. key and value are column names.
-func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.Cell[crdt.Register]) {
+func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.RowChange[crdt.Register]) {
 	t := newInsert(table, key+" text, "+value+" text, "+versionColumns, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersionColumns)
 	drop := deleteSQL(table, key+" text")
-	return func(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
+	return func(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) {
 		var c, gone registerRows
 		for key, cell := range cells {
 			if cell.New.Empty() {
@@ -46,7 +46,7 @@ type registerRows struct {
 	seqs, ordinals        []uint64
 }
 
-func (c *registerRows) addIfChanged(key, field string, cell *state.Cell[crdt.Register]) {
+func (c *registerRows) addIfChanged(key, field string, cell *state.RowChange[crdt.Register]) {
 	r := cell.New
 	if r.Meta == cell.Old.Meta {
 		return

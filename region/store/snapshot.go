@@ -105,7 +105,7 @@ func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql str
 		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)
 		err := scan(rows, func(key, name string, value R) error {
 			row := toRow(value)
-			row.Class, row.Key, row.Name = class, key, name
+			row.Class, row.Key, row.MemberName = class, key, name
 			if s.pins.IsPinned(class, key) {
 				return nil
 			}

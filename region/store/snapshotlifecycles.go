@@ -71,8 +71,8 @@ func (s *Snapshot) lifecyclePage(class region.Class, after string) (parts []stat
 	}
 	rows, _ := s.tx.Query(s.ctx, "select "+lifecycleColumns+" from life"+whereInRange("life where class = $3", "key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
 	err = scanRegisters(rows, func(key, part string, r crdt.Register) error {
-		if !s.pins.IsPinned(class, key) && !strings.HasPrefix(part, state.HiddenPart) {
-			parts = append(parts, state.Row{Class: class, Key: key, Part: part, Register: r})
+		if !s.pins.IsPinned(class, key) && !strings.HasPrefix(part, state.SoftDeletedRowPrefix) {
+			parts = append(parts, state.Row{Class: class, Key: key, LifecycleRowName: part, Register: r})
 		}
 		return nil
 	})

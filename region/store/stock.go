@@ -41,7 +41,7 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 		line   = "concat_ws(' ', till, move, nullif(other, ''), log, total)"
 		totals = "string_agg(" + line + ", ',' order by " + line + ")" // produces the same text as crdt.Stock.String
 	)
-	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Stock] { return r.Stock }
+	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Stock] { return r.Stock }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Stock]{
 		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
 	})
@@ -66,7 +66,7 @@ func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err er
 	return stock, err
 }
 
-func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
+func putStocks(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Stock]) {
 	var (
 		keys, accounts, moves, others, logs []string
 		totals                              []int64

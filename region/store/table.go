@@ -16,8 +16,8 @@ import (
 type table[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
-	cells func(*state.Rows) map[K]*state.Cell[R]
-	put   func(*pgx.Batch, map[K]*state.Cell[R]) // queues the statements that store the changed rows
+	cells func(*state.Rows) map[K]*state.RowChange[R]
+	put   func(*pgx.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
 	toRow func(R) state.Row
 
 	selectPartial string // query for some of the tags or fields of records; "" for data classes that have neither

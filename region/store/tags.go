@@ -14,7 +14,7 @@ import (
 
 func newTags(s *Store) *table[state.Member, crdt.Dots] {
 	const rows = "select key, tag, origin, ordinal, seq from tags"
-	cells := func(r *state.Rows) map[state.Member]*state.Cell[crdt.Dots] { return r.Tags }
+	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Dots] { return r.Tags }
 	cache := rowcache.NewMemberTable(&s.cache, cells, rowcache.ValueOps[crdt.Dots]{
 		Measure: func(ds crdt.Dots) (rows, bytes int) { return len(ds), 24 + 48*len(ds) },
 	})
@@ -39,7 +39,7 @@ func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error)
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(lifecycle *state.Lifecycle) error {
 		tags = tags[:0]
 		return s.classes.tags.forEachRow(ctx, key, func(tag string, adds crdt.Dots) {
-			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !lifecycle.Hides(add) }) {
+			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !lifecycle.IsSoftDeleted(add) }) {
 				tags = append(tags, tag)
 			}
 		})
@@ -55,7 +55,7 @@ var (
 
 // putTags queues the inserts and deletes for the changed tags. Each row identifies a write that added the tag (a CRDT
 // dot). A tag has at most one row per originating log.
-func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
+func putTags(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
 	var put, gone struct {
 		keys, tags, origins []string
 		ordinals, seqs      []uint64

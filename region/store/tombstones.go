@@ -43,7 +43,7 @@ func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit i
 }
 
 // whereHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
-const whereHidesRows = "part like '" + state.HiddenPart + "%'"
+const whereHidesRows = "part like '" + state.SoftDeletedRowPrefix + "%'"
 
 // createHidingIndex creates the partial index for Store.HidingTombstones. It leaves the schema version unchanged.
 const createHidingIndex = `do $$ begin if to_regclass('life_hiding') is null then

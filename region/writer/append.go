@@ -148,7 +148,7 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
 	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.View()
-	p.EscrowAccounts, p.Collected = view.EscrowAccounts(), &w.collectedTexts
+	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.collectedTexts
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
 	for i := range g.members {
 		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrPartialBatch) {
@@ -203,7 +203,7 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
 	if m.err = w.checkPermitted(view, m.write); m.err != nil {
 		return
 	}
-	m.result, m.err = p.Do(m.write)
+	m.result, m.err = p.PlanWrite(m.write)
 	write, err := m.write, &m.err
 	if refusal, ok := errors.AsType[*region.BatchLineError](m.err); ok {
 		write, err = &m.write.BatchWrites[refusal.Line], &refusal.Err

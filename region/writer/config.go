@@ -28,7 +28,7 @@ type Config struct {
 	// Defaults to 2000.
 	MaxRun int
 	// MaxDropped limits how many rows one transaction removes when it deletes multi-row records (preferences and
-	// texts). Defaults to state.MaxDropped.
+	// texts). Defaults to state.MaxPurgedRowsPerTx.
 	MaxDropped int
 	// MaxQueue limits the write requests that wait to be committed. Further requests are refused with
 	// region.ErrUnavailable. Defaults to 4096.

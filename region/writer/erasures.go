@@ -27,7 +27,7 @@ func (w *Writer) loadErasures(ctx context.Context) error {
 // noteErasures updates the in-memory index of data erasures in progress, for those that the commit c has moved into or
 // out of the deleting stage.
 func (w *Writer) noteErasures(c *store.Commit) {
-	if c.Account.DropConflicts {
+	if c.Account.DeleteAllConflicts {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")
 	}
 	for id, cell := range c.Rows.Erasures {

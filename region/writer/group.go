@@ -100,14 +100,14 @@ func (g *group) estimateSize(w *region.Write) int {
 // setVectors puts the version vector of the group commit into each write's result, including the results saved for
 // idempotent retries. It reports whether any new idempotency key must be saved.
 func (g *group) setVectors(p *state.Plan) (remembered bool) {
-	vector := p.Vector()
+	vector := p.VectorAfterCommit()
 	for i := range g.members {
 		if g.members[i].result.Vector == nil {
 			g.members[i].result.Vector = vector
 		}
 	}
 	for _, cell := range p.Rows.Idempotency {
-		if cell.New.Used() && cell.New.Result.Vector == nil {
+		if cell.New.KeyAlreadyUsed() && cell.New.Result.Vector == nil {
 			cell.New.Result.Vector, remembered = vector, true
 		}
 	}

@@ -92,7 +92,7 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 func (w *Writer) basis() state.TxContext {
 	return state.TxContext{
 		Applied: w.applied, Stable: w.session.StableUnsynced(), Format: w.session.Head().Format,
-		GenerationsEnabled: w.tracker.View().AllReadFormat(format.Generation), MaxDropped: w.cfg.MaxDropped,
+		GenerationsEnabled: w.tracker.View().AllReadFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxDropped,
 	}
 }
 

@@ -81,7 +81,7 @@ func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Durat
 
 // countLedger adds a transaction's numbers of committed and discarded events to the Prometheus counters.
 func (m *metrics) countLedger(a *state.LedgerDelta) {
-	for key, t := range a.Tallies {
+	for key, t := range a.EventCounts {
 		class := key.Class.String()
 		m.committed.WithLabelValues(class).Add(float64(t.Committed))
 		for _, v := range crdt.Verdicts() {

@@ -62,7 +62,7 @@ type Writer struct {
 	savedPins         region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
 	inDoubt           *group            // the group whose commit has an unknown outcome, or nil
 	disk              diskState
-	collectedTexts    state.CollectedTexts
+	collectedTexts    state.PurgedTextDeletions
 	erasing           region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
 	localAt           time.Time           // earliest start of the next group commit of client writes
 	mergeAt           time.Time           // earliest start of the next merge
@@ -184,7 +184,7 @@ func (w *Writer) reload(ctx context.Context) error {
 	w.cfg.OnCommit(nil)
 	w.readApplied()
 	if w.session.Head().Format >= format.Deletion {
-		w.collectedTexts = state.CollectedTexts{Baseline: w.applied}
+		w.collectedTexts = state.PurgedTextDeletions{EarlierDeletions: w.applied}
 	}
 	if w.causes == nil {
 		w.loadCauses(ctx)

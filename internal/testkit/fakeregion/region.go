@@ -21,7 +21,7 @@ type Region struct {
 	mu           sync.Mutex
 	freezes      uint32 // the number of times that the region's stock was frozen; each time opens a new escrow account
 	rows         memrows.Rows
-	once         map[string]*state.Cell[state.StoredResult]
+	once         map[string]*state.RowChange[state.StoredResult]
 	erasing      region.ErasureIndex // the data that erasure requests cover; the fake region never finishes an erasure
 	vector       crdt.Vector
 	events       uint64 // the number of events in this region's log
@@ -89,7 +89,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
 	plan.ActiveErasures, plan.EscrowAccounts = r.erasing, r.escrowAccounts()
-	result, err := plan.Do(&w)
+	result, err := plan.PlanWrite(&w)
 	if err != nil || result.Replayed {
 		return result, err
 	}
@@ -99,7 +99,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	if w.Op == region.StartErasure {
 		r.erasing.Add(w.Key, w.Erasure.Subject)
 	}
-	r.vector, r.events = plan.Vector(), r.events+uint64(len(plan.Entry.Events))
+	r.vector, r.events = plan.VectorAfterCommit(), r.events+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector
 	if once := r.once[w.Idempotency.Key]; once != nil {
 		once.New.Result.Vector = r.vector

@@ -15,7 +15,7 @@ import (
 func classOf(c region.Class) class {
 	switch c {
 	case region.Profile:
-		return registers(func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile })
+		return registers(func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile })
 	case region.Counter:
 		return counters{}
 	case region.Tags:
@@ -23,7 +23,7 @@ func classOf(c region.Class) class {
 	case region.Prefs:
 		return prefs{}
 	case region.Handle:
-		return handles{func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle }}
+		return handles{func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle }}
 	case region.Text:
 		return texts{}
 	case region.Stock:
@@ -36,7 +36,7 @@ func classOf(c region.Class) class {
 
 // registerClass implements a data class that stores one last-writer-wins register per key. The function selects the
 // class's rows in a transaction.
-type registers func(*state.Rows) map[string]*state.Cell[crdt.Register]
+type registers func(*state.Rows) map[string]*state.RowChange[crdt.Register]
 
 func (registers) comparablePart(row state.Row) any        { return row.Register }
 func (registers) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
@@ -58,7 +58,7 @@ func (cells registers) changes(rows *state.Rows, put putter) {
 	}
 }
 
-func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
+func (put putter) register(key, name string, cell *state.RowChange[crdt.Register]) {
 	if now := cell.New; now.Meta != cell.Old.Meta {
 		put(key, name, func(r *state.Row) bool {
 			r.Register = now
@@ -149,7 +149,7 @@ func (tags) liveOrigins(row state.Row) (logs []crdt.Origin) {
 }
 
 func (tags) part(row state.Row) (region.Field, bool) {
-	return region.Field{Name: row.Name}, true
+	return region.Field{Name: row.MemberName}, true
 }
 
 func (tags) fill(rows *state.Rows, get getter) {
@@ -177,7 +177,7 @@ func (tags) changes(rows *state.Rows, put putter) {
 func (read Reader) Tags(ctx context.Context, key string) (tags []string, err error) {
 	rows, err := read.content(ctx, region.Tags, key)
 	for _, row := range rows {
-		tags = append(tags, row.Name)
+		tags = append(tags, row.MemberName)
 	}
 	return tags, err
 }
@@ -188,7 +188,7 @@ func (prefs) comparablePart(row state.Row) any        { return row.Register }
 func (prefs) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
 
 func (prefs) part(row state.Row) (region.Field, bool) {
-	return region.Field{Name: row.Name, Value: row.Register.Value, Null: row.Register.Null}, true
+	return region.Field{Name: row.MemberName, Value: row.Register.Value, Null: row.Register.Null}, true
 }
 
 func (prefs) fill(rows *state.Rows, get getter) {
@@ -209,7 +209,7 @@ func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field
 	rows, err := read.content(ctx, region.Prefs, key)
 	for _, row := range rows {
 		if !row.Register.Null {
-			fields = append(fields, region.Field{Name: row.Name, Value: row.Register.Value})
+			fields = append(fields, region.Field{Name: row.MemberName, Value: row.Register.Value})
 		}
 	}
 	return fields, len(rows) > 0, err

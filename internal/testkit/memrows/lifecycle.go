@@ -16,7 +16,7 @@ import (
 func (r Rows) Lifecycle(ref region.Ref) (lifecycle state.Lifecycle) {
 	for id, row := range r {
 		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
-			lifecycle.AddPart(id.Part, row.Register)
+			lifecycle.MergeEncodedRegister(id.Part, row.Register)
 		}
 	}
 	return lifecycle
@@ -34,28 +34,30 @@ func (r Rows) LifecycleRows() (parts []state.Row) {
 }
 
 // IsExpiry reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
-func IsExpiry(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
+func IsExpiry(row state.Row) bool {
+	return row.LifecycleRowName == state.ExpiryRowName && !row.Register.Null
+}
 
 // withoutDeletedContent returns the row without the content that is deleted but not yet garbage-collected. It also
 // reports whether the row belongs in a snapshot.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
-	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
-		return row, !strings.HasPrefix(row.Part, state.HiddenPart)
+	if row.LifecycleRowName != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
+		return row, !strings.HasPrefix(row.LifecycleRowName, state.SoftDeletedRowPrefix)
 	}
 	lifecycle := r.Lifecycle(region.Ref{Class: row.Class, Key: row.Key})
 	switch row.Class {
 	case region.Tags:
-		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), lifecycle.Hides)
+		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), lifecycle.IsSoftDeleted)
 		return row, len(row.Dots) > 0
 	case region.Text:
 		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return hidesRun(&lifecycle, run) })
 		return row, len(row.Runs) > 0
 	}
-	return row, !lifecycle.HidesField(row.Register)
+	return row, !lifecycle.IsFieldSoftDeleted(row.Register)
 }
 
 func hidesRun(lifecycle *state.Lifecycle, run text.Run) bool {
-	return run.N > 0 && lifecycle.Hides(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
+	return run.N > 0 && lifecycle.IsSoftDeleted(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
 }
 
 func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
@@ -66,11 +68,11 @@ func within(r state.MemberRange, name string) bool { return r.First <= name && n
 // includes deleted ones that await garbage collection.
 func (r Rows) Members(ref region.Ref) (names []string) {
 	for _, row := range r.Class(ref.Class) {
-		if row.Key != ref.Key || row.Part != "" {
+		if row.Key != ref.Key || row.LifecycleRowName != "" {
 			continue
 		}
 		if ref.Class != region.Text {
-			names = append(names, row.Name)
+			names = append(names, row.MemberName)
 		}
 		for _, run := range row.Runs {
 			if run.N > 0 {
@@ -96,7 +98,7 @@ func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, er
 func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
 	for _, key := range keys {
 		ref := region.Ref{Class: region.Prefs, Key: key}
-		for name := range r.Lifecycle(ref).Shadows {
+		for name := range r.Lifecycle(ref).RevivableWrites {
 			fields = append(fields, state.Member{Key: key, Name: name})
 		}
 		for _, name := range r.Members(ref) {
@@ -131,7 +133,7 @@ func (r Rows) fillLifecycles(rows *state.Rows) {
 func lifecycleChanges(rows *state.Rows) (changes []Change) {
 	for class, cells := range rows.Lifecycles {
 		for key, cell := range cells {
-			for part, now := range state.ChangedParts(&cell.Old, &cell.New) {
+			for part, now := range state.ChangedLifecycleRows(&cell.Old, &cell.New) {
 				changes = append(changes, Change{ID{Class: class, Key: key, Part: part}, func(r *state.Row) bool {
 					r.Register = now
 					return !now.Empty()
@@ -154,5 +156,5 @@ func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, 
 // dataRows returns the rows of a record, except for its tombstone and expiry rows.
 func (read Reader) content(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
 	rows, err := read(ctx, class, key)
-	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.Part != "" }), err
+	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.LifecycleRowName != "" }), err
 }

@@ -74,7 +74,7 @@ func (r Rows) item(ref region.Ref) (item region.Item, size int) {
 	lifecycle := r.Lifecycle(ref)
 	item.Ref, item.Expires = ref, lifecycle.Expires()
 	for _, row := range r.ForKey(ref.Class, ref.Key) {
-		if row.Part != "" {
+		if row.LifecycleRowName != "" {
 			continue
 		}
 		part, exists := classOf(ref.Class).part(row)

@@ -81,7 +81,7 @@ func Changes(rows *state.Rows) (changes []Change) {
 // Apply applies the change to its row, and deletes the row if it has become empty.
 func (r Rows) Apply(c Change) {
 	row := r[c.ID]
-	row.Class, row.Key, row.Name, row.Part = c.Class, c.Key, c.Name, c.Part
+	row.Class, row.Key, row.MemberName, row.LifecycleRowName = c.Class, c.Key, c.Name, c.Part
 	if delete(r, c.ID); c.edit(&row) {
 		r[c.ID] = row
 	}
@@ -118,7 +118,7 @@ func (r Rows) Comparable() (shown []string) {
 		if purgesReleases && IsRelease(row) {
 			continue
 		}
-		if object := "prefs " + row.Key; row.Class == region.Prefs && row.Part == "" && !slices.Contains(shown, object) {
+		if object := "prefs " + row.Key; row.Class == region.Prefs && row.LifecycleRowName == "" && !slices.Contains(shown, object) {
 			shown = append(shown, object)
 		}
 		if !isTombstone(row) {
@@ -129,7 +129,7 @@ func (r Rows) Comparable() (shown []string) {
 }
 
 func isTombstone(row state.Row) bool {
-	if row.Part != "" {
+	if row.LifecycleRowName != "" {
 		return !IsExpiry(row)
 	}
 	return row.Class == region.Prefs && row.Register.Null || row.Class == region.Counter && !row.Counter.Exists()
@@ -141,7 +141,7 @@ func compare(a, b state.Row) int { return a.Compare(&b) }
 func (r Rows) Live() map[state.LedgerKey]int64 {
 	n := map[state.LedgerKey]int64{}
 	for _, row := range r {
-		if row.Part != "" {
+		if row.LifecycleRowName != "" {
 			continue
 		}
 		for _, log := range classOf(row.Class).liveOrigins(row) {
@@ -153,7 +153,7 @@ func (r Rows) Live() map[state.LedgerKey]int64 {
 
 // Format returns row as text, for comparisons and messages.
 func Format(row state.Row) string {
-	if row.Part != "" {
+	if row.LifecycleRowName != "" {
 		return fmt.Sprint(&row, row.Register)
 	}
 	return fmt.Sprint(&row, classOf(row.Class).comparablePart(row))

@@ -29,7 +29,7 @@ func (texts) fill(rows *state.Rows, get getter) {
 
 func (texts) changes(rows *state.Rows, put putter) {
 	for _, swept := range rows.Sweep.Ranges {
-		hidden := state.Lifecycle{HiddenUpTo: rows.HiddenUpTo(swept)}
+		hidden := state.Lifecycle{SoftDeletedUpTo: rows.SoftDeletedUpTo(swept)}
 		if rows.Sweep.Class != region.Text {
 			break
 		}

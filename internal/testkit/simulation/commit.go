@@ -58,7 +58,7 @@ func (s *session) checkFence(t *tables) error {
 func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.head
 	next.Floor, next.Commits = max(next.Floor, c.Floor), next.Commits+1
-	next.Format = max(next.Format, c.Rows.Format)
+	next.Format = max(next.Format, c.Rows.NewestAppliedFormat)
 	if c.Entry != nil {
 		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}

@@ -23,7 +23,7 @@ func (d *simStore) RecordTombstones(ctx context.Context, after region.Ref, limit
 // HidingTombstones implements gc.Store.
 func (d *simStore) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error) {
 	parts, err := d.RecordTombstones(ctx, after, 1<<30)
-	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return !strings.HasPrefix(p.Name, state.HiddenPart) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return !strings.HasPrefix(p.Name, state.SoftDeletedRowPrefix) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
 		limit++
 	}
@@ -55,7 +55,7 @@ func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.
 	}
 	for _, row := range t.rows.LifecycleRows() {
 		if memrows.IsExpiry(row) == ends {
-			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
+			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.LifecycleRowName, Register: row.Register})
 		}
 	}
 	return parts, nil

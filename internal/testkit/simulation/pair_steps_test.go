@@ -134,7 +134,7 @@ func (w *pair) collectFields(p, other *party) {
 	tx := state.NewTx(p.name, rows)
 	for _, dead := range page {
 		if !dead.MayBeLast && other.applied()[dead.Origin] >= dead.Seq {
-			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Old: dead.Register}
+			rows.Prefs[dead.Field] = &state.RowChange[crdt.Register]{Old: dead.Register}
 			tx.RecordRemoval(region.Prefs, dead.Register)
 			c.Floor = max(c.Floor, dead.Stamp)
 		}
@@ -161,7 +161,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	tags, errTags := p.store.ListMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
 	w.logf("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
-		rows.AddCollectionReads(part.Ref)
+		rows.AddTombstoneGCReads(part.Ref)
 	}
 	rows.AddSweepReads(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
@@ -169,10 +169,10 @@ func (w *pair) purgeTombstones(p, other *party) {
 	c := &store.Commit{Rows: rows, Account: &tx.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, tx.CollectTombstones(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
+			c.Floor = max(c.Floor, tx.CollectTombstones(part.Ref, state.GCHorizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
-	tx.Sweep()
+	tx.SweepSoftDeleted()
 	w.commit(p, c)
 }
 

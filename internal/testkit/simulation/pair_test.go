@@ -162,7 +162,7 @@ func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
 // newRows has so low a limit that records of two rows are hidden when they are deleted.
 func (p *party) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Context = state.TxContext{Applied: p.applied(), Format: p.session.Head().Format, MaxDropped: 1}
+	rows.Context = state.TxContext{Applied: p.applied(), Format: p.session.Head().Format, MaxPurgedRowsPerTx: 1}
 	return rows
 }
 
@@ -192,15 +192,15 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].New).WrittenAt
 			}
 		}
-		result, err := plan.Do(&group[i])
+		result, err := plan.PlanWrite(&group[i])
 		if errors.Is(err, state.ErrPartialBatch) {
 			w.t.Fatalf("%+v: %v", group[i], err)
 		}
 		w.logf("%+v: %+v, %v", group[i], result, err)
 	}
 	for _, cell := range rows.Idempotency {
-		if !cell.Old.Used() && cell.New.Used() {
-			cell.New.Result.Vector = plan.Vector()
+		if !cell.Old.KeyAlreadyUsed() && cell.New.KeyAlreadyUsed() {
+			cell.New.Result.Vector = plan.VectorAfterCommit()
 		}
 	}
 	c := &store.Commit{Rows: rows, Account: &plan.Ledger}

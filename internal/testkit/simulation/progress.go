@@ -46,7 +46,7 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 		case memrows.IsExpiry(row) && t.pins.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
 			memrows.IsExpiry(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
-		case row.Part != "" || !row.Class.Deletable():
+		case row.LifecycleRowName != "" || !row.Class.Deletable():
 		case !slices.ContainsFunc(t.rows.ForKey(row.Class, row.Key), func(r state.Row) bool { return memrows.Format(r) == memrows.Format(row) }):
 			return "the hidden row " + memrows.Format(row)
 		case w.isErasing(t.rows, row):

@@ -84,15 +84,15 @@ func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limi
 	if err != nil {
 		return nil, err
 	}
-	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs || row.Part != "" })
+	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs || row.LifecycleRowName != "" })
 	set, last := map[string]bool{}, map[string]string{}
 	for _, row := range prefs {
-		set[row.Key], last[row.Key] = set[row.Key] || !row.Register.Null, row.Name
+		set[row.Key], last[row.Key] = set[row.Key] || !row.Register.Null, row.MemberName
 	}
 	for _, row := range prefs {
-		if row.Register.Null && cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.Name, after.Name)) > 0 && len(page) < limit {
+		if row.Register.Null && cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.MemberName, after.Name)) > 0 && len(page) < limit {
 			page = append(page, store.FieldTombstone{
-				Field: state.Member{Key: row.Key, Name: row.Name}, Register: row.Register, MayBeLast: !set[row.Key] && last[row.Key] == row.Name,
+				Field: state.Member{Key: row.Key, Name: row.MemberName}, Register: row.Register, MayBeLast: !set[row.Key] && last[row.Key] == row.MemberName,
 			})
 		}
 	}

@@ -150,6 +150,6 @@ func acquire(t testing.TB, s writer.Store) writer.Session {
 func put(key, value string) *store.Commit {
 	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
 	now := crdt.Register{Value: value, Meta: crdt.Meta{Stamp: 1, Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: 1, Ordinal: uint64(len(value))}}
-	c.Rows.Profile[key] = &state.Cell[crdt.Register]{New: now}
+	c.Rows.Profile[key] = &state.RowChange[crdt.Register]{New: now}
 	return c
 }

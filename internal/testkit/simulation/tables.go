@@ -38,7 +38,7 @@ type tables struct {
 	rows            memrows.Rows
 	edited          map[string]crdt.Vector // the applied vector at the last change of each text
 	idempotency     map[string]state.StoredResult
-	ledger          map[state.LedgerKey]state.Tally
+	ledger          map[state.LedgerKey]state.EventCounts
 	conflicts       []state.Conflict
 	peers           map[string]store.Peer
 	vote            region.Vote
@@ -122,18 +122,18 @@ func (t *tables) fill(rows *state.Rows) {
 // update the log positions before calling that function. The changes are copied at once, because the writer reuses rows
 // while a slow commit is in progress.
 func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) {
-	sent, version := memrows.Changes(rows), rows.Format
+	sent, version := memrows.Changes(rows), rows.NewestAppliedFormat
 	once := map[string]state.StoredResult{}
 	for key, cell := range rows.Idempotency {
-		if cell.New.Used() {
+		if cell.New.KeyAlreadyUsed() {
 			once[key] = cell.New
 		}
 	}
-	tallies := map[state.LedgerKey]state.Tally{}
-	for ledgerKey, tally := range account.Tallies {
+	tallies := map[state.LedgerKey]state.EventCounts{}
+	for ledgerKey, tally := range account.EventCounts {
 		tallies[ledgerKey] = *tally
 	}
-	conflicts, drop := slices.Clone(account.Conflicts), account.DropConflicts
+	conflicts, drop := slices.Clone(account.Conflicts), account.DeleteAllConflicts
 	return func(t *tables) {
 		if t.conflicts = slices.Concat(t.conflicts, conflicts); drop {
 			t.conflicts = nil
@@ -153,7 +153,7 @@ func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) 
 	}
 }
 
-func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.Tally) {
+func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.EventCounts) {
 	sum := t.ledger[ledgerKey]
 	sum.Committed, sum.Merged = sum.Committed+tally.Committed, sum.Merged+tally.Merged
 	for _, v := range crdt.Verdicts() {

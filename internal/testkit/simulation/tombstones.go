@@ -51,11 +51,11 @@ func (w *World) checkNoTombstones(before time.Time) error {
 		parts := t.rows.LifecycleRows()
 		for _, part := range parts {
 			ahead := func(p state.Row) bool {
-				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.Part, p.Register).Stamp > crdt.StampAt(before)
+				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.LifecycleRowName, p.Register).Stamp > crdt.StampAt(before)
 			}
 			lasts := memrows.IsExpiry(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
-				return audit.Brokenf("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.Part, part.Register)
+				return audit.Brokenf("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
 			}
 		}
 	}
