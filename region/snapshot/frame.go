@@ -40,37 +40,37 @@ const (
 
 // frameWriter writes checksummed frames, each with a single call of Write.
 type frameWriter struct {
-	w   io.Writer
-	sum region.Checksum // the checksum of the previous frame
-	out []byte
+	w            io.Writer
+	lastChecksum region.Checksum // the checksum of the previous frame
+	buf          []byte
 }
 
 // newFrameWriter starts a stream. The magic string and the version are buffered, and written with the first frame.
 func newFrameWriter(w io.Writer, version format.Version) *frameWriter {
-	return &frameWriter{w: w, out: append([]byte(magic), byte(version))}
+	return &frameWriter{w: w, buf: append([]byte(magic), byte(version))}
 }
 
-func (s *frameWriter) send(k frameKind, body []byte) error {
+func (s *frameWriter) writeFrame(k frameKind, body []byte) error {
 	if len(body) > maxFrameBytes {
 		return fmt.Errorf("a frame of %d bytes: the limit is %d", len(body), maxFrameBytes)
 	}
-	s.out = binary.BigEndian.AppendUint32(s.out, uint32(len(body)))
-	begin := len(s.out)
-	s.out = append(append(s.out, byte(k)), body...)
-	s.sum = s.sum.Next(s.out[begin:])
-	s.out = append(s.out, s.sum[:]...)
-	_, err := s.w.Write(s.out)
-	s.out = s.out[:0]
+	s.buf = binary.BigEndian.AppendUint32(s.buf, uint32(len(body)))
+	begin := len(s.buf)
+	s.buf = append(append(s.buf, byte(k)), body...)
+	s.lastChecksum = s.lastChecksum.Next(s.buf[begin:])
+	s.buf = append(s.buf, s.lastChecksum[:]...)
+	_, err := s.w.Write(s.buf)
+	s.buf = s.buf[:0]
 	return err
 }
 
 // frameReader reads one frame at a time.
 type frameReader struct {
-	r       *bufio.Reader
-	sum     region.Checksum // the checksum of the last frame read
-	buf     []byte
-	bytes   atomic.Int64 // the number of bytes read so far
-	version format.Version
+	r            *bufio.Reader
+	lastChecksum region.Checksum // the checksum of the last frame read
+	buf          []byte
+	bytesRead    atomic.Int64 // the number of bytes read so far
+	version      format.Version
 
 	// kind and body describe the last frame read. body is valid until the next frame is read.
 	kind frameKind
@@ -92,7 +92,7 @@ func (s *frameReader) readPreamble() error {
 	return nil
 }
 
-func (s *frameReader) next() error {
+func (s *frameReader) readFrame() error {
 	var start [framePrefixBytes]byte
 	if err := s.readFull(start[:]); err != nil {
 		return err
@@ -101,7 +101,7 @@ func (s *frameReader) next() error {
 	if size > maxFrameBytes {
 		return fmt.Errorf("%w: a frame of %d bytes", ErrDamaged, size)
 	}
-	whole := 1 + size + len(s.sum)
+	whole := 1 + size + len(s.lastChecksum)
 	if whole > cap(s.buf) {
 		s.buf = make([]byte, whole)
 	}
@@ -110,8 +110,8 @@ func (s *frameReader) next() error {
 	if err := s.readFull(frame[1:]); err != nil {
 		return err
 	}
-	if s.sum = s.sum.Next(frame[:1+size]); s.sum != region.Checksum(frame[1+size:]) {
-		return fmt.Errorf("%w: wrong checksum of a frame before byte %d", ErrDamaged, s.bytes.Load())
+	if s.lastChecksum = s.lastChecksum.Next(frame[:1+size]); s.lastChecksum != region.Checksum(frame[1+size:]) {
+		return fmt.Errorf("%w: wrong checksum of a frame before byte %d", ErrDamaged, s.bytesRead.Load())
 	}
 	s.kind, s.body = frameKind(frame[0]), frame[1:1+size]
 	return nil
@@ -119,12 +119,12 @@ func (s *frameReader) next() error {
 
 func (s *frameReader) readFull(b []byte) error {
 	n, err := io.ReadFull(s.r, b)
-	s.bytes.Add(int64(n))
+	s.bytesRead.Add(int64(n))
 	if err == io.EOF {
 		err = io.ErrUnexpectedEOF
 	}
 	if err != nil {
-		return fmt.Errorf("read the snapshot after byte %d: %w", s.bytes.Load(), err)
+		return fmt.Errorf("read the snapshot after byte %d: %w", s.bytesRead.Load(), err)
 	}
 	return nil
 }
@@ -137,6 +137,6 @@ func (s *frameReader) expectEOF() error {
 	case nil:
 		return fmt.Errorf("%w: data after the end", ErrDamaged)
 	default:
-		return fmt.Errorf("read the snapshot after byte %d: %w", s.bytes.Load(), err)
+		return fmt.Errorf("read the snapshot after byte %d: %w", s.bytesRead.Load(), err)
 	}
 }

@@ -26,7 +26,7 @@ func FuzzReader(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	e := newEncoder(h.Vector().Origins(), format.Newest)
+	e := newRowEncoder(h.Vector().Origins(), format.Newest)
 	meta := crdt.Meta{Stamp: 1, Origin: us, Seq: 1, Ordinal: 1}
 	for _, row := range []state.Row{
 		{Class: region.Profile, Key: "k", Register: crdt.Register{Meta: meta, Value: "1"}},
@@ -36,7 +36,7 @@ func FuzzReader(f *testing.F) {
 		{Class: region.Prefs, Key: "k", MemberName: "f", Register: crdt.Register{Meta: meta, Null: true}},
 		{Class: region.Text, Key: "k", Runs: []text.Run{{Seen: crdt.Vector{}}, {ID: text.ID{Origin: us, N: 1}, Place: 1, Text: "a", Seq: 1}}},
 	} {
-		if err := e.add(&row); err != nil {
+		if err := e.appendRow(&row); err != nil {
 			f.Fatal(err)
 		}
 		f.Add(about, byte(rowsFrame), bytes.Clone(e.body))
@@ -47,16 +47,16 @@ func FuzzReader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, about []byte, k byte, body []byte) {
 		var b bytes.Buffer
 		out := newFrameWriter(&b, format.Newest)
-		if out.send(headerFrame, about) != nil || out.send(frameKind(k), body) != nil {
+		if out.writeFrame(headerFrame, about) != nil || out.writeFrame(frameKind(k), body) != nil {
 			return
 		}
 		rows, h := read(t, b.Bytes())
 		if len(rows) == 0 {
 			return
 		}
-		again := newEncoder(h.Vector().Origins(), format.Newest)
+		again := newRowEncoder(h.Vector().Origins(), format.Newest)
 		for i := range rows {
-			if err := again.add(&rows[i]); err != nil {
+			if err := again.appendRow(&rows[i]); err != nil {
 				t.Fatalf("accepted, and not encoded again: %v", err)
 			}
 		}
@@ -96,7 +96,7 @@ func read(t *testing.T, stream []byte) (rows []state.Row, h region.SnapshotHeade
 func TestReader_MemoryIsBounded(t *testing.T) {
 	var b bytes.Buffer
 	out := newFrameWriter(&b, format.Newest)
-	if err := out.send(headerFrame, []byte(`{"donor":"us"}`)); err != nil {
+	if err := out.writeFrame(headerFrame, []byte(`{"donor":"us"}`)); err != nil {
 		t.Fatal(err)
 	}
 	for _, size := range []uint32{maxFrameBytes, maxFrameBytes + 1, 1 << 31} {
@@ -118,7 +118,7 @@ func TestReader_EndDoesNotAddUp(t *testing.T) {
 	} {
 		var b bytes.Buffer
 		out := newFrameWriter(&b, format.Newest)
-		if err := errors.Join(out.send(headerFrame, []byte(`{"donor":"us"}`)), out.send(endFrame, counts)); err != nil {
+		if err := errors.Join(out.writeFrame(headerFrame, []byte(`{"donor":"us"}`)), out.writeFrame(endFrame, counts)); err != nil {
 			t.Fatal(err)
 		}
 		r, err := NewReader(&b)

@@ -21,10 +21,10 @@ import (
 type Reader struct {
 	Header region.SnapshotHeader
 
-	frames  frameReader
-	origins []crdt.Origin
-	rows    atomic.Int64
-	entries uint64
+	frames      frameReader
+	originTable []crdt.Origin
+	rowsRead    atomic.Int64
+	entriesRead uint64
 }
 
 // NewReader reads and validates the snapshot's header from r.
@@ -33,7 +33,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if err := s.frames.readPreamble(); err != nil {
 		return nil, err
 	}
-	if err := s.frames.next(); err != nil {
+	if err := s.frames.readFrame(); err != nil {
 		return nil, err
 	}
 	if s.frames.kind != headerFrame {
@@ -47,12 +47,12 @@ func NewReader(r io.Reader) (*Reader, error) {
 			return nil, fmt.Errorf("%w: entry %d of %s was applied, and %d is the last stored", ErrDamaged, p.Applied, log, p.Stored)
 		}
 	}
-	s.Header.Format, s.origins = s.frames.version, s.Header.Vector().Origins()
+	s.Header.Format, s.originTable = s.frames.version, s.Header.Vector().Origins()
 	return s, nil
 }
 
 // Progress returns the number of rows and bytes read so far.
-func (s *Reader) Progress() (rows, bytes int64) { return s.rows.Load(), s.frames.bytes.Load() }
+func (s *Reader) Progress() (rows, bytes int64) { return s.rowsRead.Load(), s.frames.bytesRead.Load() }
 
 // Rows yields the snapshot's rows in the order of state.Row.Compare. It stops at the first error.
 func (s *Reader) Rows() iter.Seq2[state.Row, error] {
@@ -68,7 +68,7 @@ func (s *Reader) rawRows() iter.Seq2[state.Row, error] {
 		}
 		var last state.Row
 		for {
-			if err := s.frames.next(); err != nil {
+			if err := s.frames.readFrame(); err != nil {
 				yield(state.Row{}, err)
 				return
 			}
@@ -81,15 +81,15 @@ func (s *Reader) rawRows() iter.Seq2[state.Row, error] {
 
 // yieldFrameRows yields the rows of the current frame. It returns false after an error, or if yield has returned false.
 func (s *Reader) yieldFrameRows(last *state.Row, yield func(state.Row, error) bool) bool {
-	d := decoder{Reader: wire.NewReader(string(s.frames.body)), origins: s.origins, format: s.frames.version}
+	d := rowDecoder{Reader: wire.NewReader(string(s.frames.body)), originTable: s.originTable, format: s.frames.version}
 	for !d.Done() {
-		row := d.row()
-		n := s.rows.Add(1)
+		row := d.readRow()
+		n := s.rowsRead.Add(1)
 		if d.Bad() {
 			yield(state.Row{}, fmt.Errorf("%w: row %d", ErrDamaged, n))
 			return false
 		}
-		if order := last.Compare(&row); order > 0 || order == 0 && len(last.Runs) != maxRunsPerRow {
+		if order := last.Compare(&row); order > 0 || order == 0 && len(last.Runs) != maxTextRunsPerRow {
 			yield(state.Row{}, fmt.Errorf("%w: row %d, %q of %s, comes after %q of %s", ErrDamaged, n, row.Key, row.Class, last.Key, last.Class))
 			return false
 		}
@@ -111,7 +111,7 @@ func (s *Reader) UnappliedEntries() iter.Seq2[*region.Entry, error] {
 			if !yield(e, err) || err != nil {
 				return
 			}
-			if err := s.frames.next(); err != nil {
+			if err := s.frames.readFrame(); err != nil {
 				yield(nil, err)
 				return
 			}
@@ -127,13 +127,13 @@ func (s *Reader) UnappliedEntries() iter.Seq2[*region.Entry, error] {
 func (s *Reader) decodeEntry(stored crdt.Vector) (*region.Entry, error) {
 	e, err := region.Decode(bytes.Clone(s.frames.body))
 	if err != nil {
-		return nil, fmt.Errorf("waiting entry %d of the snapshot: %w", s.entries+1, err)
+		return nil, fmt.Errorf("waiting entry %d of the snapshot: %w", s.entriesRead+1, err)
 	}
 	if e.Seq != stored[e.Origin]+1 || e.Seq > s.Header.Logs[e.Origin].Stored {
 		return nil, fmt.Errorf("%w: entry %d of %s waits, after %d of %d", ErrDamaged, e.Seq, e.Origin, stored[e.Origin], s.Header.Logs[e.Origin].Stored)
 	}
 	stored[e.Origin] = e.Seq
-	s.entries++
+	s.entriesRead++
 	return e, nil
 }
 
@@ -144,8 +144,8 @@ func (s *Reader) checkComplete(stored crdt.Vector) error {
 	if s.frames.kind != endFrame || !counts.Done() {
 		return fmt.Errorf("%w: a frame of kind %d where the end should be", ErrDamaged, s.frames.kind)
 	}
-	if sent != uint64(s.rows.Load()) || entries != s.entries {
-		return fmt.Errorf("%w: %d rows and %d waiting entries of %d and %d", ErrDamaged, s.rows.Load(), s.entries, sent, entries)
+	if sent != uint64(s.rowsRead.Load()) || entries != s.entriesRead {
+		return fmt.Errorf("%w: %d rows and %d waiting entries of %d and %d", ErrDamaged, s.rowsRead.Load(), s.entriesRead, sent, entries)
 	}
 	for log, p := range s.Header.Logs {
 		if stored[log] != p.Stored {

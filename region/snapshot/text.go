@@ -13,19 +13,19 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// maxRunsPerRow is the number of text runs sent in one row. Texts are split because a text can be larger than a frame.
-const maxRunsPerRow = 100
+// maxTextRunsPerRow is the number of text runs sent in one row. Texts are split because a text can be larger than a frame.
+const maxTextRunsPerRow = 100
 
 func isText(row state.Row) bool { return row.Class == region.Text && row.LifecycleRowName == "" }
 
-// splitText yields a text as rows of at most maxRunsPerRow runs. It yields any other row unchanged.
+// splitText yields a text as rows of at most maxTextRunsPerRow runs. It yields any other row unchanged.
 func splitText(row state.Row) iter.Seq[state.Row] {
 	return func(yield func(state.Row) bool) {
 		if !isText(row) {
 			yield(row)
 			return
 		}
-		for runs := range slices.Chunk(row.Runs, maxRunsPerRow) {
+		for runs := range slices.Chunk(row.Runs, maxTextRunsPerRow) {
 			if !yield(state.Row{Class: row.Class, Key: row.Key, Runs: runs}) {
 				return
 			}
@@ -75,71 +75,71 @@ func validateTexts(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error]
 	}
 }
 
-func (e *encoder) runs(runs []text.Run) {
-	e.uint(uint64(len(runs)))
+func (e *rowEncoder) appendTextRuns(runs []text.Run) {
+	e.appendUint(uint64(len(runs)))
 	for i := range runs {
 		r := &runs[i]
-		e.charID(r.ID)
+		e.appendCharID(r.ID)
 		e.body = binary.AppendVarint(e.body, r.Place)
-		e.string(r.Text)
-		e.uint(r.Seq)
-		e.vector(r.Removed)
-		e.charID(r.After)
-		e.vector(r.Seen)
+		e.appendString(r.Text)
+		e.appendUint(r.Seq)
+		e.appendVector(r.Removed)
+		e.appendCharID(r.After)
+		e.appendVector(r.Seen)
 	}
 }
 
 // appendCharID encodes a character ID as its number and its origin. The ID for the start of a text has the number 0 and
 // no origin.
-func (e *encoder) charID(id text.ID) {
-	e.uint(id.N)
+func (e *rowEncoder) appendCharID(id text.ID) {
+	e.appendUint(id.N)
 	if id.N > 0 {
-		e.origin(id.Origin)
+		e.appendOrigin(id.Origin)
 	}
 }
 
-// vector appends 0 if v is nil. Otherwise it appends 1, the number of logs, and the origin and seq of each log.
-func (e *encoder) vector(v crdt.Vector) {
+// appendVector appends 0 if v is nil. Otherwise it appends 1, the number of logs, and the origin and seq of each log.
+func (e *rowEncoder) appendVector(v crdt.Vector) {
 	if v == nil {
 		e.body = append(e.body, 0)
 		return
 	}
 	v = maps.Clone(v)
-	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.index[o]; return seq == 0 || !known }) // omit logs that the snapshot header does not list: they are permanently lost, and have no index to encode
+	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.originIndex[o]; return seq == 0 || !known }) // omit logs that the snapshot header does not list: they are permanently lost, and have no index to encode
 	e.body = append(e.body, 1)
-	e.uint(uint64(len(v)))
+	e.appendUint(uint64(len(v)))
 	for o, seq := range v {
-		e.origin(o)
-		e.uint(seq)
+		e.appendOrigin(o)
+		e.appendUint(seq)
 	}
 }
 
-func (d *decoder) runs() []text.Run {
+func (d *rowDecoder) readTextRuns() []text.Run {
 	runs := make([]text.Run, d.Count(7))
 	for i := range runs {
 		runs[i] = text.Run{
-			ID: d.charID(), Place: d.Int(), Text: d.Text(), Seq: d.Uint(), Removed: d.vector(), After: d.charID(), Seen: d.vector(),
+			ID: d.readCharID(), Place: d.Int(), Text: d.Text(), Seq: d.Uint(), Removed: d.readVector(), After: d.readCharID(), Seen: d.readVector(),
 		}
 	}
 	d.Expect(len(runs) > 0)
 	return runs
 }
 
-func (d *decoder) charID() (id text.ID) {
+func (d *rowDecoder) readCharID() (id text.ID) {
 	if id.N = d.Uint(); id.N > 0 {
-		id.Origin = d.OriginIn(d.origins)
+		id.Origin = d.OriginIn(d.originTable)
 	}
 	return id
 }
 
-func (d *decoder) vector() crdt.Vector {
+func (d *rowDecoder) readVector() crdt.Vector {
 	if !d.Bool() {
 		return nil
 	}
 	n := d.Count(2)
 	v := make(crdt.Vector, n)
 	for range n {
-		v[d.OriginIn(d.origins)] = d.Uint()
+		v[d.OriginIn(d.originTable)] = d.Uint()
 	}
 	d.Expect(len(v) == n)
 	return v

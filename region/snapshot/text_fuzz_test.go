@@ -25,15 +25,15 @@ func FuzzText(f *testing.F) {
 	for i, by := range []crdt.Origin{us, eu, us, eu} {
 		edit(doc, i, min(i, 1), "aébc", by, seen)
 		doc.Collect(crdt.Vector{us: 1}, 100)
-		e := newEncoder(h.Vector().Origins(), format.Newest)
-		if err := e.add(&state.Row{Class: region.Text, Key: "k", Runs: slices.Collect(doc.Runs())}); err != nil {
+		e := newRowEncoder(h.Vector().Origins(), format.Newest)
+		if err := e.appendRow(&state.Row{Class: region.Text, Key: "k", Runs: slices.Collect(doc.Runs())}); err != nil {
 			f.Fatal(err)
 		}
 		f.Add(e.body, uint8(i))
 	}
 	f.Fuzz(func(t *testing.T, body []byte, at uint8) {
 		var b bytes.Buffer
-		if out := newFrameWriter(&b, format.Newest); out.send(headerFrame, about) != nil || out.send(rowsFrame, body) != nil || out.send(endFrame, []byte{1, 0}) != nil {
+		if out := newFrameWriter(&b, format.Newest); out.writeFrame(headerFrame, about) != nil || out.writeFrame(rowsFrame, body) != nil || out.writeFrame(endFrame, []byte{1, 0}) != nil {
 			return
 		}
 		rows, _ := read(t, b.Bytes())

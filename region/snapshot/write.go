@@ -24,17 +24,17 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 		return fmt.Errorf("encode the header: %w", err)
 	}
 	out := newFrameWriter(w, max(format.Initial, h.Format))
-	if err := out.send(headerFrame, about); err != nil {
+	if err := out.writeFrame(headerFrame, about); err != nil {
 		return fmt.Errorf("send the header: %w", err)
 	}
-	sent, err := writeRows(out, newEncoder(h.Vector().Origins(), h.Format), rows)
+	sent, err := writeRows(out, newRowEncoder(h.Vector().Origins(), h.Format), rows)
 	if err != nil {
 		return fmt.Errorf("send row %d: %w", sent, err)
 	}
 	var entries uint64
 	for entry, err := range waiting {
 		if err == nil {
-			err = out.send(entryFrame, entry.Payload)
+			err = out.writeFrame(entryFrame, entry.Payload)
 		}
 		if err != nil {
 			return fmt.Errorf("send waiting entry %d: %w", entries, err)
@@ -42,13 +42,13 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 		entries++
 	}
 	counts := binary.AppendUvarint(binary.AppendUvarint(nil, sent), entries)
-	if err := out.send(endFrame, counts); err != nil {
+	if err := out.writeFrame(endFrame, counts); err != nil {
 		return fmt.Errorf("send the end: %w", err)
 	}
 	return nil
 }
 
-func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (n uint64, err error) {
+func writeRows(out *frameWriter, e *rowEncoder, from iter.Seq2[state.Row, error]) (n uint64, err error) {
 	for row, err := range from {
 		if err != nil {
 			return n, err
@@ -57,14 +57,14 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 			continue
 		}
 		for part := range splitText(row) {
-			if err := e.add(&part); err != nil {
+			if err := e.appendRow(&part); err != nil {
 				return n, err
 			}
 			n++
 			if len(e.body) < targetFrameBytes {
 				continue
 			}
-			if err := out.send(rowsFrame, e.body); err != nil {
+			if err := out.writeFrame(rowsFrame, e.body); err != nil {
 				return n, err
 			}
 			e.body, e.lastKey = e.body[:0], ""
@@ -73,5 +73,5 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 	if len(e.body) == 0 {
 		return n, nil
 	}
-	return n, out.send(rowsFrame, e.body)
+	return n, out.writeFrame(rowsFrame, e.body)
 }
