@@ -15,7 +15,7 @@ type classes struct {
 	Cache
 	Profile *Table[string, crdt.Register]
 	Prefs   *Table[state.Member, crdt.Register]
-	Text    *Texts
+	Text    *TextCache
 }
 
 func newClasses() *classes {
@@ -28,7 +28,7 @@ func newClasses() *classes {
 	}}
 	c.Profile = NewKeyTable(&c.Cache, func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }, registers)
 	c.Prefs = NewMemberTable(&c.Cache, func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }, registers)
-	c.Text = NewTexts(&c.Cache)
+	c.Text = NewTextCache(&c.Cache)
 	return c
 }
 
@@ -117,7 +117,7 @@ func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 		"a commit after the query": {after: func(c *classes) { c.Update(commit, nil) }, want: "2"},
 		"a commit, and somebody else asked after it": {meanwhile: func(c *classes) {
 			c.Update(commit, nil)
-			c.Prefs.lease([]string{"k"})
+			c.Prefs.acquireLease([]string{"k"})
 		}},
 		"another session": {meanwhile: func(c *classes) {
 			c.Clear()
@@ -165,17 +165,17 @@ func TestTable_HasAllMembersOfAKey(t *testing.T) {
 	put(0, written("of a key that nobody has read"))
 	want("a member of an unknown key", -1)
 	load(c, "k")
-	for i := range MaxRows {
+	for i := range MaxRowsPerKey {
 		put(i, written("x"))
 		want("one more", i+1)
 	}
 	put(0, crdt.Register{})
-	want("one is gone", MaxRows-1)
+	want("one is gone", MaxRowsPerKey-1)
 	put(0, written("x"))
-	put(MaxRows, written("x"))
+	put(MaxRowsPerKey, written("x"))
 	want("too many", -1)
-	if missing := c.Prefs.Fill(map[state.Member]*state.RowChange[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.Names) != 1 || len(missing.FullLoads) != 0 {
-		t.Errorf("of a large object %v is to be read, and all of %v", missing.Names, missing.FullLoads)
+	if missing := c.Prefs.FillFromCache(map[state.Member]*state.RowChange[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.MemberNames) != 1 || len(missing.KeysToLoadFully) != 0 {
+		t.Errorf("of a large object %v is to be read, and all of %v", missing.MemberNames, missing.KeysToLoadFully)
 	}
 }
 
@@ -195,8 +195,8 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 	if o, known := c.Prefs.get("small"); !known || o.get("f").Empty() {
 		t.Error("the small one was evicted")
 	}
-	if c.Prefs.bytes > 2*maxRecordBytes {
-		t.Errorf("%d bytes are kept", c.Prefs.bytes)
+	if c.Prefs.youngGenerationBytes > 2*maxRecordBytes {
+		t.Errorf("%d bytes are kept", c.Prefs.youngGenerationBytes)
 	}
 }
 
@@ -209,18 +209,18 @@ func TestTable_IsBounded(t *testing.T) {
 		for round := range 2 { // the second one is of a row that is there
 			c.Update(profiles(value[:len(value)>>round], string(rune('a'+i%26))+strings.Repeat("k", i/26)), nil)
 		}
-		if missing := c.Profile.Fill(map[string]*state.RowChange[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
+		if missing := c.Profile.FillFromCache(map[string]*state.RowChange[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
 			t.Fatalf("after %d rows the one that is used all the time was evicted", i)
 		}
 		total := 0
-		for key, o := range c.Profile.young {
-			total += keyOverhead + len(key) + c.Profile.newRecord(o.rows).bytes
+		for key, o := range c.Profile.youngGeneration {
+			total += keyOverheadBytes + len(key) + c.Profile.newRecord(o.rows).bytes
 		}
-		if total != c.Profile.bytes || total > generationBytes {
-			t.Fatalf("after %d rows the young ones have %d bytes, %d by its count, of at most %d", i, total, c.Profile.bytes, generationBytes)
+		if total != c.Profile.youngGenerationBytes || total > maxCacheGenerationBytes {
+			t.Fatalf("after %d rows the young ones have %d bytes, %d by its count, of at most %d", i, total, c.Profile.youngGenerationBytes, maxCacheGenerationBytes)
 		}
 	}
-	if len(c.Profile.old) == 0 {
+	if len(c.Profile.oldGeneration) == 0 {
 		t.Error("6,000 rows of some 2 KiB fit into one generation")
 	}
 }

@@ -13,11 +13,11 @@ const (
 // scalable Bloom filter (Almeida et al., 2007) with 10 bits per key, in which each filter has twice the capacity of the
 // previous one.
 type keyFilter struct {
-	filters        []*bloom.BloomFilter
-	freeCapacity   int    // the number of keys that still fit into the last filter
-	scannedUpTo    string // the last key that the initial scan of the table has added
-	complete       bool   // true once the scan has added all keys of the table
-	added, deleted int    // the numbers of keys added and of rows deleted
+	filters                []*bloom.BloomFilter
+	freeCapacity           int    // the number of keys that still fit into the last filter
+	scannedUpTo            string // the last key that the initial scan of the table has added
+	scanComplete           bool   // true once the scan has added all keys of the table
+	keysAdded, rowsDeleted int    // the numbers of keys added and of rows deleted
 }
 
 func (s *keyFilter) add(key string) {
@@ -28,14 +28,14 @@ func (s *keyFilter) add(key string) {
 		s.freeCapacity = initialFilterCapacity << len(s.filters)
 		s.filters = append(s.filters, bloom.NewWithEstimates(uint(s.freeCapacity), falsePositiveRate))
 	}
-	s.freeCapacity, s.added = s.freeCapacity-1, s.added+1
+	s.freeCapacity, s.keysAdded = s.freeCapacity-1, s.keysAdded+1
 	s.filters[len(s.filters)-1].AddString(key)
 }
 
 // recordDeletion counts a deleted row. Keys cannot be removed from a Bloom filter, so the filter is rebuilt once most
 // of its keys may have been deleted.
 func (s *keyFilter) recordDeletion() {
-	if s.deleted++; s.complete && s.deleted > max(initialFilterCapacity, s.added/2) {
+	if s.rowsDeleted++; s.scanComplete && s.rowsDeleted > max(initialFilterCapacity, s.keysAdded/2) {
 		*s = keyFilter{}
 	}
 }
@@ -51,24 +51,24 @@ func (s *keyFilter) mayContain(key string) bool {
 }
 
 // knownEmpty reports whether the database table is known to have no rows, so that lookups need no query.
-func (s *keyFilter) knownEmpty() bool { return s.complete && s.added == 0 }
+func (s *keyFilter) knownEmpty() bool { return s.scanComplete && s.keysAdded == 0 }
 
-func (s *keyFilter) knownAbsent(key string) bool { return s.complete && !s.mayContain(key) }
+func (s *keyFilter) knownAbsent(key string) bool { return s.scanComplete && !s.mayContain(key) }
 
 // KeyScanPosition returns the key after which the scan that fills the Bloom filter must continue. more is false if the
 // scan is complete.
 func (t *Table[K, R]) KeyScanPosition() (after string, more bool) {
-	return t.keys.scannedUpTo, !t.keys.complete
+	return t.existingKeys.scannedUpTo, !t.existingKeys.scanComplete
 }
 
-// AddKeys adds the next page of the table's keys to the Bloom filter. last is true for the final page.
-func (t *Table[K, R]) AddKeys(keys []string, last bool) {
+// AddKeysToFilter adds the next page of the table's keys to the Bloom filter. last is true for the final page.
+func (t *Table[K, R]) AddKeysToFilter(keys []string, last bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range keys {
-		t.keys.add(key)
+		t.existingKeys.add(key)
 	}
-	if t.keys.complete = last; !last {
-		t.keys.scannedUpTo = keys[len(keys)-1]
+	if t.existingKeys.scanComplete = last; !last {
+		t.existingKeys.scannedUpTo = keys[len(keys)-1]
 	}
 }

@@ -9,7 +9,7 @@ import (
 // are taken for ones that are.
 func TestKeySet(t *testing.T) {
 	const n = 10 * initialFilterCapacity
-	k := keyFilter{complete: true}
+	k := keyFilter{scanComplete: true}
 	for i := range n {
 		k.add(fmt.Sprint(i))
 	}
@@ -34,7 +34,7 @@ func TestKeySet(t *testing.T) {
 func TestKeySet_BeginsAnewWhenMostAreDeleted(t *testing.T) {
 	k := keyFilter{}
 	for i := range 20 * initialFilterCapacity {
-		k.complete = true // as after the table's keys were read
+		k.scanComplete = true // as after the table's keys were read
 		k.add(fmt.Sprint(i))
 		if k.recordDeletion(); len(k.filters) > 2 {
 			t.Fatalf("%d filters after %d keys, of which none is left", len(k.filters), i)

@@ -5,20 +5,20 @@ import (
 	"strings"
 )
 
-// MaxRows is the maximum number of rows of a cached key. It bounds the cost of inserting a row.
-const MaxRows = 256
+// MaxRowsPerKey is the maximum number of rows of a cached key. It bounds the cost of inserting a row.
+const MaxRowsPerKey = 256
 
-// rowOverhead is the memory in bytes that a row uses in addition to its name and value.
-const rowOverhead = 16
+// rowOverheadBytes is the memory in bytes that a row uses in addition to its name and value.
+const rowOverheadBytes = 16
 
 // ValueOps defines how a table measures and copies the values of its rows.
 type ValueOps[R any] struct {
 	// Measure returns the number of database rows that a value occupies, which is 0 for an absent value, and its
 	// approximate size in bytes.
 	Measure func(R) (rows, bytes int)
-	// Detach copies any memory that a value shares with a log entry, so that the cache does not keep the entry alive.
+	// CopySharedMemory copies any memory that a value shares with a log entry, so that the cache does not keep the entry alive.
 	// If it is nil, nothing is copied.
-	Detach func(R) R
+	CopySharedMemory func(R) R
 	// CloneForWrite copies the parts of a value that a transaction modifies in place, so that a failed commit leaves
 	// the cached value intact. If it is nil, nothing is copied.
 	CloneForWrite func(R) R
@@ -63,15 +63,15 @@ func (o cachedRecord[R]) find(name string) (at int, there bool) {
 func (t *Table[K, R]) newRecord(rows []Row[R]) cachedRecord[R] {
 	o, stored := cachedRecord[R]{rows: slices.Clone(rows)}, 0
 	for _, r := range rows {
-		n, bytes := t.values.Measure(r.Value)
-		o.bytes += rowOverhead + len(r.Name) + bytes
+		n, bytes := t.valueOps.Measure(r.Value)
+		o.bytes += rowOverheadBytes + len(r.Name) + bytes
 		stored += n
 	}
 	return o.enforceLimits(stored)
 }
 
 func (o cachedRecord[R]) enforceLimits(rows int) cachedRecord[R] {
-	if rows > MaxRows || o.bytes > maxRecordBytes {
+	if rows > MaxRowsPerKey || o.bytes > maxRecordBytes {
 		return cachedRecord[R]{tooLarge: true}
 	}
 	return o
@@ -85,21 +85,21 @@ func (t *Table[K, R]) withRow(o cachedRecord[R], name string, next R) cachedReco
 	}
 	at, there := o.find(name)
 	if there {
-		_, bytes := t.values.Measure(o.rows[at].Value)
-		o.bytes -= rowOverhead + len(name) + bytes
+		_, bytes := t.valueOps.Measure(o.rows[at].Value)
+		o.bytes -= rowOverheadBytes + len(name) + bytes
 	}
-	rows, bytes := t.values.Measure(next)
+	rows, bytes := t.valueOps.Measure(next)
 	switch {
 	case rows == 0 && there:
 		o.rows = slices.Delete(o.rows, at, at+1)
 	case rows == 0:
 	case there:
-		o.rows[at].Value = copyWith(t.values.Detach, next)
+		o.rows[at].Value = copyWith(t.valueOps.CopySharedMemory, next)
 	default:
-		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.values.Detach, next)})
+		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.valueOps.CopySharedMemory, next)})
 	}
 	if rows > 0 {
-		o.bytes += rowOverhead + len(name) + bytes
+		o.bytes += rowOverheadBytes + len(name) + bytes
 	}
 	return o.enforceLimits(len(o.rows))
 }

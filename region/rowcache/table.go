@@ -11,13 +11,13 @@ import (
 const (
 	// maxCacheGenerationBytes is the maximum size of each of the two maps, young and old, with which a Table
 	// approximates LRU eviction.
-	generationBytes = 3 << 20
+	maxCacheGenerationBytes = 3 << 20
 	// maxRecordBytes is the maximum size of the cached rows of one key. A larger record would evict many others.
-	maxRecordBytes = generationBytes / 16
-	// keyOverhead is the memory in bytes that a cached key uses in addition to the key string.
-	keyOverhead = 64
-	// maxFullLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
-	maxFullLoads = 16
+	maxRecordBytes = maxCacheGenerationBytes / 16
+	// keyOverheadBytes is the memory in bytes that a cached key uses in addition to the key string.
+	keyOverheadBytes = 64
+	// maxWholeRecordLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
+	maxWholeRecordLoads = 16
 )
 
 // Table caches the rows of one class. It holds either all rows of a key or none, and also knows which keys have no
@@ -25,22 +25,22 @@ const (
 //
 // Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
-	cache        *Cache
-	cells        func(*state.Rows) map[K]*state.RowChange[R] // selects the rows of this table's data class from a transaction
-	member       func(K) state.Member
-	values       ValueOps[R]
-	oneRowPerKey bool // true if each key has only one row
+	cache            *Cache
+	selectRowChanges func(*state.Rows) map[K]*state.RowChange[R] // selects the rows of this table's data class from a transaction
+	memberOfKey      func(K) state.Member
+	valueOps         ValueOps[R]
+	oneRowPerKey     bool // true if each key has only one row
 
-	young, old map[string]cachedRecord[R]
-	bytes      int // the size of the young generation
-	keys       keyFilter
-	leases     leases
+	youngGeneration, oldGeneration map[string]cachedRecord[R]
+	youngGenerationBytes           int // the size of the young generation
+	existingKeys                   keyFilter
+	leases                         fillLeases
 }
 
 // NewKeyTable adds a table to c for a class that has one row per key.
 func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.RowChange[R], values ValueOps[R]) *Table[string, R] {
 	byKey := func(key string) state.Member { return state.Member{Key: key} }
-	t := &Table[string, R]{cache: c, cells: cells, member: byKey, values: values, oneRowPerKey: true}
+	t := &Table[string, R]{cache: c, selectRowChanges: cells, memberOfKey: byKey, valueOps: values, oneRowPerKey: true}
 	c.addTable(t)
 	return t
 }
@@ -48,57 +48,57 @@ func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.RowC
 // NewMemberTable adds a table to c for a class that has one row per tag or field.
 func NewMemberTable[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.RowChange[R], values ValueOps[R]) *Table[state.Member, R] {
 	whole := func(m state.Member) state.Member { return m }
-	t := &Table[state.Member, R]{cache: c, cells: cells, member: whole, values: values}
+	t := &Table[state.Member, R]{cache: c, selectRowChanges: cells, memberOfKey: whole, valueOps: values}
 	c.addTable(t)
 	return t
 }
 
 func (t *Table[K, R]) clear() {
-	t.young, t.old, t.bytes = map[string]cachedRecord[R]{}, nil, 0
-	t.keys = keyFilter{}
+	t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedRecord[R]{}, nil, 0
+	t.existingKeys = keyFilter{}
 	t.leases.clear()
 }
 
 // CacheMisses lists the rows that FillFromCache did not find, which the caller must read from the database.
-type Missing[R any] struct {
-	Keys, Names []string // the record key, and the tag or field name, of each missing row
-	FullLoads   []string // the subset of Keys whose rows should all be loaded and cached
+type CacheMisses[R any] struct {
+	Keys, MemberNames []string // the record key, and the tag or field name, of each missing row
+	KeysToLoadFully   []string // the subset of Keys whose rows should all be loaded and cached
 
-	cells []*state.RowChange[R]
+	unfilledRows []*state.RowChange[R]
 }
 
 // FillFromCache fills a transaction's read set with the cached rows, and returns the cache misses. Only the region's
 // writer goroutine may call it, between commits.
-func (t *Table[K, R]) Fill(cells map[K]*state.RowChange[R]) (missing Missing[R]) {
+func (t *Table[K, R]) FillFromCache(cells map[K]*state.RowChange[R]) (missing CacheMisses[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if t.keys.knownEmpty() {
+	if t.existingKeys.knownEmpty() {
 		return missing
 	}
 	for name, cell := range cells {
-		m := t.member(name)
+		m := t.memberOfKey(name)
 		o, known := t.get(m.Key)
 		if known && !o.tooLarge {
 			row := o.get(m.Name)
-			cell.Old, cell.New = row, copyWith(t.values.CloneForWrite, row)
+			cell.Old, cell.New = row, copyWith(t.valueOps.CloneForWrite, row)
 			continue
 		}
-		missing.cells = append(missing.cells, cell)
-		missing.Keys, missing.Names = append(missing.Keys, m.Key), append(missing.Names, m.Name)
+		missing.unfilledRows = append(missing.unfilledRows, cell)
+		missing.Keys, missing.MemberNames = append(missing.Keys, m.Key), append(missing.MemberNames, m.Name)
 		if !known {
-			missing.FullLoads = append(missing.FullLoads, m.Key)
+			missing.KeysToLoadFully = append(missing.KeysToLoadFully, m.Key)
 		}
 	}
 	if !t.oneRowPerKey {
-		slices.Sort(missing.FullLoads)
-		missing.FullLoads = slices.Compact(missing.FullLoads)
-		missing.FullLoads = missing.FullLoads[:min(len(missing.FullLoads), maxFullLoads)]
+		slices.Sort(missing.KeysToLoadFully)
+		missing.KeysToLoadFully = slices.Compact(missing.KeysToLoadFully)
+		missing.KeysToLoadFully = missing.KeysToLoadFully[:min(len(missing.KeysToLoadFully), maxWholeRecordLoads)]
 	}
 	return missing
 }
 
-// Names returns the sorted names of all rows of key, and reports whether they are cached. Only the writer may call it.
-func (t *Table[K, R]) Names(key string) (names []string, known bool) {
+// MemberNames returns the sorted names of all rows of key, and reports whether they are cached. Only the writer may call it.
+func (t *Table[K, R]) MemberNames(key string) (names []string, known bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	o, known := t.get(key)
@@ -110,31 +110,31 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 
 // FillMissing completes a transaction's read set with the rows that were read from the database after cache misses. It
 // also caches the records that were loaded completely.
-func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
-	for i, cell := range missing.cells {
-		row := cachedRecord[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
-		cell.Old, cell.New = row, copyWith(t.values.CloneForWrite, row)
+func (t *Table[K, R]) FillMissing(missing CacheMisses[R], found Rows[R]) {
+	for i, cell := range missing.unfilledRows {
+		row := cachedRecord[R]{rows: found[missing.Keys[i]]}.get(missing.MemberNames[i])
+		cell.Old, cell.New = row, copyWith(t.valueOps.CloneForWrite, row)
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	for _, key := range missing.FullLoads {
+	for _, key := range missing.KeysToLoadFully {
 		t.put(key, t.newRecord(found[key]))
 	}
 }
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
-	for name, cell := range t.cells(rows) {
-		n, _ := t.values.Measure(cell.New)
-		if n == 0 && t.keys.knownEmpty() {
+	for name, cell := range t.selectRowChanges(rows) {
+		n, _ := t.valueOps.Measure(cell.New)
+		if n == 0 && t.existingKeys.knownEmpty() {
 			continue
 		}
-		m := t.member(name)
+		m := t.memberOfKey(name)
 		t.leases.revoke(m.Key)
 		o, known := t.get(m.Key)
-		if was, _ := t.values.Measure(cell.Old); n == 0 && was > 0 {
-			t.keys.recordDeletion()
+		if was, _ := t.valueOps.Measure(cell.Old); n == 0 && was > 0 {
+			t.existingKeys.recordDeletion()
 		} else if n > 0 && len(o.rows) == 0 {
-			t.keys.add(m.Key)
+			t.existingKeys.add(m.Key)
 		}
 		if known || t.oneRowPerKey {
 			t.put(m.Key, t.withRow(o, m.Name, cell.New))
@@ -163,13 +163,13 @@ func (t *Table[K, R]) Read(key string, visit func(name string, row R)) bool {
 // Load calls query, which must read all rows of keys from the database, and caches and returns the result. query must
 // not observe a commit that has not yet been passed to Cache.Update.
 func (t *Table[K, R]) Load(keys []string, query func() (Rows[R], error)) (Rows[R], error) {
-	lease := t.lease(keys)
+	lease := t.acquireLease(keys)
 	found, err := query()
-	t.release(lease, keys, found, err)
+	t.cacheAndReleaseLease(lease, keys, found, err)
 	return found, err
 }
 
-func (t *Table[K, R]) lease(keys []string) (id uint64) {
+func (t *Table[K, R]) acquireLease(keys []string) (id uint64) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	if !t.cache.readersEnabled {
@@ -178,7 +178,7 @@ func (t *Table[K, R]) lease(keys []string) (id uint64) {
 	return t.leases.acquire(keys)
 }
 
-func (t *Table[K, R]) release(id uint64, keys []string, found Rows[R], err error) {
+func (t *Table[K, R]) cacheAndReleaseLease(id uint64, keys []string, found Rows[R], err error) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range keys {
@@ -191,23 +191,23 @@ func (t *Table[K, R]) release(id uint64, keys []string, found Rows[R], err error
 // get returns the cached rows of key, and promotes them to the young generation. known is also true if the key
 // certainly has no rows.
 func (t *Table[K, R]) get(key string) (o cachedRecord[R], known bool) {
-	if o, known = t.young[key]; !known {
-		if o, known = t.old[key]; known {
+	if o, known = t.youngGeneration[key]; !known {
+		if o, known = t.oldGeneration[key]; known {
 			t.put(key, o)
 		}
 	}
-	return o, known || t.keys.knownAbsent(key)
+	return o, known || t.existingKeys.knownAbsent(key)
 }
 
 func (t *Table[K, R]) put(key string, o cachedRecord[R]) {
-	was, there := t.young[key]
+	was, there := t.youngGeneration[key]
 	if !there {
 		key = strings.Clone(key)
-		t.bytes += keyOverhead + len(key)
+		t.youngGenerationBytes += keyOverheadBytes + len(key)
 	}
-	t.young[key] = o
-	t.bytes += o.bytes - was.bytes
-	if t.bytes > generationBytes {
-		t.young, t.old, t.bytes = make(map[string]cachedRecord[R], len(t.young)), t.young, 0
+	t.youngGeneration[key] = o
+	t.youngGenerationBytes += o.bytes - was.bytes
+	if t.youngGenerationBytes > maxCacheGenerationBytes {
+		t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = make(map[string]cachedRecord[R], len(t.youngGeneration)), t.youngGeneration, 0
 	}
 }

@@ -6,48 +6,48 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// textGenerationBytes is the maximum size of one cache generation of texts. It exceeds generationBytes because
+// maxTextGenerationBytes is the maximum size of one cache generation of texts. It exceeds maxCacheGenerationBytes because
 // documents are large and slow to reload.
-const textGenerationBytes = 32 << 20
+const maxTextGenerationBytes = 32 << 20
 
-// Texts caches the mutable document of each text for the writer, and its last committed string for readers.
-type Texts struct {
-	cache      *Cache
-	young, old map[string]cachedText
-	bytes      int // the size of the young generation
-	leases     leases
+// TextCache caches the mutable document of each text for the writer, and its last committed string for readers.
+type TextCache struct {
+	cache                          *Cache
+	youngGeneration, oldGeneration map[string]cachedText
+	youngGenerationBytes           int // the size of the young generation
+	leases                         fillLeases
 }
 
 type cachedText struct {
 	doc *text.Document
 	// The following fields describe doc as of its last commit. Readers use them, because only the writer may access
 	// doc.
-	edits   uint64
-	size    int
-	value   string
-	version crdt.Vector // the region's applied version vector when the text was last committed or loaded
+	committedEditCount uint64
+	size               int
+	value              string
+	version            crdt.Vector // the region's applied version vector when the text was last committed or loaded
 }
 
-// NewTexts adds the table for texts to c.
-func NewTexts(c *Cache) *Texts {
-	t := &Texts{cache: c}
+// NewTextCache adds the table for texts to c.
+func NewTextCache(c *Cache) *TextCache {
+	t := &TextCache{cache: c}
 	c.addTable(t)
 	return t
 }
 
 // Document returns the cached document of the text key, or nil. It also returns nil if the document was modified after
 // its last commit, because those changes belong to a failed transaction.
-func (t *Texts) Document(key string) *text.Document {
+func (t *TextCache) Document(key string) *text.Document {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if c, known := t.get(key); known && c.doc.Edits() == c.edits {
+	if c, known := t.get(key); known && c.doc.Edits() == c.committedEditCount {
 		return c.doc
 	}
 	return nil
 }
 
 // Read returns the committed text of key and its version vector, and reports whether the text is cached.
-func (t *Texts) Read(key string) (value string, at crdt.Vector, ok bool) {
+func (t *TextCache) Read(key string) (value string, at crdt.Vector, ok bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	if !t.cache.readersEnabled {
@@ -57,15 +57,15 @@ func (t *Texts) Read(key string) (value string, at crdt.Vector, ok bool) {
 	return c.value, c.version, known
 }
 
-// Missing returns the approximate size in bytes of the cached texts among keys, and the keys that are not cached. It
+// UncachedKeys returns the approximate size in bytes of the cached texts among keys, and the keys that are not cached. It
 // returns no keys while readers are disabled, because loaded texts could not be cached then.
-func (t *Texts) Missing(keys []string) (size int, missing []string) {
+func (t *TextCache) UncachedKeys(keys []string) (size int, missing []string) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	return t.missing(keys)
+	return t.uncachedKeysLocked(keys)
 }
 
-func (t *Texts) missing(keys []string) (size int, missing []string) {
+func (t *TextCache) uncachedKeysLocked(keys []string) (size int, missing []string) {
 	if !t.cache.readersEnabled {
 		return 0, nil
 	}
@@ -81,9 +81,9 @@ func (t *Texts) missing(keys []string) (size int, missing []string) {
 
 // Load calls query for the keys that are not cached, and caches the returned documents. It returns the approximate size
 // in bytes of all texts in keys. query must not observe a commit that has not yet been passed to Cache.Update.
-func (t *Texts) Load(keys []string, query func(missing []string) (map[string]*text.Document, crdt.Vector, error)) (size int, err error) {
+func (t *TextCache) Load(keys []string, query func(missing []string) (map[string]*text.Document, crdt.Vector, error)) (size int, err error) {
 	t.cache.mu.Lock()
-	size, missing := t.missing(keys)
+	size, missing := t.uncachedKeysLocked(keys)
 	lease := t.leases.acquire(missing)
 	t.cache.mu.Unlock()
 	if len(missing) == 0 {
@@ -109,11 +109,11 @@ func newCachedText(doc *text.Document, at crdt.Vector) cachedText {
 	return cachedText{doc, doc.Edits(), doc.Size(), doc.String(), at}
 }
 
-func (t *Texts) update(rows *state.Rows, at crdt.Vector) {
+func (t *TextCache) update(rows *state.Rows, at crdt.Vector) {
 	for key, doc := range rows.Text {
 		t.leases.revoke(key)
 		c, known := t.get(key)
-		if known && c.doc == doc && c.edits == doc.Edits() {
+		if known && c.doc == doc && c.committedEditCount == doc.Edits() {
 			continue
 		}
 		t.put(key, newCachedText(doc, at))
@@ -121,24 +121,24 @@ func (t *Texts) update(rows *state.Rows, at crdt.Vector) {
 }
 
 // get returns the cached text of key, and promotes it to the young generation.
-func (t *Texts) get(key string) (c cachedText, known bool) {
-	if c, known = t.young[key]; !known {
-		if c, known = t.old[key]; known {
+func (t *TextCache) get(key string) (c cachedText, known bool) {
+	if c, known = t.youngGeneration[key]; !known {
+		if c, known = t.oldGeneration[key]; known {
 			t.put(key, c)
 		}
 	}
 	return c, known
 }
 
-func (t *Texts) put(key string, c cachedText) {
-	t.bytes += c.size - t.young[key].size
-	t.young[key] = c
-	if t.bytes > textGenerationBytes {
-		t.young, t.old, t.bytes = map[string]cachedText{key: c}, t.young, c.size
+func (t *TextCache) put(key string, c cachedText) {
+	t.youngGenerationBytes += c.size - t.youngGeneration[key].size
+	t.youngGeneration[key] = c
+	if t.youngGenerationBytes > maxTextGenerationBytes {
+		t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedText{key: c}, t.youngGeneration, c.size
 	}
 }
 
-func (t *Texts) clear() {
-	t.young, t.old, t.bytes = map[string]cachedText{}, nil, 0
+func (t *TextCache) clear() {
+	t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedText{}, nil, 0
 	t.leases.clear()
 }

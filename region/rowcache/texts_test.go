@@ -57,7 +57,7 @@ func TestTexts_CountOnce(t *testing.T) {
 func TestTexts_AreReadWhileTheyChange(t *testing.T) {
 	c := newShared()
 	d := newText(c, "k", 1)
-	for i := 0; c.Text.old == nil; i++ { // k becomes old
+	for i := 0; c.Text.oldGeneration == nil; i++ { // k becomes old
 		newText(c, fmt.Sprint(i), 100_000)
 	}
 	read := make(chan string)

@@ -57,7 +57,7 @@ func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, e
 // only the records that are not cached.
 func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
 	names, classes := map[region.Ref][]string{}, &w.store.classes
-	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.Names, region.Prefs: classes.prefs.cache.Names}
+	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.MemberNames, region.Prefs: classes.prefs.cache.MemberNames}
 	keys, counts := map[region.Class][]string{}, map[region.Class][]int64{}
 	for ref, n := range limits {
 		if all, known := cached[ref.Class](ref.Key); known {

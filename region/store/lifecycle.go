@@ -21,7 +21,7 @@ const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
 	cells := func(r *state.Rows) map[string]*state.RowChange[state.Lifecycle] { return r.Lifecycles[class] }
-	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: measureLifecycle, Detach: detachLifecycle, CloneForWrite: state.Lifecycle.Clone})
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: measureLifecycle, CopySharedMemory: detachLifecycle, CloneForWrite: state.Lifecycle.Clone})
 	return &lifecycleTable{
 		tableLayout: tableLayout{class: class, table: rows},
 		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
@@ -44,7 +44,7 @@ func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 // detachLifecycle returns l with copies of its strings. The originals may point into a log entry's buffer, which the
 // cache would otherwise keep alive.
 func detachLifecycle(l state.Lifecycle) state.Lifecycle {
-	keep, shadows := registerValues().Detach, l.RevivableWrites
+	keep, shadows := registerValues().CopySharedMemory, l.RevivableWrites
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
 		l.RevivableWrites = map[string]crdt.Register{}
 	}

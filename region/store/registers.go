@@ -92,7 +92,7 @@ func registerValues() rowcache.ValueOps[crdt.Register] {
 			}
 			return 1, 80 + len(r.Value)
 		},
-		Detach: func(r crdt.Register) crdt.Register {
+		CopySharedMemory: func(r crdt.Register) crdt.Register {
 			r.Value = strings.Clone(r.Value)
 			return r
 		},

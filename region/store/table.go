@@ -35,13 +35,13 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 		return
 	}
 	t.queueKeyScan(b)
-	missing := t.cache.Fill(cells)
+	missing := t.cache.FillFromCache(cells)
 	if len(missing.Keys) == 0 {
 		return
 	}
 	sql, args := t.selectByKeys, []any{missing.Keys}
 	if t.selectPartial != "" {
-		sql, args = t.selectPartial, []any{missing.FullLoads, rowcache.MaxRows + 1, missing.Keys, missing.Names}
+		sql, args = t.selectPartial, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		found, err := collectByKey(rows, t.scan)
@@ -65,7 +65,7 @@ func (t *table[K, R]) queueKeyScan(b *pgx.Batch) {
 	b.Queue(next, after).Query(func(rows pgx.Rows) error {
 		keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		if err == nil {
-			t.cache.AddKeys(keys, len(keys) < keyScanPageSize)
+			t.cache.AddKeysToFilter(keys, len(keys) < keyScanPageSize)
 		}
 		return err
 	})

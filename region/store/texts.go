@@ -59,7 +59,7 @@ const textColumns = "key, place, origin, letter, value, seq, removed, after, see
 // textStore is the classStore for texts. It loads each text as a whole text.Document.
 type textStore struct {
 	tableLayout
-	cache *rowcache.Texts
+	cache *rowcache.TextCache
 }
 
 func newTexts(s *Store) *textStore {
@@ -68,7 +68,7 @@ func newTexts(s *Store) *textStore {
 		selectKeys:   "select key from " + visibleRunsSQL() + " where removed is null and value <> ''",
 		selectParts:  "select '', string_agg(value, '' order by place) from " + visibleRunsSQL() + " where key = wanted and removed is null and value <> '' group by key",
 		selectReport: "select key, string_agg(value, '' order by place) as value from " + visibleRunsSQL() + " where removed is null and value <> '' group by key",
-	}, rowcache.NewTexts(&s.cache)}
+	}, rowcache.NewTextCache(&s.cache)}
 }
 
 func (t *textStore) fill(b *pgx.Batch, rows *state.Rows) {
@@ -148,7 +148,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 // LoadTexts loads texts into the cache, so that the writer does not stall: reading a long text takes seconds. It
 // returns their approximate size in bytes.
 func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err error) {
-	if size, missing := s.classes.text.cache.Missing(keys); len(missing) == 0 {
+	if size, missing := s.classes.text.cache.UncachedKeys(keys); len(missing) == 0 {
 		return size, nil
 	}
 	select {
