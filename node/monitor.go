@@ -119,7 +119,7 @@ func (k *monitor) runRound(ctx context.Context, full bool) error {
 }
 
 // deletable returns the log entries that all registered peers have applied, and whether the logs exceed their size
-// limit. It implements gc.Retention.Deletable. The entries advance only after the peers' state is saved, so that a
+// limit. It implements gc.Retention.DeletableEntries. The entries advance only after the peers' state is saved, so that a
 // peer's de-registration is recorded before entries that it needs are deleted.
 func (k *monitor) deletable() (entries crdt.Vector, full bool) {
 	var size, limit int64

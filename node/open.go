@@ -72,7 +72,7 @@ func (n *Node) openWriter() {
 	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish
 	// The garbage collector runs while the writer has a database session.
-	c.OnCommit = func(rows *state.Rows) { n.gc.Committed(rows) }
+	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
 	c.Background = func(ctx context.Context) {
 		if n.waitOpen(ctx) {
 			n.gc.Run(ctx, n.eraser.Jobs()...)
@@ -86,7 +86,7 @@ func (n *Node) openWriter() {
 // the cause may be a full disk that only these deletions can free.
 func (n *Node) runRetention(ctx context.Context) error {
 	if n.waitOpen(ctx) {
-		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.MonitorInterval, Deletable: n.monitor.deletable})
+		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, TrimInterval: n.cfg.MonitorInterval, DeletableEntries: n.monitor.deletable})
 	}
 	return nil
 }
@@ -140,7 +140,7 @@ func (n *Node) openAPI() (err error) {
 		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
-		Expunge: n.shipper.Expunge, Collected: n.gc.Collected,
+		Expunge: n.shipper.Expunge, Collected: n.gc.CollectedUpTo,
 	})
 	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{

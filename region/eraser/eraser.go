@@ -67,8 +67,8 @@ const (
 func (e *Eraser) Jobs() []gc.Job {
 	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.StageDeleting}}, &agingJob{round: round{Eraser: e, stage: region.StageAgingOut}}
 	return []gc.Job{
-		{Name: "erasures", Every: time.Second, Step: deleting.step},
-		{Name: "erasures_aging", Every: time.Second, Step: aging.step, Timeout: analyzeTimeout},
+		{Name: "erasures", Interval: time.Second, Step: deleting.step},
+		{Name: "erasures_aging", Interval: time.Second, Step: aging.step, Timeout: analyzeTimeout},
 	}
 }
 
@@ -115,7 +115,7 @@ func (r *round) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	}
 	blocked := r.blockedReason(view)
 	for _, r.after = range page {
-		if r.backlog.Add(r.after.Since); r.backlog.Backlog == 1 {
+		if r.backlog.AddBacklogItem(r.after.Since); r.backlog.Backlog == 1 {
 			r.backlog.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(blockingRegions(view, r.after)))
 		}
 	}
@@ -129,7 +129,7 @@ func (r *round) nextPage(ctx context.Context) ([]store.Erasure, error) {
 // progress returns the result of a step.
 func (r *round) progress(more bool) gc.Progress {
 	p := r.backlog
-	p.More = more
+	p.HasMoreSteps = more
 	return p
 }
 

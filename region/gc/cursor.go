@@ -17,18 +17,18 @@ import (
 // An expiry can appear behind the cursor, as when a client sets one in the past. Its range is then rescanned in the
 // next round.
 type expiryCursor struct {
-	mu             sync.Mutex
-	pinsDigest     string        // a hash of the pinned key prefixes, which determine the job for each record; a change restarts the scan
-	scannedUpTo    region.Expiry // all expiries up to this time have been scanned or are in pendingRanges
-	spans          []span        // the ranges that the current round has yet to scan
-	rescan         span          // a range that covers all expiries to rescan; zero if there are none
-	stableAtRescan crdt.Vector   // what all regions had applied at the last rescan; the next rescan waits until that changes, unless this is nil
-	stale          bool          // true if the next step must restart from the first expiry
+	mu                       sync.Mutex
+	pinsDigest               string        // a hash of the pinned key prefixes, which determine the job for each record; a change restarts the scan
+	scannedUpTo              region.Expiry // all expiries up to this time have been scanned or are in pendingRanges
+	pendingRanges            []expiryRange // the ranges that the current round has yet to scan
+	rescanRange              expiryRange   // a range that covers all expiries to rescan; zero if there are none
+	stableVectorAtLastRescan crdt.Vector   // what all regions had applied at the last rescan; the next rescan waits until that changes, unless this is nil
+	needsRestart             bool          // true if the next step must restart from the first expiry
 }
 
 // expiryRange is a range in the time-ordered index of record expiries. Its start is exclusive, and its end is
 // inclusive.
-type span struct {
+type expiryRange struct {
 	after store.LifecyclePart
 	until region.Expiry
 }
@@ -42,31 +42,31 @@ func positionBefore(at region.Expiry) store.LifecyclePart {
 func (c *expiryCursor) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stale = true
+	c.needsRestart = true
 }
 
 // nextRange returns the next range of the expiry index to scan. If none is pending, it begins a new round that scans up
 // to the given time.
-func (c *expiryCursor) next(pins string, until time.Time, seen crdt.Vector) span {
+func (c *expiryCursor) nextRange(pins string, until time.Time, seen crdt.Vector) expiryRange {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stale || c.pinsDigest != pins {
-		c.stale, c.pinsDigest, c.scannedUpTo, c.spans, c.rescan = false, pins, "", nil, span{}
+	if c.needsRestart || c.pinsDigest != pins {
+		c.needsRestart, c.pinsDigest, c.scannedUpTo, c.pendingRanges, c.rescanRange = false, pins, "", nil, expiryRange{}
 	}
 	end := region.ExpiryAt(until)
 	c.scannedUpTo = min(c.scannedUpTo, end) // the clock may have been set back
-	if len(c.spans) > 0 {
-		return c.spans[0]
+	if len(c.pendingRanges) > 0 {
+		return c.pendingRanges[0]
 	}
-	if c.rescan.until != "" && (c.stableAtRescan == nil || !maps.Equal(seen, c.stableAtRescan)) {
-		c.spans, c.rescan, c.stableAtRescan = []span{c.rescan}, span{}, seen
+	if c.rescanRange.until != "" && (c.stableVectorAtLastRescan == nil || !maps.Equal(seen, c.stableVectorAtLastRescan)) {
+		c.pendingRanges, c.rescanRange, c.stableVectorAtLastRescan = []expiryRange{c.rescanRange}, expiryRange{}, seen
 	}
-	ahead := span{until: end}
+	ahead := expiryRange{until: end}
 	if reached, ok := c.scannedUpTo.Time(); ok {
 		ahead.after = positionBefore(region.ExpiryAt(reached.Add(time.Millisecond)))
 	}
-	c.spans, c.scannedUpTo = append(c.spans, ahead), end
-	return c.spans[0]
+	c.pendingRanges, c.scannedUpTo = append(c.pendingRanges, ahead), end
+	return c.pendingRanges[0]
 }
 
 // advance moves the cursor past the expiries that the job has just read. finished is true if they end the current
@@ -75,11 +75,11 @@ func (c *expiryCursor) advance(read []store.LifecyclePart, finished bool) (more 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if finished {
-		c.spans = c.spans[1:]
+		c.pendingRanges = c.pendingRanges[1:]
 	} else {
-		c.spans[0].after = read[len(read)-1]
+		c.pendingRanges[0].after = read[len(read)-1]
 	}
-	return len(c.spans) > 0
+	return len(c.pendingRanges) > 0
 }
 
 // hasPassed reports whether the cursor may have passed the time of an expiry.
@@ -95,7 +95,7 @@ func (c *expiryCursor) rescanWhenStable(expiry store.LifecyclePart) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := region.Expiry(expiry.Value)
-	c.rescan = span{positionBefore(min(at, cmp.Or(region.Expiry(c.rescan.after.Value), at))), max(at, c.rescan.until)}
+	c.rescanRange = expiryRange{positionBefore(min(at, cmp.Or(region.Expiry(c.rescanRange.after.Value), at))), max(at, c.rescanRange.until)}
 }
 
 // rescanNextRound schedules expiry to be scanned again in the next round.
@@ -103,5 +103,5 @@ func (c *expiryCursor) rescanNextRound(expiry store.LifecyclePart) {
 	c.rescanWhenStable(expiry)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stableAtRescan = nil
+	c.stableVectorAtLastRescan = nil
 }

@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	// clockMargin is the allowance for clock differences between regions in treating a record as expired.
-	clockMargin = time.Second
+	// clockSkewMargin is the allowance for clock differences between regions in treating a record as expired.
+	clockSkewMargin = time.Second
 	// remoteExpiryGracePeriod is how long a region waits before it deletes an expired record whose expiry another
 	// region set. Normally that other region deletes the record first.
-	remoteDelay = 30 * time.Second
-	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so transactionBytes
+	remoteExpiryGracePeriod = 30 * time.Second
+	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so maxTextBytesPerTx
 	// limits them too.
 	maxRecordsPerStep = 250
 )
@@ -34,27 +34,27 @@ const (
 // expiry time. Pinned keys need no such wait, because no other region writes them.
 type expiryJob struct {
 	*Collector
-	name     string
-	interval time.Duration
-	pinned   bool          // true for the job that deletes records pinned to this region
-	delay    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
+	name           string
+	interval       time.Duration
+	pinnedKeysOnly bool          // true for the job that deletes records pinned to this region
+	gracePeriod    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
 
-	cursor  expiryCursor
-	limit   int   // the size of the next page
-	failure error // the first error of the current round
+	cursor          expiryCursor
+	pageSize        int   // the size of the next page
+	firstRoundError error // the first error of the current round
 }
 
-func (c *Collector) expiryJobs() []*expiryJob {
+func (c *Collector) newExpiryJobs() []*expiryJob {
 	return []*expiryJob{
 		{Collector: c, name: "expired", interval: time.Second},
-		{Collector: c, name: "expired_remote", interval: 5 * time.Second, delay: remoteDelay},
-		{Collector: c, name: "expired_pinned", interval: time.Second, pinned: true},
+		{Collector: c, name: "expired_remote", interval: 5 * time.Second, gracePeriod: remoteExpiryGracePeriod},
+		{Collector: c, name: "expired_pinned", interval: time.Second, pinnedKeysOnly: true},
 	}
 }
 
-// noteExpiry schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
-func (c *Collector) noteExpiry(expiry store.LifecyclePart) {
-	for _, j := range c.expiries {
+// rescanIfCursorPassed schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
+func (c *Collector) rescanIfCursorPassed(expiry store.LifecyclePart) {
+	for _, j := range c.expiredRecordJobs {
 		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.View(), expiry) {
 			j.cursor.rescanWhenStable(expiry)
 		}
@@ -65,22 +65,22 @@ func (c *Collector) noteExpiry(expiry store.LifecyclePart) {
 // whether the key is pinned, and on which region set the expiry.
 func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecyclePart) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
-		return j.pinned && home == j.Region
+		return j.pinnedKeysOnly && home == j.Region
 	}
-	return !j.pinned && (expiry.Origin.Region != j.Region) == (j.delay > 0)
+	return !j.pinnedKeysOnly && (expiry.Origin.Region != j.Region) == (j.gracePeriod > 0)
 }
 
 // deletionCutoffs returns the limits within which the job may delete expired records. A record must have expired by the
 // returned time, and the returned vector must include the write that set its expiry. The time is zero if nothing may be
 // deleted.
-func (j *expiryJob) dueBounds(view position.View) (until time.Time, seen crdt.Vector) {
-	if j.pinned {
+func (j *expiryJob) deletionCutoffs(view position.View) (until time.Time, seen crdt.Vector) {
+	if j.pinnedKeysOnly {
 		return view.WorldClock(), view.Local().Applied
 	}
 	if until = view.CompleteUntil(); until.IsZero() {
 		return until, nil
 	}
-	return until.Add(-clockMargin - j.delay), view.Stable()
+	return until.Add(-clockSkewMargin - j.gracePeriod), view.Stable()
 }
 
 // blockedReason returns what the job must wait for before it can delete anything, or "" if it is not blocked.
@@ -88,7 +88,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 	switch ready, why := j.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
-	case !j.pinned && (!view.Synced() || view.CompleteUntil().IsZero()):
+	case !j.pinnedKeysOnly && (!view.Synced() || view.CompleteUntil().IsZero()):
 		return cmp.Or(DescribeUnreachable(view), "the reports of all regions")
 	}
 	return ""
@@ -96,55 +96,55 @@ func (j *expiryJob) blockedReason(view position.View) string {
 
 func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.View()
-	if view.Local().Format < format.Deletion || j.pinned && !hasPinnedKeys(view, j.Region) {
+	if view.Local().Format < format.Deletion || j.pinnedKeysOnly && !hasPinnedKeys(view, j.Region) {
 		return Progress{}, nil
 	}
 	if why := j.blockedReason(view); why != "" {
-		return j.blockedProgress(ctx, view, why)
+		return j.estimateBlockedBacklog(ctx, view, why)
 	}
-	until, seen := j.dueBounds(view)
-	span := j.cursor.next(view.Pins().Digest(), until, seen)
-	j.limit = max(j.limit, maxRecordsPerStep)
-	page, err := j.Store.ExpiredRecords(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.limit)
+	until, seen := j.deletionCutoffs(view)
+	span := j.cursor.nextRange(view.Pins().Digest(), until, seen)
+	j.pageSize = max(j.pageSize, maxRecordsPerStep)
+	page, err := j.Store.ExpiredRecords(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.pageSize)
 	if err != nil {
 		return Progress{}, err
 	}
-	due, read, p := j.selectDue(ctx, view, page, seen)
-	p.More = j.cursor.advance(page[:read], read == len(page) && read < j.limit)
-	j.limit = min(2*read, maxRows)
+	due, read, p := j.selectDueExpiries(ctx, view, page, seen)
+	p.HasMoreSteps = j.cursor.advance(page[:read], read == len(page) && read < j.pageSize)
+	j.pageSize = min(2*read, maxRowsPerTx)
 	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.IsStatementError(err) {
-		p.More, p.WaitsFor = false, "this region to accept writes: "+err.Error()
+		p.HasMoreSteps, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {
-		j.failure = cmp.Or(j.failure, err)
+		j.firstRoundError = cmp.Or(j.firstRoundError, err)
 	}
-	err = j.failure // Later steps of the round report the error too, because the records still exist.
-	if !p.More {
-		j.failure = nil
+	err = j.firstRoundError // Later steps of the round report the error too, because the records still exist.
+	if !p.HasMoreSteps {
+		j.firstRoundError = nil
 	}
-	if err != nil || p.More || p.WaitsFor != "" {
+	if err != nil || p.HasMoreSteps || p.WaitsFor != "" {
 		return p, err
 	}
-	if j.pinned || view.WorldClock().Sub(until)-j.delay < slowInterval {
+	if j.pinnedKeysOnly || view.WorldClock().Sub(until)-j.gracePeriod < lowPriorityJobInterval {
 		return Progress{}, nil
 	}
-	return j.blockedProgress(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
+	return j.estimateBlockedBacklog(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
 }
 
 // selectDueExpiries picks the expired records that may be deleted now from a page of the expiry index. It stops at the
 // size limits of one step, and also returns how many items of the page it examined.
-func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
-	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < transactionBytes; read++ {
+func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
+	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < maxTextBytesPerTx; read++ {
 		switch expiry := page[read]; {
 		case !j.isResponsibleFor(view, expiry):
 		case seen[expiry.Origin] < expiry.Seq:
 			j.cursor.rescanWhenStable(expiry)
 		default:
 			due = append(due, expiry)
-			p.Add(expiredSince(expiry))
+			p.AddBacklogItem(expiredSince(expiry))
 			if expiry.Class == region.Text {
 				size, err := j.Store.LoadTexts(ctx, expiry.Key)
 				if err != nil { // the writer will retry the load and report the error
-					size = transactionBytes
+					size = maxTextBytesPerTx
 				}
 				texts += size
 			}
@@ -170,11 +170,11 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart
 	return failure
 }
 
-// blockedProgress reports the backlog of a blocked job, estimated from one page of the oldest expired records.
-func (j *expiryJob) blockedProgress(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), pageRows)
+// estimateBlockedBacklog reports the backlog of a blocked job, estimated from one page of the oldest expired records.
+func (j *expiryJob) estimateBlockedBacklog(ctx context.Context, view position.View, why string) (p Progress, err error) {
+	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), rowsPerScanPage)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecyclePart) bool { return !j.isResponsibleFor(view, e) }) {
-		p.Add(expiredSince(expiry))
+		p.AddBacklogItem(expiredSince(expiry))
 		p.WaitsFor = why
 	}
 	return p, err

@@ -15,53 +15,53 @@ import (
 //
 // It keeps a tombstone whose timestamp is ahead of any region's clock. New local writes must be stamped above every
 // deleted tombstone, so one fast clock would otherwise push them into the future.
-type fieldJob struct {
-	worker
-	after   state.Member // the last field that the current round has scanned
-	stable  crdt.Vector  // what all regions had applied when the round began; nil forces a full scan in the next round
-	backlog Progress     // the tombstones that the round could not delete
+type fieldTombstoneJob struct {
+	txRunner
+	lastScanned        state.Member // the last field that the current round has scanned
+	stableAtRoundStart crdt.Vector  // what all regions had applied when the round began; nil forces a full scan in the next round
+	backlog            Progress     // the tombstones that the round could not delete
 }
 
 // step processes the next page of field tombstones. If the version vector that all regions have applied is the same as
 // in the previous round, nothing new can be deleted, so the round ends after one page.
-func (j *fieldJob) step(ctx context.Context) (Progress, error) {
+func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil
 	}
 	view, unchanged := j.Tracker.View(), false
 	horizon := state.GCHorizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
-	if j.after == (state.Member{}) {
-		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
-		j.stable, j.backlog = horizon.Stable, Progress{}
+	if j.lastScanned == (state.Member{}) {
+		unchanged = j.stableAtRoundStart != nil && maps.Equal(horizon.Stable, j.stableAtRoundStart)
+		j.stableAtRoundStart, j.backlog = horizon.Stable, Progress{}
 	}
-	page, err := j.Store.FieldTombstones(ctx, j.after, j.rowLimit)
+	page, err := j.Store.FieldTombstones(ctx, j.lastScanned, j.rowLimit)
 	if err != nil {
-		j.stable = nil
+		j.stableAtRoundStart = nil
 		return j.backlog, err
 	}
 	due := slices.DeleteFunc(slices.Clone(page), func(t store.FieldTombstone) bool {
 		if t.Stamp > horizon.MinClock {
-			j.stable = nil
+			j.stableAtRoundStart = nil
 		}
 		if !t.MayBeLast && !horizon.CanCollect(t.Meta) {
-			j.backlog.addBlocked(view, t.Meta)
+			j.backlog.addBlockedTombstone(view, t.Meta)
 		}
 		return t.MayBeLast || !horizon.CanCollect(t.Meta)
 	})
 	if len(page) == 0 || unchanged {
-		j.after = state.Member{}
+		j.lastScanned = state.Member{}
 		return j.backlog, nil
 	}
-	j.after = page[len(page)-1].Field
-	if err = j.drop(ctx, due); err != nil {
-		j.stable = nil
+	j.lastScanned = page[len(page)-1].Field
+	if err = j.dropTombstones(ctx, due); err != nil {
+		j.stableAtRoundStart = nil
 	}
-	return j.continueRound(j.backlog, len(due)), err
+	return j.unfinishedProgress(j.backlog, len(due)), err
 }
 
 // dropTombstones deletes the given field tombstones, unless a field was rewritten in the meantime. It also makes later
 // local writes use higher timestamps than these tombstones, which peers may still store.
-func (j *fieldJob) drop(ctx context.Context, due []store.FieldTombstone) error {
+func (j *fieldTombstoneJob) dropTombstones(ctx context.Context, due []store.FieldTombstone) error {
 	rows := state.NewRows()
 	for _, t := range due {
 		rows.AddMemberRead(region.Prefs, t.Field)

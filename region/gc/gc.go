@@ -47,9 +47,9 @@ type Config struct {
 	Tracker *position.Tracker
 	// Clock selects how the region generates stamps.
 	Clock state.ClockMode
-	// EditWindow is the minimum time for which removed characters are kept. For this long a client can edit the version
+	// TextHistoryRetention is the minimum time for which removed characters are kept. For this long a client can edit the version
 	// of a text that it has read, even if others edit the text too. It defaults to 1m.
-	EditWindow time.Duration
+	TextHistoryRetention time.Duration
 	// Logger may be nil.
 	Logger *slog.Logger
 }
@@ -59,63 +59,63 @@ type Config struct {
 type Collector struct {
 	Config
 	scheduler scheduler
-	budget    writerBudget
+	budget    writerTimeBudget
 
-	expiries      []*expiryJob
-	edited        editedTexts
-	hasHiddenRows atomic.Bool // true if a commit has soft-deleted rows since the job that purges them began its last round
+	expiredRecordJobs  []*expiryJob
+	heavilyEdited      heavilyEditedTexts
+	hasSoftDeletedRows atomic.Bool // true if a commit has soft-deleted rows since the job that purges them began its last round
 
-	tombstoneWatermark, hiddenWatermark atomic.Pointer[watermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
+	tombstoneWatermark, softDeleteWatermark atomic.Pointer[collectionWatermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
 }
 
 // New returns a Collector. No job runs until Run or RunRetention is called.
 func New(cfg Config) *Collector {
-	cfg.EditWindow = cmp.Or(cfg.EditWindow, time.Minute)
+	cfg.TextHistoryRetention = cmp.Or(cfg.TextHistoryRetention, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: writerBudget{lock: make(chan struct{}, 1)}}
-	c.edited.keys, c.expiries = map[string]bool{}, c.expiryJobs()
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: writerTimeBudget{lock: make(chan struct{}, 1)}}
+	c.heavilyEdited.keys, c.expiredRecordJobs = map[string]bool{}, c.newExpiryJobs()
 	return c
 }
 
 // lowPriorityJobInterval is the interval of the jobs that purge tombstones. They can run rarely, because clients never
 // see tombstones.
-const slowInterval = 10 * time.Second
+const lowPriorityJobInterval = 10 * time.Second
 
 // Run runs the jobs that garbage-collect records and tombstones, and any additional jobs passed in, until ctx is
 // cancelled.
 func (c *Collector) Run(ctx context.Context, more ...Job) {
 	var jobs []Job
-	for _, e := range c.expiries {
-		jobs = append(jobs, Job{Name: e.name, Every: e.interval, Step: e.step})
+	for _, e := range c.expiredRecordJobs {
+		jobs = append(jobs, Job{Name: e.name, Interval: e.interval, Step: e.step})
 	}
 	c.scheduler.run(ctx, slices.Concat(jobs, []Job{
-		{Name: "hidden_rows", Every: time.Second, Step: (&hiddenJob{worker: c.newWorker()}).step},
-		{Name: "tombstones", Every: slowInterval, Step: (&tombstoneJob{worker: c.newWorker()}).step},
-		{Name: "removed_fields", Every: slowInterval, Step: (&fieldJob{worker: c.newWorker()}).step},
-		{Name: "released_handles", Every: slowInterval, Step: (&handleJob{worker: c.newWorker()}).step},
-		{Name: "texts", Every: time.Second, Step: (&textJob{worker: c.newWorker()}).step},
-		{Name: "edited_texts", Every: time.Second, Step: (&textJob{worker: c.newWorker()}).stepEdited},
+		{Name: "hidden_rows", Interval: time.Second, Step: (&softDeletedRowsJob{txRunner: c.newTxRunner()}).step},
+		{Name: "tombstones", Interval: lowPriorityJobInterval, Step: (&tombstoneJob{txRunner: c.newTxRunner()}).step},
+		{Name: "removed_fields", Interval: lowPriorityJobInterval, Step: (&fieldTombstoneJob{txRunner: c.newTxRunner()}).step},
+		{Name: "released_handles", Interval: lowPriorityJobInterval, Step: (&releasedHandleJob{txRunner: c.newTxRunner()}).step},
+		{Name: "texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).step},
+		{Name: "edited_texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).collectHeavilyEdited},
 	}, more))
 }
 
-// Committed notifies the jobs of the garbage that a commit has produced, so that they need not poll. If rows is nil,
+// NotifyCommit notifies the jobs of the garbage that a commit has produced, so that they need not poll. If rows is nil,
 // any row may have changed.
-func (c *Collector) Committed(rows *state.Rows) {
+func (c *Collector) NotifyCommit(rows *state.Rows) {
 	if rows == nil {
-		c.hasHiddenRows.Store(true)
-		for _, e := range c.expiries {
+		c.hasSoftDeletedRows.Store(true)
+		for _, e := range c.expiredRecordJobs {
 			e.cursor.reset()
 		}
 		return
 	}
-	c.edited.add(rows)
+	c.heavilyEdited.add(rows)
 	for class, lifecycles := range rows.Lifecycles {
 		for key, cell := range lifecycles {
 			if !cell.Old.SoftDeletedUpTo.Covers(cell.New.SoftDeletedUpTo) {
-				c.hasHiddenRows.Store(true)
+				c.hasSoftDeletedRows.Store(true)
 			}
 			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {
-				c.noteExpiry(store.LifecyclePart{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
+				c.rescanIfCursorPassed(store.LifecyclePart{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
 			}
 		}
 	}

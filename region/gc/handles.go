@@ -14,38 +14,38 @@ import (
 // releasedHandleJob deletes the tombstones of released handles (unique names) once every region has applied the
 // release. Builds before format.Erasure need these tombstones, so the job is inactive until the database has applied an
 // event of that format or a later one.
-type handleJob struct {
-	worker
-	after   string // the last handle that the current round has scanned
-	backlog int    // the number of rows that the round could not delete
+type releasedHandleJob struct {
+	txRunner
+	lastScanned string // the last handle that the current round has scanned
+	backlog     int    // the number of rows that the round could not delete
 }
 
 // step processes the next page of released handles. Nothing can be deleted while a peer is unreachable, so the round
 // then ends after one page.
-func (j *handleJob) step(ctx context.Context) (Progress, error) {
+func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
 	if j.Tracker.Local().Format < format.Erasure {
 		return Progress{}, nil
 	}
-	page, err := j.Store.ReleasedHandles(ctx, j.after, j.rowLimit)
+	page, err := j.Store.ReleasedHandles(ctx, j.lastScanned, j.rowLimit)
 	if err != nil {
 		return Progress{}, err
 	}
 	view := j.Tracker.View()
 	if len(page) == 0 || !view.AllReporting() {
 		p := Progress{Backlog: j.backlog + len(page)}
-		if j.after, j.backlog = "", 0; p.Backlog > 0 {
+		if j.lastScanned, j.backlog = "", 0; p.Backlog > 0 {
 			p.WaitsFor = DescribeUnreachable(view)
 		}
 		return p, nil
 	}
 	stable := view.Stable()
 	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecyclePart) bool { return stable[p.Origin] < p.Seq })
-	j.after, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
-	err = j.drop(ctx, due)
-	return j.continueRound(Progress{Backlog: j.backlog}, len(due)), err
+	j.lastScanned, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
+	err = j.dropTombstones(ctx, due)
+	return j.unfinishedProgress(Progress{Backlog: j.backlog}, len(due)), err
 }
 
-func (j *handleJob) drop(ctx context.Context, due []store.LifecyclePart) error {
+func (j *releasedHandleJob) dropTombstones(ctx context.Context, due []store.LifecyclePart) error {
 	rows := state.NewRows()
 	for _, p := range due {
 		rows.AddWriteReads(&region.Write{Op: region.ReleaseHandle, Key: p.Key})

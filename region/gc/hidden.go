@@ -11,85 +11,85 @@ import (
 
 // softDeletedRowsJob purges the rows of deleted records that were too large to drop in the deleting transaction. Reads
 // already ignore these rows. The job does not depend on other regions.
-type hiddenJob struct {
-	worker
-	watermark *watermark // the log positions to report as purged when the current round completes; nil between rounds
-	after     region.Ref // the last record that the round has found
+type softDeletedRowsJob struct {
+	txRunner
+	watermark   *collectionWatermark // the log positions to report as purged when the current round completes; nil between rounds
+	lastScanned region.Ref           // the last record that the round has found
 
-	records     map[region.Ref]crdt.Vector // the records being purged, all of one class, each with the version up to which its rows are soft-deleted
-	lastDropped state.Member               // the last row purged from recordsInProgress, after which the next page starts
+	recordsInProgress map[region.Ref]crdt.Vector // the records being purged, all of one class, each with the version up to which its rows are soft-deleted
+	lastDropped       state.Member               // the last row purged from recordsInProgress, after which the next page starts
 }
 
-func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
+func (j *softDeletedRowsJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
 		swept := newWatermark(j.Tracker.View()) // read the position before the flag: a commit sets the flag first, so none of its rows can be missed
-		if !j.hasHiddenRows.Swap(false) {
-			j.hiddenWatermark.Store(swept)
+		if !j.hasSoftDeletedRows.Swap(false) {
+			j.softDeleteWatermark.Store(swept)
 			return Progress{}, nil
 		}
-		j.watermark, j.after = swept, region.Ref{}
+		j.watermark, j.lastScanned = swept, region.Ref{}
 	}
-	if len(j.records) == 0 {
+	if len(j.recordsInProgress) == 0 {
 		if err := j.findRecords(ctx); err != nil {
 			return Progress{}, err
 		}
 	}
-	if len(j.records) == 0 {
-		j.hiddenWatermark.Store(j.watermark)
+	if len(j.recordsInProgress) == 0 {
+		j.softDeleteWatermark.Store(j.watermark)
 		j.watermark = nil
 		return Progress{}, nil
 	}
-	err := j.drop(ctx)
-	return j.continueRound(Progress{}, len(j.records)), err
+	err := j.dropNextPage(ctx)
+	return j.unfinishedProgress(Progress{}, len(j.recordsInProgress)), err
 }
 
 // findRecords loads the next page of records that have soft-deleted rows, restricted to one class.
-func (j *hiddenJob) findRecords(ctx context.Context) error {
-	page, err := j.Store.HidingTombstones(ctx, j.after, pageRows)
+func (j *softDeletedRowsJob) findRecords(ctx context.Context) error {
+	page, err := j.Store.HidingTombstones(ctx, j.lastScanned, rowsPerScanPage)
 	if err != nil {
 		return err
 	}
-	j.records, j.lastDropped = map[region.Ref]crdt.Vector{}, state.Member{}
+	j.recordsInProgress, j.lastDropped = map[region.Ref]crdt.Vector{}, state.Member{}
 	for _, part := range page {
 		if part.Class != page[0].Class {
 			break
 		}
-		j.after, j.records[part.Ref] = part.Ref, j.records[part.Ref].Clone()
-		j.records[part.Ref][part.Origin] = part.Seq
+		j.lastScanned, j.recordsInProgress[part.Ref] = part.Ref, j.recordsInProgress[part.Ref].Clone()
+		j.recordsInProgress[part.Ref][part.Origin] = part.Seq
 	}
 	return nil
 }
 
 // dropNextPage purges the next page of soft-deleted rows. With the last page it also removes the records' soft-deletion
 // markers.
-func (j *hiddenJob) drop(ctx context.Context) error {
+func (j *softDeletedRowsJob) dropNextPage(ctx context.Context) error {
 	var keys []string
-	for ref := range j.records {
+	for ref := range j.recordsInProgress {
 		if ref.Key >= j.lastDropped.Key {
 			keys = append(keys, ref.Key)
 		}
 	}
 	slices.Sort(keys)
-	members, err := j.Store.ListMembers(ctx, j.after.Class, keys, j.lastDropped, j.rowLimit)
+	members, err := j.Store.ListMembers(ctx, j.lastScanned.Class, keys, j.lastDropped, j.rowLimit)
 	if err != nil {
 		return err
 	}
 	var finished map[region.Ref]crdt.Vector
 	if len(members) < j.rowLimit {
-		finished = j.records
+		finished = j.recordsInProgress
 	}
-	if err := j.purge(ctx, j.after.Class, members, finished); err != nil {
+	if err := j.purgeRows(ctx, j.lastScanned.Class, members, finished); err != nil {
 		return err
 	}
 	if finished != nil {
-		j.records = nil
+		j.recordsInProgress = nil
 	} else {
 		j.lastDropped = members[len(members)-1]
 	}
 	return nil
 }
 
-func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []state.Member, finished map[region.Ref]crdt.Vector) error {
+func (j *softDeletedRowsJob) purgeRows(ctx context.Context, class region.Class, members []state.Member, finished map[region.Ref]crdt.Vector) error {
 	rows := state.NewRows()
 	rows.AddSweepReads(class, members)
 	for ref := range finished {

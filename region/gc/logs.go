@@ -12,42 +12,42 @@ import (
 const (
 	// frequentTrimBelowAge is a threshold for the setting retention.log_age. With a shorter retention, the job trims
 	// the logs each time it runs; otherwise only every tenth time.
-	shortLogAge = 100 * time.Second
+	frequentTrimBelowAge = 100 * time.Second
 	// maxEntriesPerTrim bounds the entries that one statement deletes.
 	maxEntriesPerTrim = 1000
 )
 
 // logTrimJob deletes log entries once all peers for which they are retained have applied them (I4). It reports the
 // first remaining entry of each log to the position tracker.
-type logJob struct {
+type logTrimJob struct {
 	*Collector
-	retention Retention
-	history   appliedHistory
-	rounds    int             // the number of completed rounds
-	floors    crdt.Vector     // the first retained entry of each log
-	local     *position.Local // the region's committed state when firstRetained was read; used to skip the query while nothing changes
+	retention       Retention
+	history         appliedVectorHistory
+	completedRounds int             // the number of completed rounds
+	firstRetained   crdt.Vector     // the first retained entry of each log
+	stateAtLastRead *position.Local // the region's committed state when firstRetained was read; used to skip the query while nothing changes
 }
 
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
 // the remaining deletions free space.
-func (j *logJob) step(ctx context.Context) (Progress, error) {
+func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.View()
-	p, trim := retainedForUnreachable(view), j.rounds%10 == 0 || j.retention.LogAgeOrDefault() < shortLogAge
+	p, trim := unreachablePeerBacklog(view), j.completedRounds%10 == 0 || j.retention.LogAgeOrDefault() < frequentTrimBelowAge
 	var err error
 	if trim {
-		p.More, err = j.trim(ctx, view)
+		p.HasMoreSteps, err = j.trim(ctx, view)
 	}
-	if p.More {
+	if p.HasMoreSteps {
 		p.Backlog += maxEntriesPerTrim
 	} else if err == nil {
-		j.rounds++
+		j.completedRounds++
 	}
-	if !trim && view.Local() == j.local {
+	if !trim && view.Local() == j.stateAtLastRead {
 		return p, nil
 	}
 	floors, failure := j.Store.FirstRetained(ctx)
 	if failure == nil {
-		j.floors, j.local = floors, view.Local()
+		j.firstRetained, j.stateAtLastRead = floors, view.Local()
 		j.Tracker.SetFloors(floors)
 	}
 	return p, errors.Join(err, failure)
@@ -58,19 +58,19 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 // A whole table partition is dropped a tenth of retention.log_age after the peers have applied it, or at once if disk
 // space is short. Entries in a partly filled partition are deleted row by row, once their age is half of
 // retention.log_age.
-func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
-	deletable, full := j.retention.Deletable()
+func (j *logTrimJob) trim(ctx context.Context, view position.View) (more bool, err error) {
+	deletable, full := j.retention.DeletableEntries()
 	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), position.VectorMin(view.AppliedByAll(), deletable)
-	settled := j.history.add(applied, time.Now(), age/10)
+	settled := j.history.addAndLookBack(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().DiskFull {
 			seq = min(seq, settled[log])
 		}
-		if ended := view.LogEnded(log); ended || j.floors[log] <= seq {
+		if ended := view.LogEnded(log); ended || j.firstRetained[log] <= seq {
 			_, failure := j.Store.DropBelow(ctx, log, seq+1, ended)
 			err = errors.Join(err, failure)
 		}
-		if j.floors[log] <= seq {
+		if j.firstRetained[log] <= seq {
 			n, failure := j.Store.DeleteAged(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), maxEntriesPerTrim)
 			more, err = more || n >= maxEntriesPerTrim, errors.Join(err, failure)
 		}
@@ -80,7 +80,7 @@ func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err e
 
 // unreachablePeerBacklog returns the number of log entries that cannot be trimmed because unreachable peers still need
 // them, and names these peers.
-func retainedForUnreachable(view position.View) (p Progress) {
+func unreachablePeerBacklog(view position.View) (p Progress) {
 	var names []string
 	for _, peer := range view.Peers() {
 		lacks := 0
@@ -95,19 +95,19 @@ func retainedForUnreachable(view position.View) (p Progress) {
 	return p
 }
 
-// appliedHistory holds samples of the vector that all regions had applied, oldest first.
-type appliedHistory []appliedSample
+// appliedVectorHistory holds samples of the vector that all regions had applied, oldest first.
+type appliedVectorHistory []appliedVectorSample
 
-type appliedSample struct {
+type appliedVectorSample struct {
 	at      time.Time
 	applied crdt.Vector
 }
 
 // addAndLookBack records the current version vector, and returns the newest recorded vector that has at least the given
 // age. It returns nil if none is that old.
-func (m *appliedHistory) add(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
+func (m *appliedVectorHistory) addAndLookBack(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
 	if last := len(*m) - 1; last < 0 || now.Sub((*m)[last].at) >= age/20 {
-		*m = append(*m, appliedSample{now, applied})
+		*m = append(*m, appliedVectorSample{now, applied})
 	}
 	for len(*m) > 1 && now.Sub((*m)[1].at) >= age {
 		*m = (*m)[1:]

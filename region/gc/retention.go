@@ -8,28 +8,28 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// retentionRows bounds the idempotency keys or conflicts that one statement deletes.
-const retentionRows = 10_000
+// maxRowsPerPurge bounds the idempotency keys or conflicts that one statement deletes.
+const maxRowsPerPurge = 10_000
 
 // Retention configures the jobs that delete old log entries, idempotency keys and conflicts.
 type Retention struct {
 	topology.Retention
-	// Every is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
-	Every time.Duration
+	// TrimInterval is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
+	TrimInterval time.Duration
 	// DeletableEntries returns the log positions up to which no peer needs entries, according to the peers' progress
 	// stored in the database. full is true if the logs exceed their size limit.
-	Deletable func() (entries crdt.Vector, full bool)
+	DeletableEntries func() (entries crdt.Vector, full bool)
 }
 
 // RunRetention runs the jobs that delete logs, idempotency keys and conflicts, until ctx is cancelled. They do not use the writer.
 func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	c.scheduler.run(ctx, []Job{
-		{Name: "logs", Every: r.Every, Step: (&logJob{Collector: c, retention: r}).step},
-		{Name: "idempotency_keys", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.Idempotency, retentionRows))
+		{Name: "logs", Interval: r.TrimInterval, Step: (&logTrimJob{Collector: c, retention: r}).step},
+		{Name: "idempotency_keys", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
+			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.Idempotency, maxRowsPerPurge))
 		}},
-		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeConflicts(ctx, r.Conflicts, retentionRows))
+		{Name: "conflicts", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
+			return retentionProgress(c.Store.PurgeConflicts(ctx, r.Conflicts, maxRowsPerPurge))
 		}},
 	})
 }
@@ -37,8 +37,8 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 // retentionProgress returns the result of a step that deleted n rows. If n reached the limit, it estimates the backlog
 // as another full page.
 func retentionProgress(n int64, err error) (Progress, error) {
-	if n < retentionRows {
+	if n < maxRowsPerPurge {
 		return Progress{}, err
 	}
-	return Progress{More: true, Backlog: retentionRows}, err
+	return Progress{HasMoreSteps: true, Backlog: maxRowsPerPurge}, err
 }

@@ -17,11 +17,11 @@ import (
 const (
 	// stepTimeout is the default for Job.Timeout.
 	stepTimeout = 30 * time.Second
-	// exclusiveTime is how long a running step prevents other jobs from starting a step. Jobs thus normally share one
+	// maxStepLockHold is how long a running step prevents other jobs from starting a step. Jobs thus normally share one
 	// database connection, while a step that hangs delays the others only briefly.
-	exclusiveTime = 50 * time.Millisecond
-	// maxPause bounds the pause between two steps of a round, and between two transactions.
-	maxPause = time.Second
+	maxStepLockHold = 50 * time.Millisecond
+	// maxStepPause bounds the pause between two steps of a round, and between two transactions.
+	maxStepPause = time.Second
 	// stalledAfter is how long a job must fail continuously before it is reported as a problem.
 	stalledAfter = 30 * time.Second
 )
@@ -33,41 +33,41 @@ type Job struct {
 	// Step does a bounded amount of work. After an error it is called again within Interval.
 	Step func(ctx context.Context) (Progress, error)
 	// Interval is the longest pause between two runs (rounds) of the job.
-	Every time.Duration
+	Interval time.Duration
 	// Timeout bounds a step. Defaults to 30s.
 	Timeout time.Duration
 }
 
 // Progress is the result of a step.
 type Progress struct {
-	More     bool      // true if the job's current pass over its data needs another step
-	Backlog  int       // items that are known to be left; there may be more
-	Oldest   time.Time // when the oldest backlog item became garbage; zero if unknown
-	WaitsFor string    // what prevents the job from deleting the backlog; "" if nothing does
+	HasMoreSteps    bool      // true if the job's current pass over its data needs another step
+	Backlog         int       // items that are known to be left; there may be more
+	OldestGarbageAt time.Time // when the oldest backlog item became garbage; zero if unknown
+	WaitsFor        string    // what prevents the job from deleting the backlog; "" if nothing does
 
 	throttledTime time.Duration // the step's time in transactions, which are throttled separately; the scheduler deducts it from its pause
 	failingSince  time.Time     // the start of the current series of failures; zero if this step succeeded
 }
 
-// Add counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
-func (p *Progress) Add(since time.Time) {
+// AddBacklogItem counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
+func (p *Progress) AddBacklogItem(since time.Time) {
 	p.Backlog++
-	if !since.IsZero() && (p.Oldest.IsZero() || since.Before(p.Oldest)) {
-		p.Oldest = since
+	if !since.IsZero() && (p.OldestGarbageAt.IsZero() || since.Before(p.OldestGarbageAt)) {
+		p.OldestGarbageAt = since
 	}
 }
 
 // scheduler runs each job in a goroutine of its own, and keeps its last Progress.
 type scheduler struct {
-	logger *slog.Logger
-	slot   chan struct{} // a semaphore that lets one job step run at a time; a slow step releases it after maxStepLockHold
+	logger   *slog.Logger
+	stepLock chan struct{} // a semaphore that lets one job step run at a time; a slow step releases it after maxStepLockHold
 
-	mu   sync.Mutex
-	last map[string]Progress // the latest result of each job, by name
+	mu           sync.Mutex
+	lastProgress map[string]Progress // the latest result of each job, by name
 }
 
 func newScheduler(logger *slog.Logger) scheduler {
-	return scheduler{logger: logger, slot: make(chan struct{}, 1), last: map[string]Progress{}}
+	return scheduler{logger: logger, stepLock: make(chan struct{}, 1), lastProgress: map[string]Progress{}}
 }
 
 // run runs jobs until ctx is cancelled and all steps have returned.
@@ -76,7 +76,7 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	start := time.Now()
 	s.mu.Lock()
 	for _, job := range jobs {
-		s.last[job.Name] = Progress{} // so that the job is listed before its first step ends
+		s.lastProgress[job.Name] = Progress{} // so that the job is listed before its first step ends
 	}
 	s.mu.Unlock()
 	for _, job := range jobs {
@@ -90,7 +90,7 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 // all jobs.
 func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 	for failed := false; ctx.Err() == nil; {
-		p, took, err := s.step(ctx, job)
+		p, took, err := s.runStep(ctx, job)
 		switch {
 		case ctx.Err() != nil:
 			return
@@ -100,25 +100,25 @@ func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 			s.logger.Info("a job of the garbage collector works again", "job", job.Name)
 		}
 		failed = err != nil
-		s.record(job.Name, p, err)
-		pause := job.Every - time.Since(start)%job.Every
+		s.recordProgress(job.Name, p, err)
+		pause := job.Interval - time.Since(start)%job.Interval
 		if failed {
-			pause = min(job.Every, maxPause)
-		} else if p.More {
-			pause = min(took-p.throttledTime, maxPause)
+			pause = min(job.Interval, maxStepPause)
+		} else if p.HasMoreSteps {
+			pause = min(took-p.throttledTime, maxStepPause)
 		}
 		poll.Sleep(ctx, pause)
 	}
 }
 
-func (s *scheduler) step(ctx context.Context, job Job) (p Progress, took time.Duration, err error) {
+func (s *scheduler) runStep(ctx context.Context, job Job) (p Progress, took time.Duration, err error) {
 	select {
-	case s.slot <- struct{}{}:
+	case s.stepLock <- struct{}{}:
 	case <-ctx.Done():
 		return p, 0, ctx.Err()
 	}
-	release := func() { <-s.slot }
-	timer, begun := time.AfterFunc(exclusiveTime, release), time.Now()
+	release := func() { <-s.stepLock }
+	timer, begun := time.AfterFunc(maxStepLockHold, release), time.Now()
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(job.Timeout, stepTimeout))
 	defer cancel()
 	p, err = job.Step(ctx)
@@ -130,28 +130,28 @@ func (s *scheduler) step(ctx context.Context, job Job) (p Progress, took time.Du
 
 // recordProgress stores the result of a job's step for status reports. A failed step keeps the previous backlog. If the
 // job does not report the age of its backlog, the age counts from when the backlog or the failure first appeared.
-func (s *scheduler) record(name string, p Progress, err error) {
+func (s *scheduler) recordProgress(name string, p Progress, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	last := s.last[name]
+	last := s.lastProgress[name]
 	if err != nil {
 		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error(), failingSince: cmp.Or(last.failingSince, time.Now())}
 	}
-	if p.Oldest.IsZero() && (err != nil || p.Backlog > 0 && (p.More || p.WaitsFor != "")) {
-		p.Oldest = cmp.Or(last.Oldest, time.Now())
+	if p.OldestGarbageAt.IsZero() && (err != nil || p.Backlog > 0 && (p.HasMoreSteps || p.WaitsFor != "")) {
+		p.OldestGarbageAt = cmp.Or(last.OldestGarbageAt, time.Now())
 	}
-	s.last[name] = p
+	s.lastProgress[name] = p
 }
 
 func (s *scheduler) status() []region.JobStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var jobs []region.JobStatus
-	for _, name := range slices.Sorted(maps.Keys(s.last)) {
-		p := s.last[name]
+	for _, name := range slices.Sorted(maps.Keys(s.lastProgress)) {
+		p := s.lastProgress[name]
 		job := region.JobStatus{Name: name, Backlog: p.Backlog, WaitsFor: p.WaitsFor}
-		if !p.Oldest.IsZero() {
-			job.OldestSeconds = max(0, time.Since(p.Oldest).Seconds())
+		if !p.OldestGarbageAt.IsZero() {
+			job.OldestSeconds = max(0, time.Since(p.OldestGarbageAt).Seconds())
 		}
 		jobs = append(jobs, job)
 	}
@@ -161,8 +161,8 @@ func (s *scheduler) status() []region.JobStatus {
 func (s *scheduler) problems() []region.Problem {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.last)), func(name string) bool {
-		since := s.last[name].failingSince
+	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.lastProgress)), func(name string) bool {
+		since := s.lastProgress[name].failingSince
 		return since.IsZero() || time.Since(since) < stalledAfter
 	})
 	if len(stalled) == 0 {
@@ -170,7 +170,7 @@ func (s *scheduler) problems() []region.Problem {
 	}
 	return []region.Problem{{
 		Kind:   "gc-stalled",
-		Detail: "garbage collection of " + strings.Join(stalled, ", ") + " keeps failing, and waits for " + s.last[stalled[0]].WaitsFor,
+		Detail: "garbage collection of " + strings.Join(stalled, ", ") + " keeps failing, and waits for " + s.lastProgress[stalled[0]].WaitsFor,
 		Remedy: "Remove the cause of the error in the region's database. Garbage collection then resumes by itself.",
 	}}
 }

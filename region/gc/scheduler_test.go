@@ -31,10 +31,10 @@ func TestScheduler_PausesAreBounded(t *testing.T) {
 	}{{}, {more: true}, {err: errors.New("failed")}} {
 		synctest.Test(t, func(t *testing.T) {
 			var steps atomic.Int64
-			schedule(t, Job{Every: time.Second, Step: func(ctx context.Context) (Progress, error) {
+			schedule(t, Job{Interval: time.Second, Step: func(ctx context.Context) (Progress, error) {
 				steps.Add(1)
 				poll.Sleep(ctx, 8*time.Second)
-				return Progress{More: end.more}, end.err
+				return Progress{HasMoreSteps: end.more}, end.err
 			}})
 			time.Sleep(9*time.Second + time.Millisecond)
 			if n := steps.Load(); n != 2 {
@@ -48,13 +48,13 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var steps atomic.Int64
 		s := schedule(t,
-			Job{Name: "busy", Every: time.Second, Step: func(ctx context.Context) (Progress, error) {
+			Job{Name: "busy", Interval: time.Second, Step: func(ctx context.Context) (Progress, error) {
 				poll.Sleep(ctx, 10*time.Millisecond)
-				return Progress{More: true, Backlog: 7}, nil
+				return Progress{HasMoreSteps: true, Backlog: 7}, nil
 			}},
-			Job{Name: "fails", Every: time.Minute, Step: func(context.Context) (Progress, error) { return Progress{}, errors.New("no room") }},
-			Job{Name: "hangs", Every: time.Second, Step: func(ctx context.Context) (Progress, error) { <-ctx.Done(); return Progress{}, ctx.Err() }},
-			Job{Name: "idle", Every: time.Second, Step: func(context.Context) (Progress, error) { steps.Add(1); return Progress{}, nil }})
+			Job{Name: "fails", Interval: time.Minute, Step: func(context.Context) (Progress, error) { return Progress{}, errors.New("no room") }},
+			Job{Name: "hangs", Interval: time.Second, Step: func(ctx context.Context) (Progress, error) { <-ctx.Done(); return Progress{}, ctx.Err() }},
+			Job{Name: "idle", Interval: time.Second, Step: func(context.Context) (Progress, error) { steps.Add(1); return Progress{}, nil }})
 		time.Sleep(40500 * time.Millisecond)
 		if n := steps.Load(); n != 41 {
 			t.Errorf("%d rounds in 40.5 s, want 41", n)
@@ -78,7 +78,7 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		repaired := time.Now().Add(50 * time.Second)
-		s := schedule(t, Job{Name: "logs", Every: time.Second, Step: func(context.Context) (Progress, error) {
+		s := schedule(t, Job{Name: "logs", Interval: time.Second, Step: func(context.Context) (Progress, error) {
 			if time.Now().Before(repaired) {
 				return Progress{}, errors.New("permission denied")
 			}
@@ -97,28 +97,28 @@ func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
 func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 	at := func(ms int64) region.Expiry { return region.ExpiryAt(time.UnixMilli(ms)) }
 	c, us := &expiryCursor{}, crdt.Origin{Region: "us", Epoch: 1}
-	round := func(why, world string, until int64, stable uint64, want ...span) {
+	round := func(why, world string, until int64, stable uint64, want ...expiryRange) {
 		t.Helper()
-		var got []span
+		var got []expiryRange
 		for more := true; more; more = c.advance([]store.LifecyclePart{}, true) {
-			got = append(got, c.next(world, time.UnixMilli(until), crdt.Vector{us: stable}))
+			got = append(got, c.nextRange(world, time.UnixMilli(until), crdt.Vector{us: stable}))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: it reads %+v, want %+v", why, got, want)
 		}
 	}
-	round("at first", "a", 100, 1, span{until: at(100)})
-	round("later", "a", 200, 1, span{positionBefore(at(101)), at(200)})
+	round("at first", "a", 100, 1, expiryRange{until: at(100)})
+	round("later", "a", 200, 1, expiryRange{positionBefore(at(101)), at(200)})
 	c.rescanWhenStable(positionBefore(at(7)))
 	c.rescanWhenStable(positionBefore(at(5)))
-	round("after expiries in the past", "a", 300, 2, span{positionBefore(at(5)), at(7)}, span{positionBefore(at(201)), at(300)})
+	round("after expiries in the past", "a", 300, 2, expiryRange{positionBefore(at(5)), at(7)}, expiryRange{positionBefore(at(201)), at(300)})
 	c.rescanWhenStable(positionBefore(at(5)))
-	round("while they are not stable", "a", 400, 2, span{positionBefore(at(301)), at(400)})
+	round("while they are not stable", "a", 400, 2, expiryRange{positionBefore(at(301)), at(400)})
 	c.rescanNextRound(positionBefore(at(6)))
-	round("after a failure", "a", 500, 2, span{positionBefore(at(5)), at(6)}, span{positionBefore(at(401)), at(500)})
-	round("when the clock is set back", "a", 50, 2, span{positionBefore(at(51)), at(50)})
-	round("after that", "a", 60, 2, span{positionBefore(at(51)), at(60)})
-	round("with other pins", "b", 70, 2, span{until: at(70)})
+	round("after a failure", "a", 500, 2, expiryRange{positionBefore(at(5)), at(6)}, expiryRange{positionBefore(at(401)), at(500)})
+	round("when the clock is set back", "a", 50, 2, expiryRange{positionBefore(at(51)), at(50)})
+	round("after that", "a", 60, 2, expiryRange{positionBefore(at(51)), at(60)})
+	round("with other pins", "b", 70, 2, expiryRange{until: at(70)})
 	c.reset()
-	round("after a snapshot", "b", 80, 2, span{until: at(80)})
+	round("after a snapshot", "b", 80, 2, expiryRange{until: at(80)})
 }

@@ -13,80 +13,80 @@ import (
 const (
 	// maxEditsBeforeGC is the number of edits after which a text's tombstones are collected without waiting for
 	// Config.TextHistoryRetention. More tombstones would make edits slow.
-	editThreshold = 20_000
-	// transactionBytes limits the in-memory size of the texts in one transaction. The last text may exceed the limit.
-	transactionBytes = 4 << 20
+	maxEditsBeforeGC = 20_000
+	// maxTextBytesPerTx limits the in-memory size of the texts in one transaction. The last text may exceed the limit.
+	maxTextBytesPerTx = 4 << 20
 )
 
-// textJob deletes the characters whose removal every region has applied. Each round visits all texts that may contain
+// textTombstoneJob deletes the characters whose removal every region has applied. Each round visits all texts that may contain
 // garbage, however long that takes, so that constantly edited texts cannot starve the others.
-type textJob struct {
-	worker
-	roundStart time.Time   // when this round began
-	nextStable crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
-	stable     crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
-	after      string      // the key of the last text that the round has listed
-	keys       []string    // the listed texts that are not yet fully collected
-	done       bool
-	backlog    Progress // the texts that cannot be collected because a region is unreachable; set only if the round was skipped
+type textTombstoneJob struct {
+	txRunner
+	roundStart       time.Time   // when this round began
+	nextRoundHorizon crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
+	gcHorizon        crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
+	lastListedKey    string      // the key of the last text that the round has listed
+	pendingKeys      []string    // the listed texts that are not yet fully collected
+	roundDone        bool
+	backlog          Progress // the texts that cannot be collected because a region is unreachable; set only if the round was skipped
 }
 
-func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
-	if j.roundStart.IsZero() || j.done && time.Since(j.roundStart) >= j.EditWindow {
+func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
+	if j.roundStart.IsZero() || j.roundDone && time.Since(j.roundStart) >= j.TextHistoryRetention {
 		if err := j.beginRound(ctx); err != nil {
 			return Progress{}, err
 		}
 	}
-	if j.done {
+	if j.roundDone {
 		return j.backlog, nil
 	}
-	if len(j.keys) == 0 {
-		if j.keys, err = j.Store.CollectableTexts(ctx, j.after, maxRows); err != nil || len(j.keys) == 0 {
-			j.done = err == nil
+	if len(j.pendingKeys) == 0 {
+		if j.pendingKeys, err = j.Store.CollectableTexts(ctx, j.lastListedKey, maxRowsPerTx); err != nil || len(j.pendingKeys) == 0 {
+			j.roundDone = err == nil
 			return Progress{}, err
 		}
-		j.after = j.keys[len(j.keys)-1]
+		j.lastListedKey = j.pendingKeys[len(j.pendingKeys)-1]
 	}
-	n, err := j.collect(ctx, j.stable, j.keys...)
-	j.keys = j.keys[n:]
-	return j.continueRound(Progress{}, len(j.keys)), err
+	n, err := j.collect(ctx, j.gcHorizon, j.pendingKeys...)
+	j.pendingKeys = j.pendingKeys[n:]
+	return j.unfinishedProgress(Progress{}, len(j.pendingKeys)), err
 }
 
 // beginRound starts a pass over all texts. The pass collects only the tombstones that all regions had applied when the
 // previous pass began, so that recently read versions remain editable. The pass is skipped if that limit has not
 // advanced.
-func (j *textJob) beginRound(ctx context.Context) error {
+func (j *textTombstoneJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.View()
 	next := view.Stable()
-	skip := j.nextStable == nil || j.stable != nil && maps.Equal(j.nextStable, j.stable)
-	*j = textJob{worker: j.worker, roundStart: time.Now(), nextStable: next, stable: j.nextStable, done: skip}
+	skip := j.nextRoundHorizon == nil || j.gcHorizon != nil && maps.Equal(j.nextRoundHorizon, j.gcHorizon)
+	*j = textTombstoneJob{txRunner: j.txRunner, roundStart: time.Now(), nextRoundHorizon: next, gcHorizon: j.nextRoundHorizon, roundDone: skip}
 	if !skip || DescribeUnreachable(view) == "" {
 		return nil
 	}
-	keys, err := j.Store.CollectableTexts(ctx, "", pageRows)
+	keys, err := j.Store.CollectableTexts(ctx, "", rowsPerScanPage)
 	if len(keys) > 0 {
 		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachable(view)}
 	}
 	return err
 }
 
-// stepEdited deletes the removed characters of one text that has had more than editThreshold edits.
-func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
-	key := j.edited.next()
+// collectHeavilyEdited deletes the removed characters of one text that has had more than maxEditsBeforeGC edits.
+func (j *textTombstoneJob) collectHeavilyEdited(ctx context.Context) (Progress, error) {
+	key := j.heavilyEdited.anyKey()
 	if key == "" {
 		return Progress{}, nil
 	}
 	finished, err := j.collect(ctx, j.Tracker.View().Stable(), key)
 	if finished == 1 {
-		j.edited.remove(key)
+		j.heavilyEdited.remove(key)
 	}
-	return j.continueRound(Progress{}, 1-finished), err
+	return j.unfinishedProgress(Progress{}, 1-finished), err
 }
 
 // collect deletes removed characters from as many of the texts as fit in a transaction. It returns how many texts are finished.
-func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...string) (finished int, err error) {
+func (j *textTombstoneJob) collect(ctx context.Context, stable crdt.Vector, keys ...string) (finished int, err error) {
 	rows, n := state.NewRows(), 0
-	for size := 0; n < len(keys) && size < transactionBytes; n++ {
+	for size := 0; n < len(keys) && size < maxTextBytesPerTx; n++ {
 		more, err := j.Store.LoadTexts(ctx, keys[n])
 		if err != nil {
 			return 0, err
@@ -111,16 +111,16 @@ func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...strin
 	return finished, nil
 }
 
-// editedTexts is the set of texts that have more than editThreshold uncollected edits.
-type editedTexts struct {
+// heavilyEditedTexts is the set of texts that have more than maxEditsBeforeGC uncollected edits.
+type heavilyEditedTexts struct {
 	mu   sync.Mutex
 	keys map[string]bool
 }
 
-// add adds the texts in rows that have had more than editThreshold edits since they were last collected.
-func (e *editedTexts) add(rows *state.Rows) {
+// add adds the texts in rows that have had more than maxEditsBeforeGC edits since they were last collected.
+func (e *heavilyEditedTexts) add(rows *state.Rows) {
 	for key, doc := range rows.Text {
-		if doc.Uncollected() > editThreshold {
+		if doc.Uncollected() > maxEditsBeforeGC {
 			e.mu.Lock()
 			e.keys[key] = true
 			e.mu.Unlock()
@@ -128,8 +128,8 @@ func (e *editedTexts) add(rows *state.Rows) {
 	}
 }
 
-// next returns an arbitrary key from the set, or "" if the set is empty.
-func (e *editedTexts) next() string {
+// anyKey returns an arbitrary key from the set, or "" if the set is empty.
+func (e *heavilyEditedTexts) anyKey() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for key := range e.keys {
@@ -138,7 +138,7 @@ func (e *editedTexts) next() string {
 	return ""
 }
 
-func (e *editedTexts) remove(key string) {
+func (e *heavilyEditedTexts) remove(key string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	delete(e.keys, key)

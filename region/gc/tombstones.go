@@ -16,19 +16,19 @@ import (
 
 // tombstoneJob deletes the tombstones of records whose deletion every region has applied (I7).
 type tombstoneJob struct {
-	worker
-	after     region.Ref // the last record that the current round has scanned
-	watermark *watermark // the log positions to report as free of tombstones when the round completes; nil between rounds
-	backlog   Progress   // the tombstones that the round could not delete
+	txRunner
+	lastScanned region.Ref           // the last record that the current round has scanned
+	watermark   *collectionWatermark // the log positions to report as free of tombstones when the round completes; nil between rounds
+	backlog     Progress             // the tombstones that the round could not delete
 }
 
 // step processes the next page of tombstones. Nothing can be deleted while a peer is unreachable, so the round then
 // ends after one page.
 func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
-		j.after, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.View()), Progress{}
+		j.lastScanned, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.View()), Progress{}
 	}
-	page, err := j.Store.RecordTombstones(ctx, j.after, j.rowLimit)
+	page, err := j.Store.RecordTombstones(ctx, j.lastScanned, j.rowLimit)
 	if err != nil {
 		return j.backlog, err
 	}
@@ -42,28 +42,28 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if !view.AllReporting() {
 		horizon.Stable = nil
 	}
-	due := j.selectDue(page, view, horizon)
+	due := j.selectCollectable(page, view, horizon)
 	if horizon.Stable == nil {
 		j.watermark = nil
 		return j.backlog, nil
 	}
-	if err = errors.Join(j.reclaimExpiries(ctx, page, horizon), j.drop(ctx, due, horizon)); err != nil {
+	if err = errors.Join(j.removeOrphanedExpiries(ctx, page, horizon), j.dropTombstones(ctx, due, horizon)); err != nil {
 		horizon.Stable = nil
 	}
-	j.after, j.watermark.upTo = page[len(page)-1].Ref, position.VectorMin(j.watermark.upTo, horizon.Stable)
-	return j.continueRound(j.backlog, len(due)), err
+	j.lastScanned, j.watermark.collectedUpTo = page[len(page)-1].Ref, position.VectorMin(j.watermark.collectedUpTo, horizon.Stable)
+	return j.unfinishedProgress(j.backlog, len(due)), err
 }
 
 // selectCollectable returns the records in the page whose tombstones may be garbage-collected now. It counts the other
 // tombstones as backlog.
-func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View, horizon state.GCHorizon) (due []region.Ref) {
+func (j *tombstoneJob) selectCollectable(page []store.LifecyclePart, view position.View, horizon state.GCHorizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
 		case strings.HasPrefix(part.Name, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
 		case horizon.CanCollect(tombstone):
 			due = append(due, part.Ref)
 		case part.Name != state.ExpiryRowName: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
-			j.backlog.addBlocked(view, tombstone)
+			j.backlog.addBlockedTombstone(view, tombstone)
 		default:
 			j.backlog.Backlog++
 		}
@@ -73,7 +73,7 @@ func (j *tombstoneJob) selectDue(page []store.LifecyclePart, view position.View,
 
 // removeOrphanedExpiries removes the expiries left behind by records that a local write deleted or emptied, once every
 // region has applied that write.
-func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.GCHorizon) error {
+func (j *tombstoneJob) removeOrphanedExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.GCHorizon) error {
 	var writes []region.Write
 	for _, part := range page {
 		if part.Name == state.EmptiedByRowName && horizon.CanCollect(part.Meta) {
@@ -91,7 +91,7 @@ func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Lifecyc
 
 // dropTombstones deletes the tombstones of the given records. Some tombstones are still needed, for soft-deleted rows
 // or to recognize delayed writes. The job's watermark is kept below those, so that they are not reported as collected.
-func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.GCHorizon) error {
+func (j *tombstoneJob) dropTombstones(ctx context.Context, refs []region.Ref, horizon state.GCHorizon) error {
 	rows := state.NewRows()
 	for _, ref := range refs {
 		rows.AddTombstoneGCReads(ref)
@@ -102,8 +102,8 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
 				if ref.Class == region.Prefs && len(lifecycle.SoftDeletedUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
-					j.watermark.upTo = j.watermark.upTo.Clone()
-					j.watermark.upTo[kept.Origin] = min(j.watermark.upTo[kept.Origin], kept.Seq-1)
+					j.watermark.collectedUpTo = j.watermark.collectedUpTo.Clone()
+					j.watermark.collectedUpTo[kept.Origin] = min(j.watermark.collectedUpTo[kept.Origin], kept.Seq-1)
 				}
 			}
 		}
@@ -111,11 +111,11 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	})
 }
 
-// addBlocked counts a tombstone that cannot be deleted yet. If it is the oldest so far, WaitsFor is set to what blocks
+// addBlockedTombstone counts a tombstone that cannot be deleted yet. If it is the oldest so far, WaitsFor is set to what blocks
 // it.
-func (p *Progress) addBlocked(view position.View, tombstone crdt.Meta) {
-	oldest := p.Oldest
-	if p.Add(tombstone.Stamp.Time()); p.Oldest.Equal(oldest) {
+func (p *Progress) addBlockedTombstone(view position.View, tombstone crdt.Meta) {
+	oldest := p.OldestGarbageAt
+	if p.AddBacklogItem(tombstone.Stamp.Time()); p.OldestGarbageAt.Equal(oldest) {
 		return
 	}
 	p.WaitsFor = DescribeUnreachable(view)
@@ -141,22 +141,22 @@ func DescribeRegions(names []string) string {
 
 // collectionWatermark records how far a garbage collection job has got. The job has purged the tombstones or
 // soft-deleted rows of all deletions up to the log positions in collectedUpTo.
-type watermark struct {
-	upTo         crdt.Vector
-	replacements uint64 // how often the database had been replaced when the round began; a further replacement invalidates the watermark
+type collectionWatermark struct {
+	collectedUpTo        crdt.Vector
+	databaseReplacements uint64 // how often the database had been replaced when the round began; a further replacement invalidates the watermark
 }
 
-func newWatermark(view position.View) *watermark {
-	return &watermark{view.Local().Applied, view.Replacements()}
+func newWatermark(view position.View) *collectionWatermark {
+	return &collectionWatermark{view.Local().Applied, view.Replacements()}
 }
 
 // CollectedUpTo returns the log positions up to which this database has purged tombstones and soft-deleted rows. An
 // erasure of personal data is not complete until these positions include its deletions (I17). Tombstones with a
 // timestamp in the future may remain.
-func (c *Collector) Collected() crdt.Vector {
-	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.hiddenWatermark.Load(), c.Tracker.Replacements()
-	if tombstones == nil || hidden == nil || tombstones.replacements != replaced || hidden.replacements != replaced {
+func (c *Collector) CollectedUpTo() crdt.Vector {
+	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.softDeleteWatermark.Load(), c.Tracker.Replacements()
+	if tombstones == nil || hidden == nil || tombstones.databaseReplacements != replaced || hidden.databaseReplacements != replaced {
 		return nil
 	}
-	return position.VectorMin(tombstones.upTo, hidden.upTo)
+	return position.VectorMin(tombstones.collectedUpTo, hidden.collectedUpTo)
 }

@@ -12,31 +12,31 @@ import (
 const (
 	// targetTxDuration is how long one garbage collection transaction should take.
 	targetTxDuration = 4 * time.Millisecond
-	// The number of rows per transaction adapts between minRows and maxRows to match targetTxDuration.
-	minRows, maxRows = 200, 4000
-	// pageRows is how many rows a job reads at once to find records or to count its backlog.
-	pageRows = 500
+	// The number of rows per transaction adapts between minRowsPerTx and maxRowsPerTx to match targetTxDuration.
+	minRowsPerTx, maxRowsPerTx = 200, 4000
+	// rowsPerScanPage is how many rows a job reads at once to find records or to count its backlog.
+	rowsPerScanPage = 500
 )
 
-// writerBudget limits the transactions of all jobs together to a quarter of the writer's time.
-type writerBudget struct {
-	lock   chan struct{} // a semaphore held during a transaction; not a Mutex, because waiting on one would stall the fake clock in simulation tests
-	freeAt time.Time     // the earliest time at which the next transaction may start
+// writerTimeBudget limits the transactions of all jobs together to a quarter of the writer's time.
+type writerTimeBudget struct {
+	lock     chan struct{} // a semaphore held during a transaction; not a Mutex, because waiting on one would stall the fake clock in simulation tests
+	nextTxAt time.Time     // the earliest time at which the next transaction may start
 }
 
-// worker runs the transactions of one job, and adapts their size to targetTxDuration.
-type worker struct {
+// txRunner runs the transactions of one job, and adapts their size to targetTxDuration.
+type txRunner struct {
 	*Collector
 	rowLimit      int           // how many rows the next transaction may change
 	throttledTime time.Duration // the time that the current step has spent in transactions, including the waits that throttle them
 }
 
-func (c *Collector) newWorker() worker { return worker{Collector: c, rowLimit: minRows} }
+func (c *Collector) newTxRunner() txRunner { return txRunner{Collector: c, rowLimit: minRowsPerTx} }
 
 // transact runs one throttled transaction on the region's writer: it loads the rows, calls the callback, and commits.
 // The callback returns the highest timestamp among the tombstones that it dropped, and the approximate number of rows
 // that it changed. If the read set is empty, transact does nothing.
-func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
+func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
 	if rows.Len() == 0 {
 		return nil
 	}
@@ -47,27 +47,27 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	poll.Sleep(ctx, time.Until(w.budget.freeAt))
+	poll.Sleep(ctx, time.Until(w.budget.nextTxAt))
 	changes := 0
 	took, err := w.Writer.Transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, commit bool) {
 		floor, changes = change(tx)
 		return floor, changes > 0
 	})
-	w.budget.freeAt = time.Now().Add(min(3*took, maxPause))
+	w.budget.nextTxAt = time.Now().Add(min(3*took, maxStepPause))
 	w.throttledTime += time.Since(begun)
 	switch {
 	case took > targetTxDuration:
-		w.rowLimit = max(w.rowLimit*3/4, minRows)
+		w.rowLimit = max(w.rowLimit*3/4, minRowsPerTx)
 	case took < targetTxDuration*3/4 && changes >= w.rowLimit/2:
-		w.rowLimit = min(w.rowLimit*5/4, maxRows)
+		w.rowLimit = min(w.rowLimit*5/4, maxRowsPerTx)
 	}
 	return err
 }
 
 // unfinishedProgress returns a Progress that asks the scheduler for another step. found is the number of items that
 // this step processed, which is added to the reported backlog.
-func (w *worker) continueRound(left Progress, found int) Progress {
-	left.More, left.Backlog = true, left.Backlog+found
+func (w *txRunner) unfinishedProgress(left Progress, found int) Progress {
+	left.HasMoreSteps, left.Backlog = true, left.Backlog+found
 	left.throttledTime, w.throttledTime = w.throttledTime, 0
 	return left
 }
