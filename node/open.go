@@ -140,7 +140,7 @@ func (n *Node) openAPI() (err error) {
 		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
-		Expunge: n.shipper.Expunge, Collected: n.gc.CollectedUpTo,
+		EnsureRemovedFromStream: n.shipper.Expunge, TombstonesCollectedUpTo: n.gc.CollectedUpTo,
 	})
 	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{
@@ -148,7 +148,7 @@ func (n *Node) openAPI() (err error) {
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Backends{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, CountMatches: n.eraser.Count,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.ListUnfinished, CountMatches: n.eraser.CountMatches,
 		Escrow: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
 		StallReason: func() string { return n.tracker.View().WhyStalled() },
 	})

@@ -14,74 +14,74 @@ import (
 
 // ageOutStageJob runs the second stage of each erasure, after the records are deleted. It marks the stage as finished
 // once this region retains no logs, tombstones or stored responses old enough to contain the erased data.
-type agingJob struct {
-	round
-	retained *retainedData // the oldest log entries, tombstones and idempotency keys still stored; read once per round, before ANALYZE runs
-	analyzed bool          // true if this round has run ANALYZE, which removes erased values from the planner statistics of Postgres
+type ageOutStageJob struct {
+	erasureScan
+	oldestRetained      *retainedData // the oldest log entries, tombstones and idempotency keys still stored; read once per round, before ANALYZE runs
+	statisticsRefreshed bool          // true if this round has run ANALYZE, which removes erased values from the planner statistics of Postgres
 }
 
 // step processes the next page of erasures. The round ends at an erasure whose data is still retained, because all
 // following erasures are younger.
-func (r *agingJob) step(ctx context.Context) (gc.Progress, error) {
+func (r *ageOutStageJob) step(ctx context.Context) (gc.Progress, error) {
 	page, err := r.nextPage(ctx)
 	more := len(page) > 0
 	if more {
 		more, err = r.processPage(ctx, page)
 	}
 	if !more || err != nil {
-		r.after, r.retained, r.analyzed = store.Erasure{}, nil, false
+		r.lastScanned, r.oldestRetained, r.statisticsRefreshed = store.Erasure{}, nil, false
 	}
 	return r.progress(more), err
 }
 
-func (r *agingJob) processPage(ctx context.Context, page []store.Erasure) (more bool, err error) {
-	if r.retained == nil {
-		k, err := r.loadRetained(ctx)
+func (r *ageOutStageJob) processPage(ctx context.Context, page []store.Erasure) (more bool, err error) {
+	if r.oldestRetained == nil {
+		k, err := r.loadOldestRetained(ctx)
 		if err != nil {
 			return false, err
 		}
-		if r.retained = &k; k.blockingData(r.Tracker.View(), page[0]) != "" {
-			r.backlog.WaitsFor = "older " + k.blockingData(r.Tracker.View(), page[0])
+		if r.oldestRetained = &k; k.describeBlockingData(r.Tracker.View(), page[0]) != "" {
+			r.backlog.WaitsFor = "older " + k.describeBlockingData(r.Tracker.View(), page[0])
 		}
 	}
 	var writes []region.Write
 	view := r.Tracker.View()
 	more, own := true, view.Local().Origin
 	for _, e := range page {
-		if r.retained.blockingData(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {
+		if r.oldestRetained.describeBlockingData(view, e) != "" || !r.EnsureRemovedFromStream(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {
 			more = false
 			continue
 		}
-		writes = append(writes, stageWrites(view, e, view.Local().Applied)...)
+		writes = append(writes, writesToAdvanceStage(view, e, view.Local().Applied)...)
 	}
 	if slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.FinishErasureStage }) {
-		if done, err := r.refreshStatistics(ctx); !done {
+		if done, err := r.refreshPlannerStatistics(ctx); !done {
 			return false, err
 		}
 	}
 	return more, r.commitWrites(ctx, writes)
 }
 
-// refreshStatistics makes Postgres rebuild its planner statistics, whose samples may contain erased values, and reports
+// refreshPlannerStatistics makes Postgres rebuild its planner statistics, whose samples may contain erased values, and reports
 // whether that has happened in this round. The next refresh is delayed by 20 times the duration of this one, up to
 // maxAnalyzePause.
-func (r *agingJob) refreshStatistics(ctx context.Context) (done bool, err error) {
-	if begun := time.Now(); !r.analyzed && !begun.Before(r.nextAnalyzeAt) {
+func (r *ageOutStageJob) refreshPlannerStatistics(ctx context.Context) (done bool, err error) {
+	if begun := time.Now(); !r.statisticsRefreshed && !begun.Before(r.nextAnalyzeAt) {
 		err = r.Store.AnalyzeTables(ctx)
-		r.analyzed, r.nextAnalyzeAt = err == nil, time.Now().Add(min(20*time.Since(begun), maxAnalyzePause))
+		r.statisticsRefreshed, r.nextAnalyzeAt = err == nil, time.Now().Add(min(20*time.Since(begun), maxAnalyzePause))
 	}
-	return r.analyzed, err
+	return r.statisticsRefreshed, err
 }
 
 // retainedData describes the oldest log entries, tombstones and idempotency keys that the region still stores.
 type retainedData struct {
 	store.ErasureResidue
-	floors, collected crdt.Vector
+	firstRetainedEntries, tombstonesCollectedUpTo crdt.Vector
 }
 
-func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
-	k.collected = e.Collected()
-	if k.floors, err = e.Store.FirstRetained(ctx); err == nil {
+func (e *Eraser) loadOldestRetained(ctx context.Context) (k retainedData, err error) {
+	k.tombstonesCollectedUpTo = e.TombstonesCollectedUpTo()
+	if k.firstRetainedEntries, err = e.Store.FirstRetained(ctx); err == nil {
 		k.ErasureResidue, err = e.Store.ErasureResidue(ctx)
 	}
 	return k, err
@@ -89,17 +89,17 @@ func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
 
 // describeBlockingData names the kind of retained data, such as log entries, that may still contain what the erasure
 // must remove. It returns "" if there is none.
-func (k retainedData) blockingData(view position.View, e store.Erasure) string {
+func (k retainedData) describeBlockingData(view position.View, e store.Erasure) string {
 	if !k.OldestIdempotencyKey.IsZero() && !k.OldestIdempotencyKey.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
 	for log, last := range e.AffectedEntries {
-		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // ignore entries that this region does not store: they are permanently lost, and will never be trimmed
+		if last = min(last, view.Local().Stored[log]); last > 0 && k.firstRetainedEntries[log] <= last { // ignore entries that this region does not store: they are permanently lost, and will never be trimmed
 			return "log entries, for up to retention.log_age"
 		}
 	}
 	for log, last := range e.AffectedEntries { // a restore from a backup may have brought back tombstones of the erased keys
-		if k.collected[log] < min(last, view.Local().Stored[log]) {
+		if k.tombstonesCollectedUpTo[log] < min(last, view.Local().Stored[log]) {
 			return "tombstones, until every region has applied the deletion"
 		}
 	}

@@ -14,7 +14,7 @@ const countTimeLimit = time.Second
 
 // CountMatches counts the records and handles (unique names) in this region that an erasure of the subject would
 // remove. It changes nothing.
-func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.MatchCounts, err error) {
+func (e *Eraser) CountMatches(ctx context.Context, subject region.Subject) (m region.MatchCounts, err error) {
 	spans, deadline, names := subject.KeyRanges(), time.Now().Add(countTimeLimit), map[string]bool{}
 	terms, found := indexPatterns(subject), map[string]bool{}
 	scan := func(class region.Class, next func(after region.ErasureMatch) ([]region.ErasureMatch, error)) error {

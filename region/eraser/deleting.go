@@ -16,37 +16,37 @@ import (
 //
 // After the first barrier, all regions know of the erasure, and their earlier writes have arrived here. After the
 // second, all regions have applied the deletions and will write no more.
-type cleanStreak struct {
-	since    crdt.Vector
-	barriers int // how many times all regions have caught up with barrierVector while the searches stayed empty
+type emptySearchStreak struct {
+	barrierVector  crdt.Vector
+	barriersPassed int // how many times all regions have caught up with barrierVector while the searches stayed empty
 }
 
 // afterEmptySearch returns the streak extended by one more search that found nothing to erase. The arguments are the
 // replication state at the start and at the end of that search.
-func (c cleanStreak) next(before, after position.View) cleanStreak {
+func (c emptySearchStreak) afterEmptySearch(before, after position.View) emptySearchStreak {
 	switch {
-	case c.since == nil || !before.Local().Applied.Covers(c.since): // start a new streak: this is the first empty search, or the database was rolled back
-		return cleanStreak{since: after.Local().Applied}
-	case before.AllReporting() && before.Stable().Covers(c.since):
-		return cleanStreak{after.Local().Applied, c.barriers + 1}
+	case c.barrierVector == nil || !before.Local().Applied.Covers(c.barrierVector): // start a new streak: this is the first empty search, or the database was rolled back
+		return emptySearchStreak{barrierVector: after.Local().Applied}
+	case before.AllReporting() && before.Stable().Covers(c.barrierVector):
+		return emptySearchStreak{after.Local().Applied, c.barriersPassed + 1}
 	}
 	return c
 }
 
-func (c cleanStreak) isConclusive() bool { return c.barriers >= 2 }
+func (c emptySearchStreak) isConclusive() bool { return c.barriersPassed >= 2 }
 
 // deletionStageJob runs the first stage of each erasure. It deletes the matching data in this region, and marks the
 // stage as finished once no more such data can arrive from other regions.
-type deletingJob struct {
-	round
-	search    *search         // the search in progress, or nil
-	seen      map[string]bool // the IDs of the erasures that this round has visited
-	startView position.View   // the replication state of all regions when this round began
-	startTime time.Time
+type deletionStageJob struct {
+	erasureScan
+	search           *erasureSearch  // the search in progress, or nil
+	visitedErasures  map[string]bool // the IDs of the erasures that this round has visited
+	viewAtRoundStart position.View   // the replication state of all regions when this round began
+	startTime        time.Time
 }
 
 // step continues the current search, or starts a search for the next page of erasures.
-func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
+func (r *deletionStageJob) step(ctx context.Context) (gc.Progress, error) {
 	if r.search != nil && r.blockedReason(r.Tracker.View()) == "" {
 		done, err := r.search.step(ctx)
 		if done {
@@ -54,25 +54,25 @@ func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
 		}
 		return r.progress(true), err
 	}
-	if r.search = nil; r.after.ID == "" && !r.beginRound() {
+	if r.search = nil; r.lastScanned.ID == "" && !r.beginRound() {
 		return r.progress(false), nil
 	}
 	page, err := r.nextPage(ctx)
 	if len(page) > 0 {
 		r.search = r.newSearch(page)
 	} else if err == nil {
-		maps.DeleteFunc(r.cleanStreaks, func(id string, _ cleanStreak) bool { return !r.seen[id] })
+		maps.DeleteFunc(r.emptySearchStreaks, func(id string, _ emptySearchStreak) bool { return !r.visitedErasures[id] })
 	}
 	return r.progress(len(page) > 0), err
 }
 
 // beginRound starts a round and reports whether it did. It skips rounds for up to blockedSearchInterval while a region
 // is unreachable and nothing has changed.
-func (r *deletingJob) beginRound() bool {
+func (r *deletionStageJob) beginRound() bool {
 	view := r.Tracker.View()
-	if time.Since(r.startTime) < blockedSearchInterval && view.Local() == r.startView.Local() && len(view.UnavailablePeers()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachable(view) {
+	if time.Since(r.startTime) < blockedSearchInterval && view.Local() == r.viewAtRoundStart.Local() && len(view.UnavailablePeers()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachable(view) {
 		return false
 	}
-	r.seen, r.startView, r.startTime = map[string]bool{}, view, time.Now()
+	r.visitedErasures, r.viewAtRoundStart, r.startTime = map[string]bool{}, view, time.Now()
 	return true
 }

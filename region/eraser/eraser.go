@@ -36,21 +36,23 @@ type Deps struct {
 	Tracker *position.Tracker
 	// EnsureRemovedFromStream reports whether the log entries up to the given position are gone from the files of the
 	// region's NATS stream. If not, it requests their removal.
-	Expunge func(last region.Position) bool
+	EnsureRemovedFromStream func(last region.Position) bool
 	// TombstonesCollectedUpTo returns the log positions up to which the database has garbage-collected tombstones.
-	Collected func() crdt.Vector
+	TombstonesCollectedUpTo func() crdt.Vector
 }
 
 // Eraser carries out the erasures in one region.
 type Eraser struct {
 	Deps
 	// Each of the following fields is used by only one job, and needs no lock.
-	cleanStreaks  map[string]cleanStreak // for each erasure ID, the consecutive searches that found nothing left to erase
-	nextAnalyzeAt time.Time              // the earliest time for the next refresh of the planner statistics
+	emptySearchStreaks map[string]emptySearchStreak // for each erasure ID, the consecutive searches that found nothing left to erase
+	nextAnalyzeAt      time.Time                    // the earliest time for the next refresh of the planner statistics
 }
 
 // New returns an Eraser. It does no background work until the caller runs its Jobs.
-func New(parts Deps) *Eraser { return &Eraser{Deps: parts, cleanStreaks: map[string]cleanStreak{}} }
+func New(parts Deps) *Eraser {
+	return &Eraser{Deps: parts, emptySearchStreaks: map[string]emptySearchStreak{}}
+}
 
 const (
 	// erasuresPerPage is the number of erasures that are processed together.
@@ -65,7 +67,7 @@ const (
 // Jobs returns the background jobs that carry out erasures, one for each stage. The jobs hold state, so each call of
 // gc.Collector.Run needs new ones.
 func (e *Eraser) Jobs() []gc.Job {
-	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.StageDeleting}}, &agingJob{round: round{Eraser: e, stage: region.StageAgingOut}}
+	deleting, aging := &deletionStageJob{erasureScan: erasureScan{Eraser: e, stage: region.StageDeleting}}, &ageOutStageJob{erasureScan: erasureScan{Eraser: e, stage: region.StageAgingOut}}
 	return []gc.Job{
 		{Name: "erasures", Interval: time.Second, Step: deleting.step},
 		{Name: "erasures_aging", Interval: time.Second, Step: aging.step, Timeout: analyzeTimeout},
@@ -88,46 +90,46 @@ func (e *Eraser) blockedReason(view position.View) string {
 	return ""
 }
 
-// round is a pass through the erasures of one stage.
-type round struct {
+// erasureScan is a pass through the erasures of one stage.
+type erasureScan struct {
 	*Eraser
-	stage   region.ErasureStage
-	after   store.Erasure   // the last erasure that the round has read
-	backlog gc.Progress     // the number and age of the unfinished erasures found so far, for status reports
-	emptyAt *position.Local // the region's committed state when a scan last found no erasures; scans are skipped until it changes
+	stage              region.ErasureStage
+	lastScanned        store.Erasure   // the last erasure that the round has read
+	backlog            gc.Progress     // the number and age of the unfinished erasures found so far, for status reports
+	stateWhenLastEmpty *position.Local // the region's committed state when a scan last found no erasures; scans are skipped until it changes
 }
 
 // nextPage reads the next page of erasures. An empty page ends the round.
-func (r *round) nextPage(ctx context.Context) ([]store.Erasure, error) {
+func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	view := r.Tracker.View()
-	if r.after.ID == "" {
+	if r.lastScanned.ID == "" {
 		r.backlog = gc.Progress{}
 	}
-	if view.Local().Format < format.Erasure || view.Local() == r.emptyAt {
+	if view.Local().Format < format.Erasure || view.Local() == r.stateWhenLastEmpty {
 		return nil, nil
 	}
-	page, err := r.Store.Erasures(ctx, r.stage, r.after, erasuresPerPage)
+	page, err := r.Store.Erasures(ctx, r.stage, r.lastScanned, erasuresPerPage)
 	if err != nil {
 		return nil, err
 	}
-	if len(page) == 0 && r.after.ID == "" {
-		r.emptyAt = view.Local()
+	if len(page) == 0 && r.lastScanned.ID == "" {
+		r.stateWhenLastEmpty = view.Local()
 	}
 	blocked := r.blockedReason(view)
-	for _, r.after = range page {
-		if r.backlog.AddBacklogItem(r.after.Since); r.backlog.Backlog == 1 {
-			r.backlog.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(blockingRegions(view, r.after)))
+	for _, r.lastScanned = range page {
+		if r.backlog.AddBacklogItem(r.lastScanned.Since); r.backlog.Backlog == 1 {
+			r.backlog.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(blockingRegions(view, r.lastScanned)))
 		}
 	}
 	if len(page) == 0 || blocked != "" {
-		r.after = store.Erasure{}
+		r.lastScanned = store.Erasure{}
 		return nil, nil
 	}
 	return page, nil
 }
 
 // progress returns the result of a step.
-func (r *round) progress(more bool) gc.Progress {
+func (r *erasureScan) progress(more bool) gc.Progress {
 	p := r.backlog
 	p.HasMoreSteps = more
 	return p
@@ -138,7 +140,7 @@ func (r *round) progress(more bool) gc.Progress {
 //
 // The first such write records that this region is done. Once all regions have recorded that, the next write begins the
 // next stage. In between, the result is nil.
-func stageWrites(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
+func writesToAdvanceStage(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
 	own, step := view.Local().Origin, region.Write{Key: e.ID, BaseVersion: finished}
 	switch {
 	case !slices.Contains(e.StageFinishedIn, own):

@@ -19,34 +19,34 @@ const (
 	// completely.
 	recordsPerPage, textsPerPage = 250, 25
 	conflictsPerPage             = 10_000
-	// maxConcurrentReleases limits the handles that are released concurrently, and releaseTimeout how long each release
+	// maxConcurrentHandleReleases limits the handles that are released concurrently, and handleReleaseTimeout how long each release
 	// waits for peers.
-	maxConcurrentReleases, releaseTimeout = 64, 3 * time.Second
+	maxConcurrentHandleReleases, handleReleaseTimeout = 64, 3 * time.Second
 )
 
-// search finds and deletes the data that matches one page of erasures.
-type search struct {
+// erasureSearch finds and deletes the data that matches one page of erasures.
+type erasureSearch struct {
 	*Eraser
-	page      []store.Erasure
-	ids       []string
-	subjects  region.ErasureIndex
-	spans     region.ErasureRanges
-	startView position.View // the replication state of all regions when the search began
+	erasures   []store.Erasure
+	erasureIDs []string
+	subjects   region.ErasureIndex
+	keyRanges  region.ErasureRanges
+	startView  position.View // the replication state of all regions when the search began
 
-	classes       []region.Class      // the classes that remain to be searched by key
-	claimantsDone bool                // true once the handles (unique names) have been searched by holder as well as by name
-	after         region.ErasureMatch // the last record or handle found, from which the next page continues
-	found         map[string]bool     // the IDs of the erasures for which data was found
+	remainingClasses    []region.Class      // the classes that remain to be searched by key
+	claimantSearchDone  bool                // true once the handles (unique names) have been searched by holder as well as by name
+	lastMatch           region.ErasureMatch // the last record or handle found, from which the next page continues
+	erasuresWithMatches map[string]bool     // the IDs of the erasures for which data was found
 }
 
-func (r *deletingJob) newSearch(page []store.Erasure) *search {
-	s, all := &search{Eraser: r.Eraser, page: page, startView: r.Tracker.View(), found: map[string]bool{}}, region.Subject{}
+func (r *deletionStageJob) newSearch(page []store.Erasure) *erasureSearch {
+	s, all := &erasureSearch{Eraser: r.Eraser, erasures: page, startView: r.Tracker.View(), erasuresWithMatches: map[string]bool{}}, region.Subject{}
 	for _, e := range page {
-		s.ids, r.seen[e.ID] = append(s.ids, e.ID), true
+		s.erasureIDs, r.visitedErasures[e.ID] = append(s.erasureIDs, e.ID), true
 		s.subjects.Add(e.ID, e.Subject)
 		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
 	}
-	s.spans, s.classes = all.KeyRanges(), erasableClasses()
+	s.keyRanges, s.remainingClasses = all.KeyRanges(), erasableClasses()
 	return s
 }
 
@@ -57,14 +57,14 @@ func erasableClasses() []region.Class {
 
 // step deletes the next page of matching records, handles or conflicts. After the last page, it marks the deletion
 // stage as finished for each erasure whose searches have been empty for long enough; see emptySearchStreak.
-func (s *search) step(ctx context.Context) (done bool, err error) {
-	if len(s.classes) > 0 {
-		return false, s.deleteRecords(ctx, s.classes[0])
+func (s *erasureSearch) step(ctx context.Context) (done bool, err error) {
+	if len(s.remainingClasses) > 0 {
+		return false, s.deleteRecords(ctx, s.remainingClasses[0])
 	}
-	if !s.claimantsDone {
-		return false, s.releaseClaimed(ctx)
+	if !s.claimantSearchDone {
+		return false, s.releaseHandlesByClaimant(ctx)
 	}
-	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), conflictsPerPage); {
+	switch n, err := s.Store.EraseConflicts(ctx, s.erasureIDs, s.conflictKeyRanges(), conflictsPerPage); {
 	case errors.Is(err, region.ErrErasureStageChanged): // the result of this search is stale
 		return true, nil
 	case err != nil || n == conflictsPerPage:
@@ -72,18 +72,18 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 	}
 	after := s.Tracker.View()
 	var writes []region.Write
-	for _, e := range s.page {
-		if s.found[e.ID] || after.Replacements() != s.startView.Replacements() {
-			delete(s.cleanStreaks, e.ID)
-		} else if s.cleanStreaks[e.ID] = s.cleanStreaks[e.ID].next(s.startView, after); s.cleanStreaks[e.ID].isConclusive() {
-			writes = append(writes, stageWrites(after, e, after.Local().Applied)...)
+	for _, e := range s.erasures {
+		if s.erasuresWithMatches[e.ID] || after.Replacements() != s.startView.Replacements() {
+			delete(s.emptySearchStreaks, e.ID)
+		} else if s.emptySearchStreaks[e.ID] = s.emptySearchStreaks[e.ID].afterEmptySearch(s.startView, after); s.emptySearchStreaks[e.ID].isConclusive() {
+			writes = append(writes, writesToAdvanceStage(after, e, after.Local().Applied)...)
 		}
 	}
 	return true, s.commitWrites(ctx, writes)
 }
 
 // deleteRecords deletes the next page of matching records of class. Failed deletions are retried in the next round.
-func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
+func (s *erasureSearch) deleteRecords(ctx context.Context, class region.Class) error {
 	limit, remove := recordsPerPage, s.commitWrites
 	switch class {
 	case region.Text:
@@ -91,26 +91,26 @@ func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
 	case region.Handle:
 		remove = s.releaseHandles
 	}
-	page, err := s.Store.FindErasable(ctx, class, s.spans, s.after.Key, limit)
+	page, err := s.Store.FindErasable(ctx, class, s.keyRanges, s.lastMatch.Key, limit)
 	if err != nil {
 		return err
 	}
 	if len(page) < limit {
-		s.classes, s.after = s.classes[1:], region.ErasureMatch{}
+		s.remainingClasses, s.lastMatch = s.remainingClasses[1:], region.ErasureMatch{}
 	} else {
-		s.after = page[len(page)-1]
+		s.lastMatch = page[len(page)-1]
 	}
 	return remove(ctx, s.removalWrites(class, page))
 }
 
 // releaseHandlesByClaimant releases the next page of handles (unique names) whose holder is being erased.
-func (s *search) releaseClaimed(ctx context.Context) error {
-	page, err := s.Store.HandlesByClaimant(ctx, s.spans.Claimants, s.after, recordsPerPage)
+func (s *erasureSearch) releaseHandlesByClaimant(ctx context.Context) error {
+	page, err := s.Store.HandlesByClaimant(ctx, s.keyRanges.Claimants, s.lastMatch, recordsPerPage)
 	if err != nil {
 		return err
 	}
-	if s.claimantsDone = len(page) < recordsPerPage; !s.claimantsDone {
-		s.after = page[len(page)-1]
+	if s.claimantSearchDone = len(page) < recordsPerPage; !s.claimantSearchDone {
+		s.lastMatch = page[len(page)-1]
 	}
 	return s.releaseHandles(ctx, s.removalWrites(region.Handle, page))
 }
@@ -119,7 +119,7 @@ func (s *search) releaseClaimed(ctx context.Context) error {
 //
 // The result also includes every handle (unique name) whose name or holder has a prefix that is pinned to another
 // region. Only that region knows which of its pinned keys are being erased, so this region must assume that all are.
-func (s *search) conflictSpans() region.ErasureRanges {
+func (s *erasureSearch) conflictKeyRanges() region.ErasureRanges {
 	var unknown region.Subject
 	for prefix, home := range s.startView.Pins() {
 		if home != s.startView.Local().Origin.Region {
@@ -127,17 +127,17 @@ func (s *search) conflictSpans() region.ErasureRanges {
 		}
 	}
 	more := unknown.KeyRanges()
-	return region.ErasureRanges{Keys: s.spans.Keys, HandleNames: slices.Concat(s.spans.HandleNames, more.HandleNames), Claimants: slices.Concat(s.spans.Claimants, more.Claimants)}
+	return region.ErasureRanges{Keys: s.keyRanges.Keys, HandleNames: slices.Concat(s.keyRanges.HandleNames, more.HandleNames), Claimants: slices.Concat(s.keyRanges.Claimants, more.Claimants)}
 }
 
 // removalWrites returns the writes that delete the records, or release the handles, in a page of search results. It
 // also notes which erasures still had matches, so that they are not marked as finished.
-func (s *search) removalWrites(class region.Class, page []region.ErasureMatch) (writes []region.Write) {
+func (s *erasureSearch) removalWrites(class region.Class, page []region.ErasureMatch) (writes []region.Write) {
 	for _, left := range page {
 		ids := s.subjects.MatchingIDs(class, left.Key, left.Claimant)
 		for _, id := range ids {
-			s.found[id] = true
-			delete(s.cleanStreaks, id)
+			s.erasuresWithMatches[id] = true
+			delete(s.emptySearchStreaks, id)
 		}
 		switch {
 		case !left.NeedsDeletion || len(ids) == 0:
@@ -155,10 +155,10 @@ func (s *search) removalWrites(class region.Class, page []region.ErasureMatch) (
 //
 // The exception is a handle whose name or holder has a pinned prefix. Only this region knows that it is being erased,
 // so this region releases it through the shard's owner. Rejected releases are retried in the next round.
-func (s *search) releaseHandles(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Wait: releaseTimeout}
+func (s *erasureSearch) releaseHandles(ctx context.Context, writes []region.Write) error {
+	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Wait: handleReleaseTimeout}
 	var all errgroup.Group
-	all.SetLimit(maxConcurrentReleases)
+	all.SetLimit(maxConcurrentHandleReleases)
 	for _, w := range writes {
 		all.Go(func() error {
 			switch {

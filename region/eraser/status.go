@@ -28,12 +28,12 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", blockingRegions(view, row)
 	s.Detail = "Regions delete the records, and refuse writes to them."
 	if row.Stage == region.StageAgingOut {
-		k, err := e.loadRetained(ctx)
+		k, err := e.loadOldestRetained(ctx)
 		if err != nil {
 			return s, false, err
 		}
 		s.Stage = "aging"
-		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.blockingData(view, row), "entries or idempotency keys"))
+		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.describeBlockingData(view, row), "entries or idempotency keys"))
 	}
 	if blocked := e.blockedReason(view); blocked != "" {
 		s.Detail += fmt.Sprintf(" This region does none of that yet: the erasure waits for %s.", blocked)
@@ -60,21 +60,21 @@ func blockingRegions(view position.View, e store.Erasure) []string {
 	return slices.Compact(names)
 }
 
-// maxListed is the maximum number of erasures that InProgress returns.
-const maxListed = 20
+// maxListedErasures is the maximum number of erasures that ListUnfinished returns.
+const maxListedErasures = 20
 
 // ListUnfinished lists the unfinished erasures, ordered by stage and then oldest first. more is true if the list was
 // truncated.
-func (e *Eraser) InProgress(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
+func (e *Eraser) ListUnfinished(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
 	var rows []store.Erasure
 	for _, stage := range []region.ErasureStage{region.StageDeleting, region.StageAgingOut} {
-		page, err := e.Store.Erasures(ctx, stage, store.Erasure{}, maxListed+1)
+		page, err := e.Store.Erasures(ctx, stage, store.Erasure{}, maxListedErasures+1)
 		if err != nil {
 			return nil, false, err
 		}
 		rows = append(rows, page...)
 	}
-	for _, row := range rows[:min(len(rows), maxListed)] {
+	for _, row := range rows[:min(len(rows), maxListedErasures)] {
 		s, _, err := e.Status(ctx, row.ID)
 		if err != nil {
 			return nil, false, err
@@ -84,5 +84,5 @@ func (e *Eraser) InProgress(ctx context.Context) (list []region.ErasureStatus, m
 			list = append(list, s)
 		}
 	}
-	return list, len(rows) > maxListed, nil
+	return list, len(rows) > maxListedErasures, nil
 }
