@@ -78,7 +78,7 @@ func (w *world) lay(t testing.TB, rtt time.Duration) {
 			{Name: "eu", NATS: "127.0.0.1:1", HTTP: "127.0.0.1:1"},
 		},
 		RTT:   map[string]time.Duration{"us-eu": rtt},
-		Links: topology.Links{API: "127.0.0.1:0", Listeners: map[string]string{}},
+		Links: topology.LinkProxies{ToxiproxyAPI: "127.0.0.1:0", Listeners: map[string]string{}},
 	}
 	for _, l := range topo.AllLinks() {
 		topo.Links.Listeners[l.Name()] = "127.0.0.1:0"

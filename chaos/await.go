@@ -59,7 +59,7 @@ func (w *World) Await(words []string, timeout time.Duration) (Action, error) {
 			Effect: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, timeout),
 		}, err
 	}
-	return Action{}, usageErrorf("name a region and a state, such as %s ready: the states are %s", w.Topology.Names()[0], strings.Join(names, ", "))
+	return Action{}, usageErrorf("name a region and a state, such as %s ready: the states are %s", w.Topology.RegionNames()[0], strings.Join(names, ", "))
 }
 
 func (w *World) await(ctx context.Context, name string, want awaitableState, timeout time.Duration) error {

@@ -262,7 +262,7 @@ func TestStatus_ShowsLagAndWhatIsDead(t *testing.T) {
 		}
 	}
 	dead := *w.Topology
-	dead.Links.API = "127.0.0.1:1"
+	dead.Links.ToxiproxyAPI = "127.0.0.1:1"
 	w.Network = links.Open(&dead)
 	picture = w.Status(t.Context()).String()
 	t.Log("\n" + picture)

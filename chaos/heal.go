@@ -46,7 +46,7 @@ func (w *World) healAll(ctx context.Context) error {
 	if err := w.Network.RestoreAll(ctx); err != nil {
 		return err
 	}
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		if err := w.healRegion(ctx, name); err != nil {
 			return err
 		}

@@ -50,7 +50,7 @@ func (w *World) healedByStart(part string, f Fault) Fault {
 // "region-eu".
 func (w *World) parsePart(words []string) (string, error) {
 	parts := w.Processes.PartNames()
-	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
+	if len(words) == 1 && slices.Contains(w.Topology.RegionNames(), words[0]) {
 		return regionPart(words[0]), nil
 	}
 	if len(words) == 1 && slices.Contains(parts, words[0]) {
@@ -63,7 +63,7 @@ func (w *World) parsePart(words []string) (string, error) {
 // parseRegion returns the region name given in the command arguments. It returns a UsageError unless they name exactly
 // one known region.
 func (w *World) parseRegion(words []string) (string, error) {
-	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
+	if len(words) == 1 && slices.Contains(w.Topology.RegionNames(), words[0]) {
 		return words[0], nil
 	}
 	return "", usageErrorf("%q is not one region: the regions are %s", strings.Join(words, " "), regionList(w.Topology))

@@ -18,7 +18,7 @@ type linkSet struct {
 
 // parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
 func parseLinkSet(topo *topology.Topology, words []string) (linkSet, error) {
-	if ends := topo.LinkedNames(); len(words) == 1 && slices.Contains(ends, words[0]) {
+	if ends := topo.LinkEndpointNames(); len(words) == 1 && slices.Contains(ends, words[0]) {
 		peers := slices.DeleteFunc(ends, func(name string) bool { return name == words[0] })
 		return linkSet{region: words[0], peers: peers, allPeers: true}, nil
 	}
@@ -28,7 +28,7 @@ func parseLinkSet(topo *topology.Topology, words []string) (linkSet, error) {
 
 // parsePair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
 func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Direction, err error) {
-	known := strings.Join(topo.LinkedNames(), ", ")
+	known := strings.Join(topo.LinkEndpointNames(), ", ")
 	switch len(words) {
 	case 1:
 		oneWay := false
@@ -42,7 +42,7 @@ func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Di
 		return "", "", d, usageErrorf("name one pair of regions: two of %s, or one way as 'us>eu'", known)
 	}
 	for _, name := range []string{a, b} {
-		if !slices.Contains(topo.LinkedNames(), name) {
+		if !slices.Contains(topo.LinkEndpointNames(), name) {
 			return "", "", d, usageErrorf("unknown region %q: the regions are %s", name, known)
 		}
 	}
@@ -87,4 +87,4 @@ func (e linkSet) countLinks(topo *topology.Topology) int {
 	}))
 }
 
-func regionList(topo *topology.Topology) string { return strings.Join(topo.Names(), ", ") }
+func regionList(topo *topology.Topology) string { return strings.Join(topo.RegionNames(), ", ") }

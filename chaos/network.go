@@ -46,7 +46,7 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	if len(words) != 3 {
 		return Fault{}, usageErrorf("name two of %s and their round trip, such as %s %s 300ms, or reset",
-			regionList(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
+			regionList(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
 	a, b, _, err := parsePair(w.Topology, words[:2])
 	if err != nil {
@@ -59,7 +59,7 @@ func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	set := func(rtt, jitter time.Duration) func(context.Context) error {
 		return func(ctx context.Context) error { return w.Network.SetLatency(ctx, a, b, rtt, jitter) }
 	}
-	usual := w.Topology.Distance(a, b) // the configured round-trip time; it may be 0, so healing caps the jitter at this value
+	usual := w.Topology.RoundTripTime(a, b) // the configured round-trip time; it may be 0, so healing caps the jitter at this value
 	return Fault{
 		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
 		Effect: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
@@ -86,7 +86,7 @@ func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, 
 func (w *World) Bandwidth(words []string) (Fault, error) {
 	if len(words) < 2 {
 		return Fault{}, usageErrorf("name a pair of %s and a rate, such as %s %s 512KB/s",
-			regionList(w.Topology), w.Topology.Names()[0], w.Topology.Names()[1])
+			regionList(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
 	last := len(words) - 1
 	e, err := parseLinkSet(w.Topology, words[:last])

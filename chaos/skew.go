@@ -15,8 +15,8 @@ const (
 // Skew returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
 // region. Healing restores the offset configured in topology.yaml.
 func (w *World) Skew(words []string) (Fault, error) {
-	if len(words) != 2 || !slices.Contains(w.Topology.Names(), words[0]) {
-		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", regionList(w.Topology), w.Topology.Names()[0])
+	if len(words) != 2 || !slices.Contains(w.Topology.RegionNames(), words[0]) {
+		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", regionList(w.Topology), w.Topology.RegionNames()[0])
 	}
 	region := words[0]
 	by, err := time.ParseDuration(words[1])

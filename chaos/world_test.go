@@ -29,7 +29,7 @@ func worldWith(t *testing.T, witness *topology.Witness) *chaos.World {
 	topo := &topology.Topology{
 		RTT:    map[string]time.Duration{"us-eu": 80 * time.Millisecond, "us-ap": 150 * time.Millisecond, "eu-ap": 120 * time.Millisecond},
 		Jitter: 10 * time.Millisecond, Witness: witness,
-		Links: topology.Links{API: "127.0.0.1:0", Listeners: map[string]string{}},
+		Links: topology.LinkProxies{ToxiproxyAPI: "127.0.0.1:0", Listeners: map[string]string{}},
 	}
 	for _, name := range []string{"us", "eu", "ap"} {
 		topo.Regions = append(topo.Regions, topology.Region{
@@ -40,7 +40,7 @@ func worldWith(t *testing.T, witness *topology.Witness) *chaos.World {
 		topo.Links.Listeners[l.Name()] = porttest.Address(t) // a link listens anew when it is healed
 	}
 	if witness != nil {
-		for _, name := range topo.Names() {
+		for _, name := range topo.RegionNames() {
 			topo.Links.Listeners[name+"_witness_nats"], topo.Links.Listeners["witness_"+name+"_nats"] = porttest.Address(t), porttest.Address(t)
 		}
 	}

@@ -22,7 +22,7 @@ func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 		world = trusttest.Secure(t, c.Topology)
 		world.Insecure, c.Topology = true, world
 	}})
-	file := trust.AuthorityFile(trusttest.Secure(t, world).Trust)
+	file := trust.AuthorityFile(trusttest.Secure(t, world).TrustPath)
 	watching, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	c, err := client.New(client.Config{
@@ -37,7 +37,7 @@ func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	right, _ := os.ReadFile(trust.AuthorityFile(world.Trust))
+	right, _ := os.ReadFile(trust.AuthorityFile(world.TrustPath))
 	wrong := trusttest.Write(t, file, string(right))
 	s, _ := c.Session("")
 	if _, err := s.Add(t.Context(), "a", 1); err != nil {

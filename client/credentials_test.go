@@ -64,12 +64,12 @@ func TestCredentials_RefusalsAreFinal(t *testing.T) {
 		"not-a-token-of-this-world":                          client.ErrUnauthorized,
 		"":                                                   client.ErrUnauthorized,
 	} {
-		attempts, err := addWith(t, client.Config{Addresses: []string{g.address, g.address}, Token: token, CAFile: trust.AuthorityFile(g.world.Trust)})
+		attempts, err := addWith(t, client.Config{Addresses: []string{g.address, g.address}, Token: token, CAFile: trust.AuthorityFile(g.world.TrustPath)})
 		if !errors.Is(err, want) || errors.Is(err, client.ErrUnknown) || attempts != 1 {
 			t.Errorf("got %v after %d attempts, want %v after one", err, attempts, want)
 		}
 	}
-	ada := trusttest.ClientTLS(t, g.world, g.world.Trust, trust.Identity{Kind: "writer", Name: "ada"})
+	ada := trusttest.ClientTLS(t, g.world, g.world.TrustPath, trust.Identity{Kind: "writer", Name: "ada"})
 	if _, err := addWith(t, client.Config{Addresses: []string{g.address}, TLS: ada}); err != nil || g.admitted.Load() != 2 {
 		t.Errorf("with a certificate: %v, and %d writes in all", err, g.admitted.Load())
 	}
@@ -79,7 +79,7 @@ func TestCredentials_AFailedHandshakeHasSentNothing(t *testing.T) {
 	g, other := guard(t), guard(t)
 	for name, config := range map[string]*tls.Config{
 		"the server is unknown": trusttest.TLS(t, other.world),
-		"the client is unknown": trusttest.ClientTLS(t, g.world, other.world.Trust, trust.Identity{Kind: "writer", Name: "ada"}),
+		"the client is unknown": trusttest.ClientTLS(t, g.world, other.world.TrustPath, trust.Identity{Kind: "writer", Name: "ada"}),
 	} {
 		_, err := addWith(t, client.Config{Addresses: []string{g.address}, TLS: config, Timeout: 300 * time.Millisecond})
 		if err == nil || errors.Is(err, client.ErrUnknown) && strings.Contains(err.Error(), "certificate") || g.admitted.Load() > 0 {

@@ -54,7 +54,7 @@ func (s *Stack) MakeSecrets() error {
 		return fmt.Errorf("make the directory of secrets: %w", err)
 	}
 	names := []string{"grafana"}
-	for _, region := range s.topo.Names() {
+	for _, region := range s.topo.RegionNames() {
 		names = append(names, "postgres-"+region)
 	}
 	for _, name := range names {

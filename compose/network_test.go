@@ -18,11 +18,11 @@ func TestFiles_PortsAreThoseOfTheTopology(t *testing.T) {
 	want := map[string]string{"127.0.0.1:8080": "console:8080", "127.0.0.1:9090": "prometheus:9090", "127.0.0.1:3000": "grafana:3000"}
 	file := world(t)
 	named := file.ForContainers()
-	want[file.Links.API] = named.Links.API
+	want[file.Links.ToxiproxyAPI] = named.Links.ToxiproxyAPI
 	for i, r := range file.Regions {
 		inside := named.Regions[i]
 		want[r.Router], want[r.HTTP], want[r.NATS] = inside.Router, inside.HTTP, inside.NATS
-		want[r.Monitor], want[r.Postgres] = inside.Monitor, inside.Postgres
+		want[r.NATSMonitor], want[r.Postgres] = inside.NATSMonitor, inside.Postgres
 	}
 	got := map[string]string{}
 	for _, s := range load(t).Services {
@@ -39,7 +39,7 @@ func TestFiles_PortsAreThoseOfTheTopology(t *testing.T) {
 // toxiproxy, which has the name of a region's links in that region's network only.
 func TestFiles_ARegionIsAloneInItsNetwork(t *testing.T) {
 	project := load(t)
-	for _, r := range world(t).Names() {
+	for _, r := range world(t).RegionNames() {
 		var inside []string
 		for _, s := range project.Services {
 			if _, ok := s.Networks[r]; ok {

@@ -24,7 +24,7 @@ const project = "pangea"
 func (s *Stack) PartNames() []string {
 	names := []string{"toxiproxy"}
 	for _, kind := range []string{"postgres-", "region-", "router-"} {
-		for _, region := range s.topo.Names() {
+		for _, region := range s.topo.RegionNames() {
 			names = append(names, kind+region)
 		}
 	}

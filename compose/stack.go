@@ -31,7 +31,7 @@ func Open(root string) (*Stack, error) {
 
 // Up builds Pangea's image, starts the containers that are not running, and waits until all are healthy.
 func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
-	if s.topo.Trust != "" {
+	if s.topo.TrustPath != "" {
 		return errors.New("topology.yaml has the key trust, and the containers have no certificates: take the key out, or run this world with `pangea up`")
 	}
 	for _, prepare := range []func() error{s.CheckMounts, s.MakeSecrets, s.makeClockDir} {

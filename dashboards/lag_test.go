@@ -28,7 +28,7 @@ func TestLag_RemainsSmallInACutWithRelay(t *testing.T) {
 	shown := w.cutUnderLoad(t, func() { s.lasts(t, `min(pangea_peer_silent_seconds{region="eu",peer="us"}) > 30`) })
 	s.agrees(t, shown)
 	s.agreesOnWrites(t, shown)
-	limit, most := 2*w.Topology.Relay.After.Seconds(), 0.0
+	limit, most := 2*w.Topology.Relay.AfterUnreachableFor.Seconds(), 0.0
 	for _, snapshot := range shown {
 		for _, l := range snapshot.Links {
 			if l.LagSeconds != nil {

@@ -151,7 +151,7 @@ func ofEach(target target) bool {
 
 // missing are the regions of w that are not shown.
 func (w *world) missing(shown []string) []string {
-	return slices.DeleteFunc(w.Topology.Names(), func(region string) bool { return slices.Contains(shown, region) })
+	return slices.DeleteFunc(w.Topology.RegionNames(), func(region string) bool { return slices.Contains(shown, region) })
 }
 
 // choose fails if there is nothing to choose.

@@ -51,7 +51,7 @@ func scrapeConfig(t *topology.Topology) ([]byte, error) {
 			targets = append(targets, map[string]any{"targets": []string{address}, "labels": map[string]string{"region": r.Name}})
 		}
 		job["static_configs"] = targets
-		if t.Trust != "" {
+		if t.TrustPath != "" {
 			enableTLS(job, t)
 		}
 	}

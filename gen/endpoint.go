@@ -36,7 +36,7 @@ func Routers(world *topology.Topology) []Endpoint {
 
 func endpoints(world *topology.Topology, address func(topology.Region) string) []Endpoint {
 	var tool *trust.ToolAccess
-	if world.Trust != "" {
+	if world.TrustPath != "" {
 		tool = new(trust.NewToolAccess(world))
 	}
 	list := make([]Endpoint, len(world.Regions))

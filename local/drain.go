@@ -39,7 +39,7 @@ func drainCommand() *cli.Command {
 
 func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.NArg() != 1 {
-		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().Names(), ", "))
+		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().RegionNames(), ", "))
 	}
 	region, err := s.Topology().Region(c.Args().First())
 	if err != nil {

@@ -45,7 +45,7 @@ func removeRegion(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	for _, region := range s.Topology().Names() {
+	for _, region := range s.Topology().RegionNames() {
 		if !s.Alive("region-" + region) {
 			return fmt.Errorf("%s does not run, and writes of %s may be in one place only: start it first by `pangea up`, or, if it is lost for good: pangea world recover %[1]s", region, name)
 		}
@@ -87,8 +87,8 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 		return err
 	}
 	for _, name := range lost {
-		if !slices.Contains(s.Topology().Names(), name) {
-			return fmt.Errorf("there is no region %q: topology.yaml has %v; if it marks %[1]s as removed, `pangea up` does the rest", name, s.Topology().Names())
+		if !slices.Contains(s.Topology().RegionNames(), name) {
+			return fmt.Errorf("there is no region %q: topology.yaml has %v; if it marks %[1]s as removed, `pangea up` does the rest", name, s.Topology().RegionNames())
 		}
 		if s.Alive("region-" + name) {
 			return fmt.Errorf("%s runs: to take it out without a loss: pangea world remove %[1]s", name)
@@ -114,7 +114,7 @@ func openWithRegionArg(c *cli.Command) (s *stack.Stack, name string, err error) 
 	if s, err = openLocalStack(c); err != nil {
 		return nil, "", err
 	}
-	names := s.Topology().Names()
+	names := s.Topology().RegionNames()
 	if name = c.Args().First(); c.NArg() != 1 || !slices.Contains(names, name) {
 		return nil, "", fmt.Errorf("name one region of %v: pangea world %s %s; if one is marked as removed already, `pangea up` does the rest", names, c.Name, names[0])
 	}

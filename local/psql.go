@@ -40,7 +40,7 @@ func psqlCommand() *cli.Command {
 func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	args := slices.DeleteFunc(c.Args().Slice(), func(arg string) bool { return arg == "--write" || arg == "-write" })
 	if len(args) == 0 {
-		return fmt.Errorf("name a region: %v", s.Topology().Names())
+		return fmt.Errorf("name a region: %v", s.Topology().RegionNames())
 	}
 	region, write := args[0], len(args) < c.NArg()
 	dsn, err := s.DSN(region)

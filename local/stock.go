@@ -89,7 +89,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.NArg() != 1 {
-		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().Names(), ", "))
+		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().RegionNames(), ", "))
 	}
 	r, err := s.Topology().Region(c.Args().First())
 	if err != nil {

@@ -56,7 +56,7 @@ func (s *stockClient) regionsForKey(key string) []string {
 	if _, home := s.topo.Pins.Find(key); home != "" {
 		return []string{home}
 	}
-	return slices.Sorted(slices.Values(s.topo.Names()))
+	return slices.Sorted(slices.Values(s.topo.RegionNames()))
 }
 
 // send tries the request on each region in turn, until one succeeds or returns a client error (4xx).

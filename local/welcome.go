@@ -20,8 +20,8 @@ import (
 func addressTable(topo *topology.Topology) string {
 	t := newTable(nil, "", "router", "region", "nats", "nats monitor", "postgres")
 	for _, r := range topo.Regions {
-		monitor := "http://" + r.Monitor
-		if topo.Trust != "" && !topo.Insecure {
+		monitor := "http://" + r.NATSMonitor
+		if topo.TrustPath != "" && !topo.Insecure {
 			monitor = "off"
 		}
 		t.AppendRow(table.Row{r.Name, topo.Scheme() + "://" + r.Router, topo.Scheme() + "://" + r.HTTP, r.NATS, monitor, r.Postgres})

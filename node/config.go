@@ -16,7 +16,7 @@ import (
 type Config struct {
 	Region   string // name of this region, which Topology must list
 	Topology *topology.Topology
-	Reloads  *topology.Reloads // delivers reloaded versions of topology.yaml. Defaults to no reloads
+	Reloads  *topology.ReloadFeed // delivers reloaded versions of topology.yaml. Defaults to no reloads
 
 	DSN          string // connection string of the region's database
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
@@ -40,7 +40,7 @@ type Config struct {
 func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.MonitorInterval = cmp.Or(c.MonitorInterval, time.Second)
-	c.Reloads = cmp.Or(c.Reloads, &topology.Reloads{})
+	c.Reloads = cmp.Or(c.Reloads, &topology.ReloadFeed{})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Machine == nil {
 		c.Machine = realMachine{}

@@ -17,7 +17,7 @@ import (
 // hasty makes a region purge entries and idempotency keys after a few seconds.
 func hasty(c *node.Config) {
 	c.MonitorInterval = 100 * time.Millisecond
-	limit(c, func(r *topology.Retention) { r.LogAge, r.Idempotency = 5*time.Second, 2*time.Second })
+	limit(c, func(r *topology.Retention) { r.LogAge, r.IdempotencyKeyTTL = 5*time.Second, 2*time.Second })
 }
 
 // enrol writes records of every class under a prefix. Keys and values have a word.
@@ -164,7 +164,7 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		hasty(c)
-		limit(c, func(r *topology.Retention) { r.Idempotency = time.Hour })
+		limit(c, func(r *topology.Retention) { r.IdempotencyKeyTTL = time.Hour })
 	}})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", "", "Idempotency-Key", "k"); a.Status != 200 {

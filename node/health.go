@@ -41,7 +41,7 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	prefix := slices.Min(slices.Collect(maps.Keys(unlisted)))
 	home := unlisted[prefix]
 	detail = fmt.Sprintf("topology.yaml lacks %d of the pins that this region honours: the prefix %q remains pinned to %s", len(unlisted), prefix, home)
-	if n.topology.Load().Unpin[prefix] == home {
+	if n.topology.Load().PinsToRemove[prefix] == home {
 		return detail, fmt.Sprintf("The pin ends when %s is reachable, has the same file, and stores no record or tombstone with that prefix. Delete the records there.", home)
 	}
 	return detail, fmt.Sprintf("If the pin is intended, add %q: %s to pins in topology.yaml. If it was a mistake or is to end, add it to unpin in all regions. Then reload.", prefix, home)

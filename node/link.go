@@ -45,7 +45,7 @@ func (n *Node) streamEndpoints(t *topology.Topology) (all []streamEndpoint) {
 func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoint {
 	r := streamEndpoint{name: name, address: t.Address(n.cfg.Region, name, topology.NATS)}
 	if c, ok := t.Cluster(name); ok {
-		r.world, r.credentials, r.clustered = c.World, c.Credentials, true
+		r.world, r.credentials, r.clustered = c.NamePrefix, c.Credentials, true
 	}
 	return r
 }

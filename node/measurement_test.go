@@ -76,7 +76,7 @@ func TestMeasurement_NamesThePeerThatMostIsKeptFor(t *testing.T) {
 
 // The logs are not kept any more when either limit is reached, whichever comes first.
 func TestMeasurement_ForecastsTheFirstLimit(t *testing.T) {
-	limits := topology.Retention{PeerBytes: 2600, PeerAge: time.Hour} // 2,000 more than ap lacks
+	limits := topology.Retention{MaxBytesPerPeer: 2600, MaxPeerAbsence: time.Hour} // 2,000 more than ap lacks
 	for _, c := range []struct {
 		peer position.PeerState
 		gain float64
@@ -127,7 +127,7 @@ func TestMeasurement_ShouldRegister(t *testing.T) {
 		{"out, lacks one that is gone", out(at("ap", 98, 100)), 1 << 20, false},
 		{"out, silent", out(silent(at("ap", 199, 100), 10*time.Second)), 1000, false},
 	} {
-		limits := topology.Retention{PeerBytes: c.bytes, PeerAge: time.Minute}
+		limits := topology.Retention{MaxBytesPerPeer: c.bytes, MaxPeerAbsence: time.Minute}
 		if got, why := measured(c.peer).shouldRegister(limits, c.peer); got != c.want || !got && c.peer.Registered && why == "" {
 			t.Errorf("%s: registered is %t because of %q, want %t", c.what, got, why, c.want)
 		}

@@ -144,7 +144,9 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 		first <- a
 	}()
 	time.Sleep(500 * time.Millisecond) // it waits for the lock
-	swapped := withHandles(t, w.Topology, func(h *topology.Handles) { h.Owners["us"], h.Owners["eu"] = h.Owners["eu"], h.Owners["us"] })
+	swapped := withHandles(t, w.Topology, func(h *topology.HandleSharding) {
+		h.ShardsByHome["us"], h.ShardsByHome["eu"] = h.ShardsByHome["eu"], h.ShardsByHome["us"]
+	})
 	for _, name := range w.Names() {
 		w.Change(t, name, swapped)
 	}

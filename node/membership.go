@@ -35,15 +35,15 @@ func (n *Node) runLinks(ctx context.Context) error {
 			return nil
 		case <-look:
 			n.closeDecommissioned(func(l *link) bool { return !l.Connected() || time.Since(l.removedAt) > decommissionTimeout })
-		case next := <-n.cfg.Reloads.Files:
+		case next := <-n.cfg.Reloads.Topologies:
 			if _, err := next.Region(n.cfg.Region); err != nil {
 				return n.decommission(ctx, next)
 			}
 			if err := n.applyTopology(next); err != nil {
-				n.cfg.Reloads.Refuse(n.cfg.Logger, err)
+				n.cfg.Reloads.RecordRefusal(n.cfg.Logger, err)
 				continue
 			}
-			n.cfg.Logger.Info("topology.yaml applied", "regions", next.Names())
+			n.cfg.Logger.Info("topology.yaml applied", "regions", next.RegionNames())
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 		links, added = append(links, l), append(added, l)
 	}
 	n.links.Store(&links)
-	n.tracker.SetUnpin(next.Unpin)
+	n.tracker.SetUnpin(next.PinsToRemove)
 	n.tracker.SetMembership(next.World()) // must come first, so that the tracker knows of the change before any request uses the new topology
 	n.topology.Store(next)
 	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
@@ -85,9 +85,9 @@ const decommissionTimeout = 10 * time.Minute
 // retireLinks closes the links that the new topology no longer uses. A link to a removed region stays open until that
 // region disconnects, because the region exits only after its peers have read its whole log.
 func (n *Node) retireLinks(links []*link, next *topology.Topology) {
-	n.closeDecommissioned(func(l *link) bool { return slices.Contains(next.Names(), l.endpoint.name) })
+	n.closeDecommissioned(func(l *link) bool { return slices.Contains(next.RegionNames(), l.endpoint.name) })
 	for _, l := range links {
-		if slices.Contains(next.Names(), l.endpoint.name) || l.endpoint.name == region.Witness {
+		if slices.Contains(next.RegionNames(), l.endpoint.name) || l.endpoint.name == region.Witness {
 			n.closeLinks([]*link{l})
 			continue
 		}
@@ -129,7 +129,7 @@ func (n *Node) decommission(ctx context.Context, next *topology.Topology) error 
 		case <-left:
 			stop()
 			return nil
-		case newer := <-n.cfg.Reloads.Files: // start over, because the set of remaining regions may have changed
+		case newer := <-n.cfg.Reloads.Topologies: // start over, because the set of remaining regions may have changed
 			stop()
 			if <-left {
 				return nil
@@ -153,7 +153,7 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	}
 	n.tracker.Leave(next.World())
 	n.cfg.Logger.Info("the region accepts no more writes, and ends when the others have its log")
-	if n.tracker.WaitLeft(ctx, next.Names()) != nil {
+	if n.tracker.WaitLeft(ctx, next.RegionNames()) != nil {
 		return false
 	}
 	n.cfg.Logger.Info(region.DecommissionedMessage)
@@ -164,7 +164,7 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 // so that this region can hand its log over to them.
 func (n *Node) connectToRemaining(next *topology.Topology) {
 	known := *n.topology.Load()
-	if slices.ContainsFunc(next.Names(), func(name string) bool { return slices.Contains(known.Names(), name) }) {
+	if slices.ContainsFunc(next.RegionNames(), func(name string) bool { return slices.Contains(known.RegionNames(), name) }) {
 		return
 	}
 	known.Regions = slices.Concat(known.Regions, next.Regions)

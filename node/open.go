@@ -50,7 +50,7 @@ func (n *Node) peerDialer() trust.Dial {
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.PartitionEntries,
-		PartitionBytes: max(n.cfg.Topology.Retention.PeerBytes/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
+		PartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
 	})
 	return err
 }
@@ -93,15 +93,15 @@ func (n *Node) runRetention(ctx context.Context) error {
 
 // openStream opens the region's own stream and prepares to ship to it.
 func (n *Node) openStream() (err error) {
-	streamBytes := n.cfg.Topology.Retention.StreamBytes
+	streamBytes := n.cfg.Topology.Retention.MaxStreamBytes
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
 		n.stream, err = n.cfg.Machine.ConnectCluster(stream.ClusterConfig{
-			Region: n.cfg.Region, World: c.World, Instance: n.instance, URL: c.URL(), Credentials: c.Credentials,
+			Region: n.cfg.Region, World: c.NamePrefix, Instance: n.instance, URL: c.URL(), Credentials: c.Credentials,
 			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
 		n.stream, err = n.cfg.Machine.ServeStream(stream.Config{
-			Region: n.cfg.Region, Listen: n.localRegion.NATS, Monitor: n.localRegion.Monitor, StoreDir: n.cfg.StoreDir,
+			Region: n.cfg.Region, Listen: n.localRegion.NATS, Monitor: n.localRegion.NATSMonitor, StoreDir: n.cfg.StoreDir,
 			StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	}
@@ -118,7 +118,7 @@ func (n *Node) openStream() (err error) {
 func (n *Node) openCatchUp() (err error) {
 	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
-		c.UnreachableAfter = relay.After
+		c.UnreachableAfter = relay.AfterUnreachableFor
 	}
 	if n.relay, err = applier.NewRelay(c, n.writer, n.tracker, n.registry); err != nil {
 		return err

@@ -17,10 +17,12 @@ import (
 // former one had decided (I10).
 func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*topology.Handles){
-		"owners": func(h *topology.Handles) { h.Owners["us"], h.Owners["eu"] = h.Owners["eu"], h.Owners["us"] },
-		"shards": func(h *topology.Handles) {
-			h.Shards, h.Owners = 128, map[string]string{"us": "0-42", "eu": "43-85", "ap": "86-127"}
+	for name, change := range map[string]func(*topology.HandleSharding){
+		"owners": func(h *topology.HandleSharding) {
+			h.ShardsByHome["us"], h.ShardsByHome["eu"] = h.ShardsByHome["eu"], h.ShardsByHome["us"]
+		},
+		"shards": func(h *topology.HandleSharding) {
+			h.Shards, h.ShardsByHome = 128, map[string]string{"us": "0-42", "eu": "43-85", "ap": "86-127"}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -64,16 +66,16 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 }
 
 // waitAgreed waits until the regions have agreed on who owns which handles, and each owns its own.
-func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
+func waitAgreed(t *testing.T, w *regiontest.World, h topology.HandleSharding) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		for _, name := range w.Names() {
 			world := w.World(t, name)
-			if !world.OwnersElected || !world.AcceptsClaims || len(world.Homes) != len(h.Owners) {
+			if !world.OwnersElected || !world.AcceptsClaims || len(world.Homes) != len(h.ShardsByHome) {
 				return fmt.Sprintf("%s says %+v", name, world)
 			}
 			for _, home := range world.Homes {
-				if home.Shards != h.Owners[home.Home] || home.Owner != home.Home {
+				if home.Shards != h.ShardsByHome[home.Home] || home.Owner != home.Home {
 					return fmt.Sprintf("%s says %+v", name, home)
 				}
 			}
@@ -82,10 +84,10 @@ func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
 	})
 }
 
-func withHandles(t *testing.T, topo *topology.Topology, change func(*topology.Handles)) *topology.Topology {
+func withHandles(t *testing.T, topo *topology.Topology, change func(*topology.HandleSharding)) *topology.Topology {
 	t.Helper()
 	next := *topo
-	next.Handles.Owners = maps.Clone(next.Handles.Owners)
+	next.Handles.ShardsByHome = maps.Clone(next.Handles.ShardsByHome)
 	change(&next.Handles)
 	if err := next.Validate(); err != nil {
 		t.Fatal(err)

@@ -36,15 +36,15 @@ func (k *monitor) updateRegistrations(m *measurement) {
 func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerState) (registered bool, why string) {
 	held := m.heldBytes[p.Region]
 	switch {
-	case timeSinceReport(p) > limits.PeerAge:
+	case timeSinceReport(p) > limits.MaxPeerAbsence:
 		return false, fmt.Sprintf("it was away for %s", timeSinceReport(p).Round(time.Second))
-	case held > limits.PeerBytes:
+	case held > limits.MaxBytesPerPeer:
 		return false, fmt.Sprintf("%s of the logs were kept for it", humanize.IBytes(uint64(held)))
 	case p.Registered:
 		return true, ""
 	}
 	readsOn := p.Stored[m.ownLog]+1 >= m.floors[m.ownLog] // this region's log still has the next entry that the peer needs
-	return p.HasReported && p.Reachable && held <= limits.PeerBytes/2 && readsOn, ""
+	return p.HasReported && p.Reachable && held <= limits.MaxBytesPerPeer/2 && readsOn, ""
 }
 
 // timeSinceReport returns the time since p's last report, but at most the time since this process started.

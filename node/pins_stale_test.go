@@ -32,7 +32,7 @@ func wantPinned(t *testing.T, w *regiontest.World, name, when string) {
 
 func withPins(w *regiontest.World, pins, unpin region.Pins) *topology.Topology {
 	changed := *w.Topology
-	changed.Pins, changed.Unpin = pins, unpin
+	changed.Pins, changed.PinsToRemove = pins, unpin
 	return &changed
 }
 

@@ -64,7 +64,7 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 func TestReplay_FollowsTheSnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
+		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	large := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
 	for n := range 2 * 4 * region.MaxEntryBytes / 60_000 {
@@ -126,7 +126,7 @@ func TestReplay_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
+		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)

@@ -88,7 +88,7 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 // forgetful makes a region de-register a peer as soon as the topology may say.
 func forgetful(c *node.Config) {
 	smallPartitions(c)
-	limit(c, func(r *topology.Retention) { r.PeerAge = 6 * time.Second })
+	limit(c, func(r *topology.Retention) { r.MaxPeerAbsence = 6 * time.Second })
 }
 
 // A region that was down for longer than a peer may be away has not listened for that
@@ -100,7 +100,7 @@ func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "eu") // so that us does not learn of it at once
 	w.Stop(t, "us")
-	w.QueryInt(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // PeerAge is one
+	w.QueryInt(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // MaxPeerAbsence is one
 	w.Launch(t, "us")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if metric(t, w, "us", `pangea_space_bytes{store="outbox"}`) == 0 {

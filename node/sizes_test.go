@@ -78,7 +78,7 @@ func sizes(b *testing.B, w *regiontest.World) map[string]int64 {
 
 func streamBytes(b *testing.B, w *regiontest.World) (n int64) {
 	b.Helper()
-	resp, err := http.Get("http://" + w.Topology.Regions[0].Monitor + "/jsz")
+	resp, err := http.Get("http://" + w.Topology.Regions[0].NATSMonitor + "/jsz")
 	if err != nil {
 		b.Fatal(err)
 	}

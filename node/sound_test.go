@@ -95,7 +95,7 @@ func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	t.Parallel()
 	age := 2 * time.Second
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.PeerAge = age })
+		limit(c, func(r *topology.Retention) { r.MaxPeerAbsence = age })
 	}})
 	w.OK(t, "eu", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)

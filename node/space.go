@@ -91,16 +91,16 @@ func (k *monitor) describeStores(m *measurement) ([]region.StorageUsage, error) 
 		k.describeLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),
 		k.describeLogs(m, "inbox", func(log crdt.Origin) bool { return log != m.ownLog }),
 		{
-			Name: "stream", Size: k.node.stream.Size(), Unit: "bytes", Limit: limits.StreamBytes,
+			Name: "stream", Size: k.node.stream.Size(), Unit: "bytes", Limit: limits.MaxStreamBytes,
 			LimitDescription: "purging its oldest entries, which the outbox keeps",
 		},
 		{
-			Name: "conflicts", Size: m.rows.Conflicts, Unit: "rows", Limit: limits.Conflicts,
+			Name: "conflicts", Size: m.rows.Conflicts, Unit: "rows", Limit: limits.MaxConflicts,
 			LimitDescription: "deleting the oldest; the ledger keeps their sums",
 		},
 		{
 			Name: "idempotency", Size: m.rows.Idempotency, Unit: "rows",
-			LimitDescription: fmt.Sprintf("deleting keys after %s", limits.Idempotency),
+			LimitDescription: fmt.Sprintf("deleting keys after %s", limits.IdempotencyKeyTTL),
 		},
 		{
 			Name: "tombstones", Size: m.rows.Tombstones, Unit: "rows", CleanupBlockedBy: unsettled,
@@ -148,9 +148,9 @@ func diskUsage(dir string) (region.StorageUsage, error) {
 func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
 	limits := k.node.cfg.Topology.Retention
 	s := region.StorageUsage{
-		Name: name, Unit: "bytes", Limit: limits.PeerBytes, CleanupBlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
+		Name: name, Unit: "bytes", Limit: limits.MaxBytesPerPeer, CleanupBlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
 		LimitDescription: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
-			humanize.IBytes(uint64(limits.PeerBytes)), limits.PeerAge),
+			humanize.IBytes(uint64(limits.MaxBytesPerPeer)), limits.MaxPeerAbsence),
 	}
 	for log, bytes := range m.logBytes {
 		if belongs(log) {
@@ -196,9 +196,9 @@ func (m *measurement) secondsUntilDeregistered(limits topology.Retention, peer s
 	if i < 0 {
 		return -1
 	}
-	left := secondsUntilFull(limits.PeerBytes-m.heldBytes[peer], m.heldGrowth[peer])
+	left := secondsUntilFull(limits.MaxBytesPerPeer-m.heldBytes[peer], m.heldGrowth[peer])
 	if p := m.peers[i]; !p.Reachable {
-		age := max(0, limits.PeerAge-timeSinceReport(p)).Seconds()
+		age := max(0, limits.MaxPeerAbsence-timeSinceReport(p)).Seconds()
 		if left < 0 || age < left {
 			left = age
 		}

@@ -94,7 +94,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 	const limited = 4 << 20
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
-		limit(c, func(r *topology.Retention) { r.PeerBytes = limited })
+		limit(c, func(r *topology.Retention) { r.MaxBytesPerPeer = limited })
 	}})
 	value := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
 	for n := range 3 * limited / len(value) {
@@ -119,7 +119,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 		if c.Region == "ap" {
 			c.Writer.MergePace = pace
 		} else {
-			limit(c, func(r *topology.Retention) { r.PeerBytes = 1 << 20 })
+			limit(c, func(r *topology.Retention) { r.MaxBytesPerPeer = 1 << 20 })
 		}
 	}})
 	value := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
@@ -170,7 +170,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 	const keep, races = 10, 30
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
-		limit(c, func(r *topology.Retention) { r.Conflicts = keep })
+		limit(c, func(r *topology.Retention) { r.MaxConflicts = keep })
 	}})
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	for n := range races {
@@ -203,7 +203,7 @@ func TestSpace_IdempotencyKeysArePurged(t *testing.T) {
 	const ttl = 4 * time.Second
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
-		limit(c, func(r *topology.Retention) { r.Idempotency = ttl })
+		limit(c, func(r *topology.Retention) { r.IdempotencyKeyTTL = ttl })
 	}})
 	begin := time.Now()
 	w.OK(t, "us", "POST", "/counter/a/incr", "", "Idempotency-Key", "once")
@@ -253,7 +253,7 @@ func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 	const bytes = 4 << 20
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
-		limit(c, func(r *topology.Retention) { r.StreamBytes = bytes })
+		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = bytes })
 	}})
 	w.Stop(t, "eu")
 	value := fmt.Sprintf("%q", strings.Repeat("x", 60_000))

@@ -111,7 +111,7 @@ type streamWorld struct {
 func newStreamWorld(t *testing.T, streamBytes int64) *streamWorld {
 	s := &streamWorld{journal: &logtest.Log{}, ledger: newClientLedger()}
 	s.w = regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.StreamBytes = streamBytes })
+		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = streamBytes })
 		if c.Region == "us" {
 			c.Logger = slog.New(slog.NewTextHandler(s.journal, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		}

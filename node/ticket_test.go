@@ -24,7 +24,7 @@ func TestFeed_ServesBrowsers(t *testing.T) {
 		c.Heartbeat = 100 * time.Millisecond
 	}})}
 	w.topo = trusttest.Secure(t, w.Topology)
-	own["us"], w.ofRouter, w.Topology.Trust = w.topo, w.topo, w.topo.Trust
+	own["us"], w.ofRouter, w.Topology.TrustPath = w.topo, w.topo, w.topo.TrustPath
 	w.region, w.router = w.topo.Regions[0].HTTP, w.topo.Regions[0].Router
 	w.StartAll(t)
 	w.route(t)
@@ -104,7 +104,7 @@ func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
 func (w secureWorld) revokesTickets(t *testing.T) {
 	page, feed := visitor{tls: trusttest.TLS(t, w.topo)}, w.ticket(t, w.router)
 	direct, routed := page.watch(t, "https://"+w.region+feed), page.watch(t, "https://"+w.router+feed)
-	if err := os.Remove(trust.TokenFile(w.topo.Trust, trust.RoleReader)); err != nil {
+	if err := os.Remove(trust.TokenFile(w.topo.TrustPath, trust.RoleReader)); err != nil {
 		t.Fatal(err)
 	}
 	direct.want("start", "end")

@@ -44,14 +44,14 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 	}})}
 	w.Topology.Witness = &topology.Witness{HTTP: porttest.Address(t), NATS: porttest.Address(t)}
 	w.topo = trusttest.Secure(t, w.Topology)
-	own["us"], own["eu"], w.Topology.Trust = w.topo, w.topo, w.topo.Trust
+	own["us"], own["eu"], w.Topology.TrustPath = w.topo, w.topo, w.topo.TrustPath
 	w.region, w.router = w.topo.Regions[0].HTTP, w.topo.Regions[0].Router
 	bearWitness(t, w.topo)
 	w.StartAll(t)
 	waitMembers(t, w.World, "eu", "us", region.Witness)
 	waitAgreed(t, w.World, w.topo.Handles)
-	w.ofRouter = &topology.Topology{Trust: t.TempDir()}
-	if err := os.CopyFS(w.ofRouter.Trust, os.DirFS(w.topo.Trust)); err != nil {
+	w.ofRouter = &topology.Topology{TrustPath: t.TempDir()}
+	if err := os.CopyFS(w.ofRouter.TrustPath, os.DirFS(w.topo.TrustPath)); err != nil {
 		t.Fatal(err)
 	}
 	w.route(t)
@@ -83,7 +83,7 @@ func (w secureWorld) withToken(t *testing.T, token string) visitor {
 }
 
 func (w secureWorld) as(t *testing.T, kind trust.Kind, name string, header ...string) visitor {
-	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.Trust, trust.Identity{Kind: kind, Name: name}), header}
+	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.TrustPath, trust.Identity{Kind: kind, Name: name}), header}
 }
 
 // ask returns the status of a request such as "GET /status", or 0 and the error.
@@ -141,13 +141,13 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 				}
 			}
 		}
-		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).Trust, trust.Identity{Kind: trust.KindRegion, Name: "eu"})}
+		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "eu"})}
 		old := visitor{tls: trusttest.TLS(t, w.topo), header: operator}
 		old.tls.MaxVersion = tls.VersionTLS12
 		forged.want(t, 0, address, "GET /status", "")
 		old.want(t, 0, address, "GET /status", "")
 	}
-	if c, err := net.Dial("tcp", w.topo.Regions[0].Monitor); err == nil {
+	if c, err := net.Dial("tcp", w.topo.Regions[0].NATSMonitor); err == nil {
 		t.Error("the monitor of NATS listens", c.Close())
 	}
 	metrics := w.OK(t, "us", "GET", "/metrics", "").Body
@@ -209,7 +209,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 		}
 	}
 	const token = "another-token-of-a-reader"
-	file, first := trust.TokenFile(w.ofRouter.Trust, trust.RoleReader), trusttest.Token(t, w.topo, trust.RoleReader)
+	file, first := trust.TokenFile(w.ofRouter.TrustPath, trust.RoleReader), trusttest.Token(t, w.topo, trust.RoleReader)
 	write(file, "\ufeff# reports\r\n"+first+"\r\n\r\n  "+token+" # until May\r\n")
 	w.withToken(t, token).await(t, 200, w.router, "GET /counter/a")
 	w.withToken(t, token).want(t, 401, w.region, "GET /counter/a", "") // so the router does not pass it on
@@ -221,7 +221,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	bob.await(t, 200, w.region, "GET /counter/a")
 	shown, _ := bob.tls.GetClientCertificate(nil)
 	direct := bob.watch(t, "https://"+w.region+"/changes?prefix=none").want("start")
-	write(trust.RevokedFile(w.topo.Trust), trust.Serial(shown.Leaf))
+	write(trust.RevokedFile(w.topo.TrustPath), trust.Serial(shown.Leaf))
 	bob.await(t, 401, w.region, "GET /counter/a")
 	routed.want("end")
 	direct.want("end")
@@ -229,7 +229,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	renewed := visitor{tls: trusttest.TLS(t, w.topo)}
 	renewed.tls.ServerName = "renewed.example"
 	renewed.want(t, 0, w.region, "GET /readyz", "")
-	if err := trust.Issue(w.topo.Trust, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
+	if err := trust.Issue(w.topo.TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	renewed.await(t, 200, w.region, "GET /readyz")
@@ -258,7 +258,7 @@ func TestTrust_ComesRegionByRegion(t *testing.T) {
 		name := w.Names()[i%2]
 		w.Stop(t, name)
 		if own[name] = step; step == strict {
-			tools.Trust, w.Topology = strict.Trust, &tools
+			tools.TrustPath, w.Topology = strict.TrustPath, &tools
 		}
 		w.Start(t, name)
 		for j, at := range w.Names() {

@@ -17,12 +17,12 @@ const drainTimeout = 10 * time.Second
 
 // Config configures a Router. Only Region is required.
 type Config struct {
-	Region  string            // the name of the region in which the router and its clients are located
-	Policy  Policy            // how the nearest region is determined; defaults to StaticDistance
-	Console Console           // serves /console and the paths below it
-	Trust   *trust.Trust      // the router's certificates and tokens, reloaded while it serves; defaults to none
-	Reloads *topology.Reloads // the reload state of topology.yaml, for the status page; defaults to none
-	Log     *slog.Logger      // defaults to slog.Default()
+	Region  string               // the name of the region in which the router and its clients are located
+	Policy  Policy               // how the nearest region is determined; defaults to StaticDistance
+	Console Console              // serves /console and the paths below it
+	Trust   *trust.Trust         // the router's certificates and tokens, reloaded while it serves; defaults to none
+	Reloads *topology.ReloadFeed // the reload state of topology.yaml, for the status page; defaults to none
+	Log     *slog.Logger         // defaults to slog.Default()
 
 	CheckInterval time.Duration // the time between health checks of a region; defaults to 250 ms
 	CheckSlack    time.Duration // added to a region's round-trip time to get the health check timeout; defaults to 1 s, for busy machines

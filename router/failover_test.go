@@ -243,7 +243,7 @@ func TestWorld_OrdersRegionsByDistance(t *testing.T) {
 	top := &topology.Topology{
 		Regions: []topology.Region{{Name: "us", HTTP: "us"}, {Name: "eu", HTTP: "eu"}, {Name: "ap", HTTP: "ap"}},
 		RTT:     map[string]time.Duration{"us-eu": 80, "us-ap": 150, "eu-ap": 120},
-		Links:   topology.Links{Listeners: map[string]string{"ap_eu_http": "ap to eu", "ap_us_http": "ap to us"}},
+		Links:   topology.LinkProxies{Listeners: map[string]string{"ap_eu_http": "ap to eu", "ap_us_http": "ap to us"}},
 	}
 	var got []string
 	for _, r := range newRegionTable(Config{Region: "ap"}.withDefaults(), top).regions {

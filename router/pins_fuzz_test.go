@@ -31,7 +31,7 @@ func FuzzPinned(f *testing.F) {
 	f.Add("POST /release/eu:a", `{"by":0}`, false)
 	world := &topology.Topology{
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu"},
-		Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0"}},
+		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}},
 	}
 	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routes: routesByShape()}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {

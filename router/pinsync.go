@@ -52,7 +52,7 @@ func (w *regionTable) mergePins() {
 	var all data.Pins
 	for _, r := range w.regions {
 		upheld := maps.Clone(r.pins)
-		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.Unpin[prefix] == home && home != r.name })
+		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.PinsToRemove[prefix] == home && home != r.name })
 		all = all.MergeKeepingHomes(upheld)
 	}
 	w.pins.Store(new(all.MergeKeepingHomes(w.topology.Pins)))

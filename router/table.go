@@ -57,11 +57,11 @@ type regionTable struct {
 
 func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
 	w := &regionTable{cfg: cfg, topology: top, createdAt: time.Now(), sharedState: newSharedState(), current: -1}
-	for _, name := range top.Names() {
+	for _, name := range top.RegionNames() {
 		r := &region{
 			name:          name,
 			addr:          top.Address(cfg.Region, name, topology.HTTP),
-			distance:      top.Distance(cfg.Region, name),
+			distance:      top.RoundTripTime(cfg.Region, name),
 			observedState: observedState{health: health{reason: "not checked yet"}},
 		}
 		r.upstream, r.feedUpstream = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)

@@ -28,7 +28,7 @@ func TestMaintainLinks_RecreatesLostLinks(t *testing.T) {
 	deleteLink(t, topo, "us_ap_http")
 	deleteLink(t, topo, "ap_us_nats")
 	deleteLink(t, topo, "eu_ap_http")
-	if _, err := toxiproxy.NewClient(topo.Links.API).Populate([]toxiproxy.Proxy{{Name: "eu_ap_http", Listen: "127.0.0.1:0", Upstream: "127.0.0.1:1"}}); err != nil {
+	if _, err := toxiproxy.NewClient(topo.Links.ToxiproxyAPI).Populate([]toxiproxy.Proxy{{Name: "eu_ap_http", Listen: "127.0.0.1:0", Upstream: "127.0.0.1:1"}}); err != nil {
 		t.Fatal(err) // as one that ended while it was laying leaves it
 	}
 	for deadline := time.Now().Add(20 * time.Second); len(inHealth(t, n, links.Healthy)) < len(topo.AllLinks())-len(cut); {
@@ -39,7 +39,7 @@ func TestMaintainLinks_RecreatesLostLinks(t *testing.T) {
 	if got := inHealth(t, n, links.Refused); len(got) != 4 || !slices.Equal(got, cut) {
 		t.Errorf("refused are %v, want those that were cut: %v", got, cut)
 	}
-	if got, want := find(t, n, "us_ap_http").RTT.Round(2*time.Millisecond), topo.Distance("us", "ap").Round(2*time.Millisecond); got != want {
+	if got, want := find(t, n, "us_ap_http").RTT.Round(2*time.Millisecond), topo.RoundTripTime("us", "ap").Round(2*time.Millisecond); got != want {
 		t.Errorf("the link laid again has a round trip of %v, want %v", got, want)
 	}
 	stop()
@@ -54,7 +54,7 @@ func TestMaintainLinks_RecreatesLostLinks(t *testing.T) {
 // deleteLink deletes a link as a toxiproxy that restarts does.
 func deleteLink(t *testing.T, topo *topology.Topology, link string) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "http://"+topo.Links.API+"/proxies/"+link, nil)
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "http://"+topo.Links.ToxiproxyAPI+"/proxies/"+link, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

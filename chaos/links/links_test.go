@@ -19,7 +19,7 @@ import (
 func TestNetwork_LatencyIsOnEveryLink(t *testing.T) {
 	_, topo := serve(t)
 	for _, l := range topo.AllLinks() {
-		if got, want := mustPing(t, topo, l.Dialer, l.Target, l.Protocol).round(), topo.Distance(l.Dialer, l.Target); got < want {
+		if got, want := mustPing(t, topo, l.Dialer, l.Target, l.Protocol).round(), topo.RoundTripTime(l.Dialer, l.Target); got < want {
 			t.Errorf("%s: round trip %v, want at least %v", l.Name(), got, want)
 		}
 	}
@@ -301,7 +301,7 @@ func TestNetwork_FaultsUnderTraffic(t *testing.T) {
 func TestNetwork_SaysWhatIsWrong(t *testing.T) {
 	n, topo := serve(t)
 	dead := *topo
-	dead.Links.API = "127.0.0.1:1"
+	dead.Links.ToxiproxyAPI = "127.0.0.1:1"
 	cases := []struct {
 		name, want string
 		err        error

@@ -23,7 +23,7 @@ type Network struct {
 
 // Open returns the Network for topo. It does not connect to toxiproxy.
 func Open(topo *topology.Topology) *Network {
-	return &Network{topo: topo, client: toxiproxy.NewClient(topo.Links.API)}
+	return &Network{topo: topo, client: toxiproxy.NewClient(topo.Links.ToxiproxyAPI)}
 }
 
 // EnsureLinks creates every link of the topology that is missing or incompletely configured.
@@ -109,12 +109,12 @@ func (n *Network) create(l topology.Link) error {
 // forEachBetween calls do for each link between regions a and b.
 func (n *Network) forEachBetween(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	for _, name := range []string{a, b} {
-		if known := n.topo.LinkedNames(); !slices.Contains(known, name) {
+		if known := n.topo.LinkEndpointNames(); !slices.Contains(known, name) {
 			return fmt.Errorf("unknown region %q: topology.yaml has %v", name, known)
 		}
 	}
 	if a == b {
-		return fmt.Errorf("%s has no link to itself: name two of %v", a, n.topo.Names())
+		return fmt.Errorf("%s has no link to itself: name two of %v", a, n.topo.RegionNames())
 	}
 	links := slices.DeleteFunc(n.topo.AllLinks(), func(l topology.Link) bool {
 		return (l.Dialer != a || l.Target != b) && (l.Dialer != b || l.Target != a)
@@ -146,7 +146,7 @@ func (n *Network) forEachLink(ctx context.Context, links []topology.Link, do fun
 func (n *Network) proxies() (map[string]*toxiproxy.Proxy, error) {
 	proxies, err := n.client.Proxies()
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
-		return nil, fmt.Errorf("toxiproxy is not responding on %s: run `pangea up` (%w)", n.topo.Links.API, transport.Err)
+		return nil, fmt.Errorf("toxiproxy is not responding on %s: run `pangea up` (%w)", n.topo.Links.ToxiproxyAPI, transport.Err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("list links: %w", err)

@@ -26,7 +26,7 @@ func serve(t *testing.T) (*links.Network, *topology.Topology) {
 	t.Helper()
 	topo := &topology.Topology{
 		RTT:   map[string]time.Duration{"us-eu": 80 * time.Millisecond, "us-ap": 151 * time.Millisecond, "eu-ap": 120 * time.Millisecond},
-		Links: topology.Links{API: "127.0.0.1:0", Listeners: map[string]string{}},
+		Links: topology.LinkProxies{ToxiproxyAPI: "127.0.0.1:0", Listeners: map[string]string{}},
 	}
 	for _, name := range []string{"us", "eu", "ap"} {
 		addr := clock(t)

@@ -25,7 +25,7 @@ func (n *Network) ResetLatency(ctx context.Context) error {
 }
 
 func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
-	return setLatency(p, n.topo.Distance(l.Dialer, l.Target), n.topo.Jitter)
+	return setLatency(p, n.topo.RoundTripTime(l.Dialer, l.Target), n.topo.Jitter)
 }
 
 // setLatency makes the proxy delay each direction by half of rtt. If rtt is an odd number of milliseconds, the

@@ -210,7 +210,7 @@ func whole(t *testing.T, w *chaos.World) {
 		}
 	}
 	for _, l := range s.Links {
-		if usual := w.Topology.Distance(l.From, l.To); l.State != "healthy" || l.Limit != 0 || l.NATS.RTT != usual || l.HTTP.RTT != usual {
+		if usual := w.Topology.RoundTripTime(l.From, l.To); l.State != "healthy" || l.Limit != 0 || l.NATS.RTT != usual || l.HTTP.RTT != usual {
 			t.Errorf("%+v is not whole", l)
 		}
 	}

@@ -32,7 +32,7 @@ func New() *cli.Command {
 	}
 }
 
-func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
+func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.ReloadFeed) error {
 	world, err := program.LoadTopology(c)
 	if err != nil {
 		return err

@@ -74,15 +74,15 @@ func (c *Console) publish(s *Snapshot) {
 }
 
 func (c *Console) describeWorld(role trust.Role) World {
-	w := World{Title: c.cfg.Title, Regions: c.top.Names(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
+	w := World{Title: c.cfg.Title, Regions: c.top.RegionNames(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
 	w.Role, w.Pins = role.String(), map[string]string{}
 	maps.Copy(w.Pins, c.cfg.Pins())
 	if c.top.Relay.Enabled {
-		w.Relay = c.top.Relay.After.Seconds()
+		w.Relay = c.top.Relay.AfterUnreachableFor.Seconds()
 	}
 	for i, a := range w.Regions {
 		for _, b := range w.Regions[i+1:] {
-			w.Pairs = append(w.Pairs, Pair{A: a, B: b, RTT: c.top.Distance(a, b).Seconds()})
+			w.Pairs = append(w.Pairs, Pair{A: a, B: b, RTT: c.top.RoundTripTime(a, b).Seconds()})
 		}
 	}
 	return w

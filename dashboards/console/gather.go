@@ -111,8 +111,8 @@ func (g *gatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyL
 		}
 	}
 	all := []Link{}
-	for i, from := range g.top.Names() {
-		for j, to := range g.top.Names() {
+	for i, from := range g.top.RegionNames() {
+		for j, to := range g.top.RegionNames() {
 			if i != j {
 				l := Link{From: from, To: to, State: "unknown"}
 				l.setNetworkState(wires)

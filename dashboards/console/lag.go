@@ -103,7 +103,7 @@ func (l *Link) setLag(to region.Status, relay topology.Relay) {
 	}
 	for _, p := range to.Peers {
 		if p.Region == l.From && l.Via != "" {
-			l.Relayed = relay.Enabled && p.LastReportSeconds >= relay.After.Seconds()
+			l.Relayed = relay.Enabled && p.LastReportSeconds >= relay.AfterUnreachableFor.Seconds()
 		}
 	}
 }

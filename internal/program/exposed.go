@@ -12,7 +12,7 @@ const ExposedRemedy = "write trust: DIRECTORY in topology.yaml and run `pangea c
 // WarnIfExposed logs a warning if other machines can reach the deployment without TLS and credentials, unless
 // topology.yaml allows that.
 func WarnIfExposed(log *slog.Logger, world *topology.Topology) {
-	if exposed := world.ExposedAddress(); exposed != "" {
+	if exposed := world.FirstUnprotectedAddress(); exposed != "" {
 		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", ExposedRemedy)
 	}
 }

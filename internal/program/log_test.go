@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 
 // service logs each line that it gets, and then acknowledges it. The end of the lines is an error.
 func service() *cli.Command {
-	response := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.Reloads) error {
+	response := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.ReloadFeed) error {
 		for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 			log.Info(in.Text())
 			fmt.Println(in.Text())

@@ -13,8 +13,8 @@ import (
 )
 
 // ReloadOnSIGHUP reloads the topology file at each SIGHUP, until ctx ends. An invalid file is logged and ignored.
-func ReloadOnSIGHUP(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Reloads {
-	signals, reloads := make(chan os.Signal, 1), &topology.Reloads{Files: make(chan *topology.Topology)}
+func ReloadOnSIGHUP(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.ReloadFeed {
+	signals, reloads := make(chan os.Signal, 1), &topology.ReloadFeed{Topologies: make(chan *topology.Topology)}
 	signal.Notify(signals, syscall.SIGHUP)
 	go func() {
 		defer signal.Stop(signals)
@@ -26,14 +26,14 @@ func ReloadOnSIGHUP(ctx context.Context, c *cli.Command, log *slog.Logger) *topo
 			}
 			world, err := LoadTopology(c)
 			if err != nil {
-				reloads.Refuse(log, err)
+				reloads.RecordRefusal(log, err)
 				continue
 			}
-			reloads.Refused.Store(false)
+			reloads.LastReloadRefused.Store(false)
 			select {
 			case <-ctx.Done():
 				return
-			case reloads.Files <- world:
+			case reloads.Topologies <- world:
 			}
 		}
 	}()

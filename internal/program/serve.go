@@ -10,7 +10,7 @@ import (
 )
 
 // Service is the main function of a long-running command. It runs until ctx ends.
-type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes *topology.Reloads) error
+type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes *topology.ReloadFeed) error
 
 // Serve runs a service with a logger and with topology reloads. Neither a closed stderr nor SIGHUP ends the process.
 // Serve returns nil if the service stopped because ctx ended.

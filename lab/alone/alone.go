@@ -78,7 +78,7 @@ func checkWorld(world *topology.Topology) error {
 	switch {
 	case len(world.Regions) < 2:
 		return errors.New("there is one region: `pangea bench` measures it alone")
-	case world.Trust != "":
+	case world.TrustPath != "":
 		return errors.New("players have no certificates: leave trust out of topology.yaml")
 	case len(world.Clock.Skew) > 0:
 		return errors.New("players use the machine's clock: leave clock.skew out of topology.yaml")

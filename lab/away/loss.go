@@ -77,7 +77,7 @@ func Loss() experiment.Experiment {
 }
 
 func validateLoss(l *experiment.Lab) error {
-	names, region := l.BaseTopology().Names(), l.String("region")
+	names, region := l.BaseTopology().RegionNames(), l.String("region")
 	for _, fault := range l.StringSlice("fault") {
 		if fault != killed && fault != destroyed {
 			return fmt.Errorf("fault: %q: want %s or %s", fault, killed, destroyed)
@@ -116,7 +116,7 @@ type LossRound struct {
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *LossResult, err error) {
 	f = &LossResult{Fault: fault, Rounds: make([]LossRound, w.Int("rounds")), Acks: map[WriteKind]Acks{}}
-	regions := w.Topology.Names()
+	regions := w.Topology.RegionNames()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
 	}
@@ -176,6 +176,6 @@ func (r *LossRound) run(ctx context.Context, w *experiment.World, recording expe
 	}
 	r.Difference = w.Difference(ctx)
 	r.ConvergenceTime = time.Since(r.HealedAt)
-	r.Entries, err = had.compare(w, w.Topology.Names())
+	r.Entries, err = had.compare(w, w.Topology.RegionNames())
 	return err
 }

@@ -75,7 +75,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
-			home := w.Topology.Names()[i%len(w.Topology.Regions)]
+			home := w.Topology.RegionNames()[i%len(w.Topology.Regions)]
 			f.Rounds[i].Outage = Outage{Fault: faults()[i%len(faults())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
 			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitOwners(ctx, home); err != nil {
@@ -98,7 +98,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 
 // analyseHistory computes from the client history h how long each failed region's handles (unique names) were
 // unavailable. It also counts the distinct handles and the successful writes.
-func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Handles) {
+func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.HandleSharding) {
 	for i := range f.Rounds {
 		o := &f.Rounds[i]
 		o.LongestGap, o.MaxLatency = o.longestGap(h, func(r *history.Record) bool { return r.Class == workload.Handle && handles.Owner(r.Key) == o.Region })

@@ -146,7 +146,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		Command: strings.Join(append([]string{filepath.Base(os.Args[0])}, os.Args[1:]...), " "),
 		Config: Config{
 			Rate: c.Float("rate"), Reads: c.Int("reads"), Mix: c.String("mix"), Keys: c.Uint64("keys"),
-			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"), Secure: world.Trust != "",
+			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"), Secure: world.TrustPath != "",
 		},
 		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.BaseTopology()),
 	}
@@ -168,9 +168,9 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 func applySecureFlag(c *cli.Command, world topology.Topology) *topology.Topology {
 	switch {
 	case c.Bool("secure"):
-		world.Trust, world.Insecure = ".pangea", false
+		world.TrustPath, world.Insecure = ".pangea", false
 	case c.IsSet("secure"):
-		world.Trust = ""
+		world.TrustPath = ""
 	}
 	return &world
 }

@@ -81,7 +81,7 @@ func validateLink(world *topology.Topology, from, to string) error {
 	_, err := world.Region(from)
 	_, other := world.Region(to)
 	if from == to && err == nil {
-		err = fmt.Errorf("%s has no link to itself: name two of %v", from, world.Names())
+		err = fmt.Errorf("%s has no link to itself: name two of %v", from, world.RegionNames())
 	}
 	return cmp.Or(err, other)
 }

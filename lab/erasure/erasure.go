@@ -112,7 +112,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 // run performs the erasures in a fresh world, under a background load whose history is checked.
 func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
-	world.Retention.LogAge, world.Retention.Idempotency = l.Duration("age"), l.Duration("age")
+	world.Retention.LogAge, world.Retention.IdempotencyKeyTTL = l.Duration("age"), l.Duration("age")
 	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
 		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")

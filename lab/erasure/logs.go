@@ -83,7 +83,7 @@ func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load
 // for the person's data before and after the wait.
 func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.LogAgeOrDefault(), people.New(w.Seed())
-	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {
+	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.RegionNames()...), []int{0}); err != nil {
 		return err
 	}
 	written := time.Now()
@@ -112,7 +112,7 @@ func clientsOf(w *experiment.World, names ...string) (clients []*client.Client) 
 
 func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (sample, error) {
 	most := sample{At: time.Since(begun).Seconds()}
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		s, err := sampleOf(ctx, w, name)
 		if err != nil {
 			return most, fmt.Errorf("measure the logs of %s: %w", name, err)

@@ -13,7 +13,7 @@ import (
 
 func (t *trial) measure(ctx context.Context) error {
 	t.Logf("writing %d people", t.Int("people"))
-	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.Names()...), slices.Concat(t.retained, t.withoutFaults.persons, t.withFaults.persons)); err != nil {
+	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.RegionNames()...), slices.Concat(t.retained, t.withoutFaults.persons, t.withFaults.persons)); err != nil {
 		return err
 	}
 	before, err := t.search(ctx)
@@ -67,7 +67,7 @@ type round struct {
 // their data again, so that the logs and the stored idempotent responses also hold a copy to erase.
 func (t *trial) erase(ctx context.Context, r *round, order func(context.Context, *round) error) error {
 	t.Logf("erasing %d people %s", len(r.persons), r.Name)
-	regions := clientsOf(t.World, t.Topology.Names()...)
+	regions := clientsOf(t.World, t.Topology.RegionNames()...)
 	if err := t.people.WriteAll(ctx, regions, r.persons); err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func countMarkers(to map[string]int, traces people.Traces) map[string]int {
 }
 
 func (t *trial) eraseWithoutFaults(_ context.Context, r *round) error {
-	return t.requestErasures(r, t.Topology.Names()...)
+	return t.requestErasures(r, t.Topology.RegionNames()...)
 }
 
 // requestErasures requests the erasure of each person of round r, sending the requests round-robin to the named

@@ -33,7 +33,7 @@ func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 // checkOwners returns an error if any region refuses writes to handles (unique names). It also fails if the handles
 // assigned to a region in homes are still failed over to another region.
 func (w *World) checkOwners(homes []string) error {
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {
 			return fmt.Errorf("read the owners of handles from %s: %w", name, err)

@@ -112,7 +112,7 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 		j.SelfTestFailure = "not tried"
 		return j, ctx.Err()
 	}
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		if _, recorded := h.Ledgers[name]; !recorded {
 			h.Ledgers[name] = nil // the region joined during the run, so its write counts (ledger) start at zero
 		}

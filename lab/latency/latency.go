@@ -96,14 +96,14 @@ const (
 
 // measure times all kinds of writes. The world must have no other load.
 func measure(ctx context.Context, w *experiment.World) (*Finding, error) {
-	if err := w.AwaitOwners(ctx, w.Topology.Names()...); err != nil {
+	if err := w.AwaitOwners(ctx, w.Topology.RegionNames()...); err != nil {
 		return nil, err
 	}
 	m := &measurement{World: w}
 	var kinds []WriteKind
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		kinds = append(kinds, WriteKind{Region: name})
-		for _, owner := range w.Topology.Names() {
+		for _, owner := range w.Topology.RegionNames() {
 			kinds = append(kinds, WriteKind{Region: name, Owner: owner})
 		}
 	}
@@ -154,7 +154,7 @@ func (m *measurement) measureKinds(ctx context.Context, kinds []WriteKind, write
 
 // measureKind times sequential writes of one kind, and calls step before each write.
 func (m *measurement) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
-	cost := Stats{WriteKind: kind, RTT: m.Topology.Distance(kind.Region, kind.Owner)}
+	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.Region, kind.Owner)}
 	times := hdrhistogram.New(1, maxLatency.Microseconds(), 3)
 	tick := time.NewTicker(writeInterval)
 	defer tick.Stop()
@@ -201,11 +201,11 @@ func write(kind WriteKind, name string) request.Request {
 // measureSlowLink adds latency between the first two regions. It then times writes to handles (unique names) that must
 // cross that link, and local profile writes.
 func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, err error) {
-	a, b := m.Topology.Names()[0], m.Topology.Names()[1]
+	a, b := m.Topology.RegionNames()[0], m.Topology.RegionNames()[1]
 	s.ExtraRTT = 100 * time.Millisecond
 	network := links.Open(m.Topology)
 	m.Logf("%s and %s %v further apart", a, b, s.ExtraRTT)
-	if err := network.SetLatency(ctx, a, b, m.Topology.Distance(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
+	if err := network.SetLatency(ctx, a, b, m.Topology.RoundTripTime(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
 		return s, err
 	}
 	costs, err := m.measureKinds(ctx, []WriteKind{{Region: a, Owner: b}, {Region: a}}, max(20, m.Int("writes")/10))

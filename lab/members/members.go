@@ -56,7 +56,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	var rounds []*Round
-	joining := world.Names()[initialRegions:]
+	joining := world.RegionNames()[initialRegions:]
 	for range l.Int("rounds") {
 		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyDuration: l.Duration("pause"), joining: joining})
 		if err != nil {
@@ -94,7 +94,7 @@ const keyPrefix = "members"
 // runRound runs the round r on a new cluster and checks the recorded client history.
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]
+		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.RegionNames()[:initialRegions]
 		load.Targets = load.Targets[:initialRegions]
 		r.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 			_, err := recording.SendDuring(ctx, func(ctx context.Context) error {
@@ -111,7 +111,7 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 			return err
 		})
 		if err == nil {
-			r.analyseHistory(r.Check.History, stay, w.Topology.Names())
+			r.analyseHistory(r.Check.History, stay, w.Topology.RegionNames())
 		}
 		return err
 	})

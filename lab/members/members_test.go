@@ -63,7 +63,7 @@ func TestBeginning(t *testing.T) {
 	for _, names := range [][]string{{"us"}, {"moon", "mars", "eu"}, {"a", "b", "c", "d", "e", "f"}} {
 		base := porttest.Topology(t, 20*time.Millisecond, names...)
 		if len(names) == 1 {
-			base.Links = topology.Links{}
+			base.Links = topology.LinkProxies{}
 		}
 		w, err := initialTopology(base)
 		if err != nil {
@@ -74,14 +74,14 @@ func TestBeginning(t *testing.T) {
 			t.Fatal(err)
 		}
 		begins, err := topology.Parse("topology.yaml", text)
-		if err != nil || !slices.Equal(begins.Names(), w.Names()[:2]) || begins.Regions[0] != base.Regions[0] {
+		if err != nil || !slices.Equal(begins.RegionNames(), w.RegionNames()[:2]) || begins.Regions[0] != base.Regions[0] {
 			t.Errorf("of %v: it begins with %+v, %v", names, begins, err)
 		}
 		for i := range w.Regions {
 			w.Regions[i].Removed = false
 		}
 		if err := w.Validate(); err != nil || len(w.Regions) != 5 {
-			t.Errorf("of %v: with all regions it is %v, %v", names, w.Names(), err)
+			t.Errorf("of %v: with all regions it is %v, %v", names, w.RegionNames(), err)
 		}
 	}
 }

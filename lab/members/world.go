@@ -18,15 +18,15 @@ const initialRegions, maxRegions = 2, 5
 func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 	w := *base
 	w.Regions = slices.Clone(base.Regions[:min(maxRegions, len(base.Regions))])
-	w.RTT, w.Links.Listeners, w.Handles.Owners = maps.Clone(base.RTT), map[string]string{}, map[string]string{}
+	w.RTT, w.Links.Listeners, w.Handles.ShardsByHome = maps.Clone(base.RTT), map[string]string{}, map[string]string{}
 	p := &portAllocator{taken: map[string]bool{}}
 	for _, name := range []string{"us", "eu", "ap", "sa", "af"} {
-		if len(w.Regions) < maxRegions && !slices.Contains(w.Names(), name) {
-			w.Regions = append(w.Regions, topology.Region{Name: name, Router: p.allocate(), HTTP: p.allocate(), NATS: p.allocate(), Monitor: p.allocate(), Postgres: p.allocate()})
+		if len(w.Regions) < maxRegions && !slices.Contains(w.RegionNames(), name) {
+			w.Regions = append(w.Regions, topology.Region{Name: name, Router: p.allocate(), HTTP: p.allocate(), NATS: p.allocate(), NATSMonitor: p.allocate(), Postgres: p.allocate()})
 		}
 	}
-	if w.Links.API == "" {
-		w.Links.API = p.allocate()
+	if w.Links.ToxiproxyAPI == "" {
+		w.Links.ToxiproxyAPI = p.allocate()
 	}
 	for _, link := range w.AllLinks() {
 		w.Links.Listeners[link.Name()] = base.Links.Listeners[link.Name()]
@@ -35,8 +35,8 @@ func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 		}
 	}
 	w.RTT = latencyMatrix(&w)
-	for i, name := range w.Names() {
-		w.Handles.Owners[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/maxRegions, (i+1)*w.Handles.Shards/maxRegions-1)
+	for i, name := range w.RegionNames() {
+		w.Handles.ShardsByHome[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/maxRegions, (i+1)*w.Handles.Shards/maxRegions-1)
 		w.Regions[i].Removed = i >= initialRegions
 	}
 	return &w, p.err
@@ -57,9 +57,9 @@ const defaultRTT = 100 * time.Millisecond
 
 func latencyMatrix(w *topology.Topology) map[string]time.Duration {
 	rtt := map[string]time.Duration{}
-	for i, a := range w.Names() {
-		for _, b := range w.Names()[i+1:] {
-			if rtt[a+"-"+b] = w.Distance(a, b); rtt[a+"-"+b] == 0 {
+	for i, a := range w.RegionNames() {
+		for _, b := range w.RegionNames()[i+1:] {
+			if rtt[a+"-"+b] = w.RoundTripTime(a, b); rtt[a+"-"+b] == 0 {
 				rtt[a+"-"+b] = defaultRTT
 			}
 		}

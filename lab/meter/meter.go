@@ -87,7 +87,7 @@ func (m *Meter) Run(ctx context.Context) error {
 		prober := newVisibilityProber(m.world, r.Name, &m.visibilityProbes)
 		defer prober.http.CloseIdleConnections()
 		probes.Go(func() { probePeriodically(ctx, prober.probe) })
-		if m.world.Trust != "" && !m.world.Insecure {
+		if m.world.TrustPath != "" && !m.world.Insecure {
 			continue // a secured NATS server does not accept probe messages
 		}
 		sender, err := newLinkProber(m.world, r.Name, &m.linkProbes)

@@ -77,14 +77,14 @@ func (m *Meter) Report(from, to time.Time) *Report {
 		r.Processes = append(r.Processes, Process{Name: name, CPU: seconds(w.increase(keyOf(cpu, name))), RSS: w.series(keyOf(rss, name))})
 	}
 	grown := func(f metric, region string) uint64 { return uint64(w.increase(keyOf(f, region))) }
-	for _, region := range m.world.Names() {
+	for _, region := range m.world.RegionNames() {
 		r.Logs = append(r.Logs, Log{
 			Region: region, Events: grown(events, region), Entries: grown(entries, region), StreamBytes: grown(stream, region), WALBytes: grown(wal, region),
 		})
 		for _, origin := range m.world.Peers(region) {
 			link := linkID{origin, region}
 			r.Links = append(r.Links, Link{
-				Origin: origin, Region: region, Delay: m.world.Distance(origin, region) / 2,
+				Origin: origin, Region: region, Delay: m.world.RoundTripTime(origin, region) / 2,
 				MessageLatency: m.linkProbes.distribution(link, from, to), VisibilityLag: m.visibilityProbes.distribution(link, from, to),
 				ApplyLag: w.applyLag(link), Lag: w.series(key{lag, link}),
 			})

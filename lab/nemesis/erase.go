@@ -147,7 +147,7 @@ func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *e
 		if order == nil {
 			continue
 		}
-		_, err := order.Status(w.Regions[w.Topology.Names()[0]])
+		_, err := order.Status(w.Regions[w.Topology.RegionNames()[0]])
 		switch {
 		case !errors.Is(err, people.ErrUnknownErasure):
 			orders = append(orders, order)

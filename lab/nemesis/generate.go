@@ -17,11 +17,11 @@ import (
 // Plans with an older build or a skewed clock get neither variant, because garbage collection then has no time bound.
 func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 	if seed%5 == 0 && other == "" {
-		return generateSingleRegion(seed, world.Names()[0])
+		return generateSingleRegion(seed, world.RegionNames()[0])
 	}
 	p := generate(seed, world, other)
 	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.hasVerb("skew") {
-		return p.withAbsence(world.Names(), seed%5 == 2)
+		return p.withAbsence(world.RegionNames(), seed%5 == 2)
 	}
 	return p
 }
@@ -35,7 +35,7 @@ func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 //
 // The parameter other is the path of another build to which regions are temporarily switched, or "".
 func generate(seed uint64, world *topology.Topology, other string) plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.LinkedNames(), otherBuild: other, busy: map[string]bool{}}
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linked: world.LinkEndpointNames(), otherBuild: other, busy: map[string]bool{}}
 	g.victim = pick(g, g.regions)
 	p := plan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),

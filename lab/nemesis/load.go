@@ -53,10 +53,10 @@ func (l load) String() string {
 // world returns a copy of the topology t with the retention times, regions and pinned keys that the load requires.
 func (l load) world(t topology.Topology) *topology.Topology {
 	if e := l.erasing; e.people > 0 {
-		t.Retention.LogAge, t.Retention.Idempotency = e.logAge, e.idempotency
+		t.Retention.LogAge, t.Retention.IdempotencyKeyTTL = e.logAge, e.idempotency
 	}
 	if l.singleRegion {
-		t.Regions, t.Witness, t.RTT, t.Links.Listeners, t.Handles.Owners, t.Clock.Skew, t.Pins = t.Regions[:1], nil, nil, nil, nil, nil, nil
+		t.Regions, t.Witness, t.RTT, t.Links.Listeners, t.Handles.ShardsByHome, t.Clock.Skew, t.Pins = t.Regions[:1], nil, nil, nil, nil, nil, nil
 	}
 	if l.pinHome != "" {
 		t.Pins = region.Pins{pinPrefix: l.pinHome}

@@ -113,7 +113,7 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 		return fmt.Errorf("%s runs: %v", name, runs)
 	case verb == "recover":
 		return m.applyTopology(ctx, func(root string) error { return stack.ForceRemoveRegions(root, []string{name}) })
-	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
+	case slices.ContainsFunc(m.world.Topology.RegionNames(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
 		return errors.New("a region does not run") // a stopped region would restart without the removed region as a peer, and miss its last log entries
 	case verb == "remove":
 		return m.leave(ctx, remove, add)

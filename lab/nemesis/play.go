@@ -209,7 +209,7 @@ func (o *outcome) saveArtifacts(h *faultSearch, p plan) error {
 func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		change, is, err := parseChange(line, s.Topology().Names())
+		change, is, err := parseChange(line, s.Topology().RegionNames())
 		if err != nil {
 			return p, fmt.Errorf("%s:%d: %w", name, i+1, err)
 		}

@@ -129,7 +129,7 @@ func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p plan, befor
 	if p.hasVerb("skew") || p.hasVerb("swap") {
 		return nil
 	}
-	return awaitNoRows(ctx, w, w.Topology.Names(), "an expired record loses its rows",
+	return awaitNoRows(ctx, w, w.Topology.RegionNames(), "an expired record loses its rows",
 		"select key from life where part = 'expires' and value <= $1 union all select key from prefs where starts_with(key, $2)",
 		string(region.ExpiryAt(before)), pinPrefix)
 }

@@ -73,7 +73,7 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 // runWithBuyers runs buying clients in every region while the callback play injects the faults. It then checks that no
 // stock unit was oversold or lost.
 func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
-	s, regions := op.shop, w.Topology.Names()
+	s, regions := op.shop, w.Topology.RegionNames()
 	if s.plan.load.buyers == 0 {
 		return play()
 	}

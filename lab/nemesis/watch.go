@@ -125,7 +125,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
 func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, result *experiment.CheckResult) error {
-	all, err := a.world.AppliedByAny(a.world.Topology.Names()...)
+	all, err := a.world.AppliedByAny(a.world.Topology.RegionNames()...)
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
 	if _, err := s.AwaitReplication(ctx); err != nil {
 		return found, err
 	}
-	for _, region := range s.Topology.Names() {
+	for _, region := range s.Topology.RegionNames() {
 		held, err := s.list(ctx, region)
 		if err != nil {
 			return found, fmt.Errorf("list the orders of %s: %w", region, err)

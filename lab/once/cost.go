@@ -82,7 +82,7 @@ func (c *batchSizeCost) measureRound(ctx context.Context, w *experiment.World, k
 	cpu, err := meter.TotalCPU(ctx, w.Processes, []string{"region", "postgres"}, func() error {
 		for range 5 + 80/c.Lines {
 			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Elapsed[kind]), kind)
-			if err := c.Elapsed[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
+			if err := c.Elapsed[kind].send(w, w.Topology.RegionNames()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
 				return err
 			}
 		}
@@ -104,7 +104,7 @@ type handleLatency struct {
 // timeHandles measures the latency of claiming handles (unique names). It covers every combination of a client region
 // with up to three owner regions, concurrently.
 func timeHandles(ctx context.Context, w *experiment.World) (costs []*handleLatency, err error) {
-	regions := w.Topology.Names()
+	regions := w.Topology.RegionNames()
 	if err := w.AwaitOwners(ctx, regions...); err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func runOrders(ctx context.Context, w *experiment.World, atomic bool) (outcome, 
 // open makes the clients, fills a cart for each order, and waits until all regions have the carts.
 func (s *shop) open(ctx context.Context) error {
 	var addresses []string
-	for _, name := range s.Topology.Names() {
+	for _, name := range s.Topology.RegionNames() {
 		addresses = append(addresses, s.Topology.URLs()[name])
 	}
 	for i := range addresses {
@@ -117,7 +117,7 @@ func (s *shop) placeOrdersDuringFault(ctx context.Context, i int, orders []order
 // prepareFault returns fault i, rotating through kinds of faults and regions. Restores alternate between the whole
 // machine and the database alone.
 func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
-	names := s.Topology.Names()
+	names := s.Topology.RegionNames()
 	region := []string{names[(i+int(s.Seed()))%len(names)]}
 	switch i % 4 {
 	case 0:

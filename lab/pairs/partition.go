@@ -47,7 +47,7 @@ func Partition() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(partitionRecord(findings, l.BaseTopology().Relay.After))
+			return l.SaveRecord(partitionRecord(findings, l.BaseTopology().Relay.AfterUnreachableFor))
 		},
 	}
 }

@@ -41,7 +41,7 @@ type Traces map[string]map[string]search.MarkerSet
 func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error) {
 	traces := Traces{}
 	var all errgroup.Group
-	for _, name := range w.Topology.Names() {
+	for _, name := range w.Topology.RegionNames() {
 		in := map[string]search.MarkerSet{}
 		for _, place := range Places() {
 			in[place] = search.MarkerSet{}
@@ -83,7 +83,7 @@ func placeOf(table string) string {
 
 // searchServed searches the logs and the snapshot that region serves to its peers.
 func (p *People) searchServed(w *experiment.World, region string, in map[string]search.MarkerSet) error {
-	peers := slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return name == region })
+	peers := slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return name == region })
 	if len(peers) == 0 {
 		return nil
 	}

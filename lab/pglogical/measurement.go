@@ -41,7 +41,7 @@ func (m *measurement) describeClients() string {
 // measure sends the load l to the running system r while sampling its replication lag, and then waits for replication
 // to finish.
 func (t *benchmark) measure(ctx context.Context, name string, r instance, l load.Load) (*measurement, error) {
-	regions := t.BaseTopology().Names()
+	regions := t.BaseTopology().RegionNames()
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var lag []trend.Point

@@ -124,7 +124,7 @@ func (m *mesh) up(ctx context.Context) error {
 
 func (m *mesh) start(ctx context.Context) (err error) {
 	m.nodes = map[string]*sql.DB{}
-	for _, name := range m.stack.Topology().Names() {
+	for _, name := range m.stack.Topology().RegionNames() {
 		if err := m.stack.Start(ctx, "postgres-"+name); err != nil {
 			return err
 		}

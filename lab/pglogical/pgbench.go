@@ -33,7 +33,7 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, e
 	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(script(l.Rows)), 0o644); err != nil {
 		return sum, fmt.Errorf("write pgbench's script: %w", err)
 	}
-	names := m.stack.Topology().Names()
+	names := m.stack.Topology().RegionNames()
 	responses := make([]load.ResponseStats, len(names))
 	sending, one := errgroup.WithContext(ctx)
 	for i, name := range names {

@@ -37,7 +37,7 @@ func (m *mesh) connect(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, name := range world.Names() {
+	for _, name := range world.RegionNames() {
 		for _, provider := range world.Peers(name) {
 			// Disable forwarding: each node receives rows directly from their origin.
 			err := m.exec(ctx, name, `SELECT pglogical.create_subscription(subscription_name := $1, provider_dsn := $2,
@@ -73,7 +73,7 @@ func (m *mesh) awaitSubscriptions(ctx context.Context) error {
 		return all, nil
 	})
 	if err == nil {
-		err = awaitReplication(ctx, m, m.stack.Topology().Names())
+		err = awaitReplication(ctx, m, m.stack.Topology().RegionNames())
 	}
 	if err != nil {
 		return fmt.Errorf("the mesh does not replicate: %w", err)

@@ -9,7 +9,7 @@ import (
 )
 
 func (t *trial) sendRequest(r request.Request) (request.Response, error) {
-	return t.Regions[t.Topology.Names()[0]].Call(r)
+	return t.Regions[t.Topology.RegionNames()[0]].Call(r)
 }
 
 // sendBatches sends n writes in batches of the given size. The callback line returns the JSON of the i-th write.

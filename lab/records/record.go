@@ -14,7 +14,7 @@ func (t *trial) record() *report.Record {
 	r := &report.Record{
 		Title: "Records are listed, deleted, and expire",
 		Description: fmt.Sprintf("One client lists, deletes and writes sessions in %s, one request after the other. Beside it %.0f writes/s go straight to all regions, "+
-			"in an open loop.", t.Topology.Names()[0], t.Float("rate")),
+			"in an open loop.", t.Topology.RegionNames()[0], t.Float("rate")),
 		Tables: []report.Table{t.phasesTable(), t.removalsTable()}, Figures: t.findings, Writes: t.Written,
 	}
 	l := t.Listing

@@ -46,7 +46,7 @@ func steps() []step {
 // runWithoutFault writes unpinned keys as a control. It writes in every region, because a stream holds only its own
 // region's writes.
 func (t *trial) runWithoutFault(context.Context) error {
-	t.clients.write(t.stage, replicated, t.Topology.Names()...)
+	t.clients.write(t.stage, replicated, t.Topology.RegionNames()...)
 	return nil
 }
 
@@ -113,7 +113,7 @@ func (t *trial) restore(ctx context.Context) error {
 
 // upgrade simulates a rolling upgrade by swapping each region's binary for the same build.
 func (t *trial) upgrade(ctx context.Context) error {
-	for _, name := range t.Topology.Names() {
+	for _, name := range t.Topology.RegionNames() {
 		program, err := t.Program(ctx, "region")
 		if err != nil {
 			return err

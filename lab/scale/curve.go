@@ -75,7 +75,7 @@ func selectCurves(all []curve, names []string) ([]curve, error) {
 func firstRegions(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]
-	names := w.Names()
+	names := w.RegionNames()
 	w.RTT = maps.Clone(world.RTT)
 	maps.DeleteFunc(w.RTT, func(pair string, _ time.Duration) bool {
 		a, b, _ := strings.Cut(pair, "-")
@@ -85,9 +85,9 @@ func firstRegions(world *topology.Topology, n int) *topology.Topology {
 	for _, l := range w.AllLinks() {
 		w.Links.Listeners[l.Name()] = world.Links.Listeners[l.Name()]
 	}
-	w.Handles.Owners = map[string]string{}
+	w.Handles.ShardsByHome = map[string]string{}
 	for i, name := range names {
-		w.Handles.Owners[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/n, (i+1)*w.Handles.Shards/n-1)
+		w.Handles.ShardsByHome[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/n, (i+1)*w.Handles.Shards/n-1)
 	}
 	return &w
 }

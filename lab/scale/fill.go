@@ -25,7 +25,7 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 	bar := progress.Start(w.Out(), "thousand rows written", (n+rowsPerBatch-1)/rowsPerBatch)
 	defer bar.End()
 	filling, one := errgroup.WithContext(ctx)
-	names := w.Topology.Names()
+	names := w.Topology.RegionNames()
 	for i, name := range names {
 		from, to := 1+i*n/len(names), (i+1)*n/len(names)
 		filling.Go(func() error { return putRange(one, w.Regions[name], from, to, bar.Step) })

@@ -29,7 +29,7 @@ func TestFirst_IsAWorld(t *testing.T) {
 			t.Errorf("%d regions: got %+v", n, w)
 		}
 	}
-	if len(world.RTT) != 3 || len(world.Handles.Owners) != 3 {
+	if len(world.RTT) != 3 || len(world.Handles.ShardsByHome) != 3 {
 		t.Errorf("the whole world was changed: %+v", world)
 	}
 }

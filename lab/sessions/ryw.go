@@ -86,7 +86,7 @@ func (c *ReadStats) stale() (sum int) {
 
 // measure runs one client for each ordered pair of regions concurrently, each with its own keys.
 func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys string) {
-	names, writes := w.Topology.Names(), w.Int("writes")
+	names, writes := w.Topology.RegionNames(), w.Int("writes")
 	bar := progress.Start(w.Out(), "clients "+string(c.Mode), len(names)*(len(names)-1)*writes)
 	defer bar.End()
 	var running sync.WaitGroup

@@ -73,7 +73,7 @@ type trial struct {
 }
 
 func newTrial(w *experiment.World) *trial {
-	region := w.Topology.Names()[0]
+	region := w.Topology.RegionNames()[0]
 	return &trial{World: w, region: region, pool: newWatcherPool(w, region)}
 }
 

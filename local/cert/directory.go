@@ -51,7 +51,7 @@ type Directory struct {
 // Open returns the credentials directory named in the topology, without reading it. It fails if the topology does not
 // use TLS.
 func Open(world *topology.Topology) (Directory, error) {
-	if world.Trust == "" {
+	if world.TrustPath == "" {
 		return Directory{}, errors.New("this world has no TLS: write trust: DIRECTORY in topology.yaml, such as trust: credentials, and repeat this; on one machine `pangea up --secure` does it all")
 	}
 	return Directory{world, world.TrustDir()}, nil

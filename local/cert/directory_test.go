@@ -16,7 +16,7 @@ const day, year = 24 * time.Hour, trust.CertificateValidity
 func open(t *testing.T) (cert.Directory, string) {
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "us.example:2"}}})
 	d, _ := cert.Open(world)
-	return d, world.Trust
+	return d, world.TrustPath
 }
 
 func TestList_ChecksChainKeyAndHost(t *testing.T) {

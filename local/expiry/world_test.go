@@ -85,7 +85,7 @@ func (w *world) post(n int, path, body string, expires time.Time) (string, error
 
 // count returns the highest number that a query yields in any region.
 func (w *world) count(query string) (most int) {
-	for _, name := range w.Topology().Names() {
+	for _, name := range w.Topology().RegionNames() {
 		psql := exec.CommandContext(w.ctx, filepath.Join(w.root, ".pangea", "bin", "pangea"), "psql", name, "-Atc", query)
 		psql.Dir = w.root
 		out, err := psql.CombinedOutput()

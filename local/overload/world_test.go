@@ -47,7 +47,7 @@ func start(t *testing.T, secure bool) *world {
 	must(t, err)
 	if secure {
 		files := *w.Topology()
-		files.Trust = files.TrustDir()
+		files.TrustPath = files.TrustDir()
 		w.tls, w.token = trusttest.TLS(t, &files), trusttest.Token(t, &files, trust.RoleWriter)
 	}
 	return w
@@ -87,7 +87,7 @@ func (w *world) session(t *testing.T, address string) *client.Session {
 // checkMemory compares the highest resident size of each process, as Linux has noted it, with the limit of its container.
 func (w *world) checkMemory(t *testing.T) {
 	for _, program := range []string{"region", "router"} {
-		for _, name := range w.Topology().Names() {
+		for _, name := range w.Topology().RegionNames() {
 			part := program + "-" + name
 			pid, _, err := process.Find(filepath.Join(w.root, ".pangea", "run", part+".pid"))
 			must(t, err)

@@ -15,7 +15,7 @@ func CompleteNames(ctx context.Context, c *cli.Command) {
 	if err != nil {
 		return // without a topology there are no names to complete
 	}
-	for _, name := range slices.Concat(s.topo.Names(), s.PartNames()) {
+	for _, name := range slices.Concat(s.topo.RegionNames(), s.PartNames()) {
 		fmt.Fprintln(c.Root().Writer, name)
 	}
 }

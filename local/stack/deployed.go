@@ -33,7 +33,7 @@ func (s *Stack) mayRunAsServices() bool {
 }
 
 func (s *Stack) startedHere() bool {
-	return slices.ContainsFunc(s.topo.Names(), func(name string) bool {
+	return slices.ContainsFunc(s.topo.RegionNames(), func(name string) bool {
 		_, err := os.Stat(s.LogFile("region-" + name))
 		return err == nil
 	})

@@ -29,7 +29,7 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 	if _, err := postgres.PrepareDataRoot(ctx, s.statePath("postgres"), func(string) {}); err != nil {
 		return err
 	}
-	for _, region := range s.topo.Names() {
+	for _, region := range s.topo.RegionNames() {
 		dir := s.mountPoint(region)
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return fmt.Errorf("make a small disk: %w", err)

@@ -35,7 +35,7 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
 		return err
 	}
-	for _, region := range s.topo.Names() { // injected clock skew must not survive a shutdown of the stack
+	for _, region := range s.topo.RegionNames() { // injected clock skew must not survive a shutdown of the stack
 		if err := s.Unskew(region); err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 }
 
 func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
-	for _, region := range s.topo.Names() { // a region with stalled commits could not shut down cleanly
+	for _, region := range s.topo.RegionNames() { // a region with stalled commits could not shut down cleanly
 		if err := s.Unstall(ctx, region); err != nil {
 			return err
 		}

@@ -69,8 +69,8 @@ func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")
 	}
 	own := *world
-	if own.Trust != "" {
-		own.Trust = localTrustDir
+	if own.TrustPath != "" {
+		own.TrustPath = localTrustDir
 	}
 	own.Regions = slices.Clone(world.Regions)
 	for i, r := range own.Regions {

@@ -31,8 +31,8 @@ func TestAddRegion(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		after, err := topology.Load(file)
-		if want := append(before.Names(), "sa"); err != nil || !slices.Equal(after.Names(), want) {
-			t.Errorf("%s: the regions are %v, want %v, %v", name, after.Names(), want, err)
+		if want := append(before.RegionNames(), "sa"); err != nil || !slices.Equal(after.RegionNames(), want) {
+			t.Errorf("%s: the regions are %v, want %v, %v", name, after.RegionNames(), want, err)
 		}
 		now, err := os.ReadFile(file)
 		if err != nil {
@@ -41,7 +41,7 @@ func TestAddRegion(t *testing.T) {
 		if err := stack.RemoveRegion(filepath.Dir(file), before.Regions[0].Name); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if again := mustLoad(t, file); !slices.Equal(again.Names(), after.Names()[1:]) || again.Regions[0] != after.Regions[1] {
+		if again := mustLoad(t, file); !slices.Equal(again.RegionNames(), after.RegionNames()[1:]) || again.Regions[0] != after.Regions[1] {
 			t.Errorf("%s: without the first region there are %+v", name, again.Regions)
 		}
 		if err := stack.AddRegion(filepath.Dir(file), before.Regions[0].Name); err != nil {
@@ -103,7 +103,7 @@ func TestRecover(t *testing.T) {
 			t.Fatal(err)
 		}
 		after := mustLoad(t, file)
-		if !slices.Equal(after.Names(), []string{"eu", "sa"}) || after.Generation != before.Generation+1 || after.Regions[0] != before.Regions[1] {
+		if !slices.Equal(after.RegionNames(), []string{"eu", "sa"}) || after.Generation != before.Generation+1 || after.Regions[0] != before.Regions[1] {
 			t.Errorf("generation %d of %+v", after.Generation, after.Regions)
 		}
 	}

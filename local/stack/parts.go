@@ -102,7 +102,7 @@ func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Clus
 func (s *Stack) clustersDir() string { return postgres.DataRoot(s.statePath("postgres")) }
 
 func (s *Stack) toxiproxyPart() part {
-	api := s.topo.Links.API
+	api := s.topo.Links.ToxiproxyAPI
 	host, port, _ := net.SplitHostPort(api) // with an invalid address, toxiproxy logs an error and exits
 	addresses := []string{api}
 	for _, link := range s.topo.AllLinks() {
@@ -129,7 +129,7 @@ func (s *Stack) toxiproxyPart() part {
 func (s *Stack) regionPart(r topology.Region) part {
 	return part{
 		name:      "region-" + r.Name,
-		addresses: slices.DeleteFunc([]string{r.HTTP, r.NATS, r.Monitor}, func(a string) bool { return a == "" }), // the NATS addresses are empty with an external cluster
+		addresses: slices.DeleteFunc([]string{r.HTTP, r.NATS, r.NATSMonitor}, func(a string) bool { return a == "" }), // the NATS addresses are empty with an external cluster
 		settings:  regionSettings(r, *s.topo),
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			args := []string{"-region", r.Name, "-topology", s.topologyFile(), "-data", s.statePath(r.Name), "-clock-skew-file", s.skewFile(r.Name)}

@@ -56,7 +56,7 @@ func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[stri
 		for _, r := range status.Upstreams {
 			names = append(names, r.Region)
 		}
-		return slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(slices.Values(s.topo.Names())))
+		return slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(slices.Values(s.topo.RegionNames())))
 	})
 }
 
@@ -80,7 +80,7 @@ func (s *Stack) updateLinks(ctx context.Context, previous map[string]string) err
 func (s *Stack) linkSettings() map[string]string {
 	settings := map[string]string{}
 	for _, l := range s.topo.AllLinks() {
-		settings[l.Name()] = fmt.Sprint(l.Listen, " ", l.Upstream, " ", s.topo.Distance(l.Dialer, l.Target), " ", s.topo.Jitter)
+		settings[l.Name()] = fmt.Sprint(l.Listen, " ", l.Upstream, " ", s.topo.RoundTripTime(l.Dialer, l.Target), " ", s.topo.Jitter)
 	}
 	return settings
 }

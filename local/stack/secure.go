@@ -29,7 +29,7 @@ func EnableTLS(root string) error {
 		if world.Insecure {
 			text = insecureLine.ReplaceAll(text, nil)
 		}
-		if world.Trust != "" {
+		if world.TrustPath != "" {
 			return text
 		}
 		if text = trustLine.ReplaceAll(text, nil); !bytes.HasSuffix(text, []byte("\n")) {
@@ -41,7 +41,7 @@ func EnableTLS(root string) error {
 
 // removeTrustKey removes the "trust" key from topology.yaml if its value is localTrustDir.
 func (s *Stack) removeTrustKey() error {
-	if s.topo.Trust != localTrustDir {
+	if s.topo.TrustPath != localTrustDir {
 		return nil
 	}
 	return rewriteTopology(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
@@ -81,7 +81,7 @@ func rewriteTopology(root string, change func([]byte, *topology.Topology) []byte
 func MakeCredentials(world *topology.Topology) (made []string, err error) {
 	certificate, key := trust.AuthorityFile(world.TrustDir()), trust.AuthorityKeyFile(world.TrustDir())
 	switch {
-	case world.Trust == "", !fileMissing(certificate) && fileMissing(key):
+	case world.TrustPath == "", !fileMissing(certificate) && fileMissing(key):
 		return nil, nil
 	case fileMissing(certificate) && !fileMissing(key):
 		return nil, fmt.Errorf("%s is there, and %s is not: copy the authority's certificate there, or delete the key to get a new authority", key, certificate)
@@ -109,8 +109,8 @@ func (a tlsSettings) rejects(b tlsSettings) bool {
 // withTLSSettings adds the topology's TLS settings to the settings whose change restarts a process. Without TLS it
 // returns the given settings unchanged.
 func withTLSSettings(fixed any, world *topology.Topology) any {
-	if world.Trust == "" {
+	if world.TrustPath == "" {
 		return fixed
 	}
-	return map[string]any{"at": fixed, "trust": world.Trust, "insecure": world.Insecure}
+	return map[string]any{"at": fixed, "trust": world.TrustPath, "insecure": world.Insecure}
 }

@@ -45,7 +45,7 @@ func regionSettings(r topology.Region, world topology.Topology) settings {
 // peerSettings returns the subset of the topology that a region or witness needs to work with its peers.
 func peerSettings(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
-		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin,
+		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, PinsToRemove: world.PinsToRemove,
 	}
 	for _, r := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: r.Name, HTTP: r.HTTP, NATS: r.NATS})
@@ -55,7 +55,7 @@ func peerSettings(world topology.Topology) topology.Topology {
 
 // routerSettings returns the settings that the router of region r depends on.
 func routerSettings(r topology.Region, world topology.Topology) settings {
-	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin}
+	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins, PinsToRemove: world.PinsToRemove}
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}
@@ -96,7 +96,7 @@ func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	if same, _ := p.settings.staticText(); !canReload || fixed != same {
 		var previous tlsSettings
 		_ = yaml.Unmarshal([]byte(fixed), &previous) // ignore the error: settings that are not a YAML mapping do not configure TLS
-		now := tlsSettings{Trust: s.topo.Trust, Insecure: s.topo.Insecure}
+		now := tlsSettings{Trust: s.topo.TrustPath, Insecure: s.topo.Insecure}
 		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejects(now) || now.rejects(previous))}, nil
 	}
 	c.needsReload = true

@@ -51,7 +51,7 @@ func TestUpFollowsTheTopology(t *testing.T) {
 		regiontest.Eventually(t, 10*time.Second, func() string { return served(t, "http://"+address+"/counter/gdpr:a") })
 	}
 
-	alone := fmt.Sprintf("regions: [{name: us, router: %q, http: %q, nats: %q, monitor: %q, postgres: %q}]\n", us.Router, us.HTTP, us.NATS, us.Monitor, us.Postgres)
+	alone := fmt.Sprintf("regions: [{name: us, router: %q, http: %q, nats: %q, monitor: %q, postgres: %q}]\n", us.Router, us.HTTP, us.NATS, us.NATSMonitor, us.Postgres)
 	if err := os.WriteFile(filepath.Join(root, "topology.yaml"), []byte(alone), 0o644); err != nil {
 		t.Fatal(err)
 	}

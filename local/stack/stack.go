@@ -90,7 +90,7 @@ func (s *Stack) SelectParts(names []string) ([]string, error) {
 	}
 	var parts []string
 	for _, name := range names {
-		if slices.Contains(s.topo.Names(), name) {
+		if slices.Contains(s.topo.RegionNames(), name) {
 			ofRegion := slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+name) })
 			parts = append(parts, ofRegion...)
 			continue

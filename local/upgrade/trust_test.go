@@ -34,7 +34,7 @@ func (w *world) changesToTLS(t *testing.T) {
 	for i, keys := range []string{"trust: credentials\ninsecure: true", "trust: credentials"} {
 		end := w.load(t, fmt.Sprintf("tls%d-", i)) // as topology.yaml is before the round
 		w.describe(t, fmt.Appendf(nil, "%s\n%s\n", plain, keys))
-		for _, name := range w.Topology().Names() {
+		for _, name := range w.Topology().RegionNames() {
 			w.say(t, "%s goes on with %q", name, keys)
 			w.follow(t, name)
 		}

@@ -166,8 +166,8 @@ func (w *world) checkHandlesAvailable(t *testing.T, h *history.History) {
 			last[pair] = max(last[pair], r.End)
 		}
 	}
-	for _, at := range w.Topology().Names() {
-		for _, owner := range w.Topology().Names() {
+	for _, at := range w.Topology().RegionNames() {
+		for _, owner := range w.Topology().RegionNames() {
 			pair := at + " by " + owner
 			gap := time.Duration(max(longest[pair], end-last[pair]))
 			w.say(t, "handles claimed at %s: longest pause %s", pair, gap.Round(time.Millisecond))

@@ -26,7 +26,7 @@ func world() *topology.Topology {
 	return &topology.Topology{
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}},
 		RTT:     map[string]time.Duration{"us-eu": time.Millisecond},
-		Handles: topology.Handles{Shards: 64, Owners: map[string]string{"us": "0-63"}},
+		Handles: topology.HandleSharding{Shards: 64, ShardsByHome: map[string]string{"us": "0-63"}},
 	}
 }
 

@@ -39,7 +39,7 @@ func FuzzRequest(f *testing.F) {
 		f.Add(seed[0], seed[1], seed[2])
 	}
 	world := func() *topology.Topology {
-		return &topology.Topology{Regions: []topology.Region{{Name: "us"}}, Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0"}}}
+		return &topology.Topology{Regions: []topology.Region{{Name: "us"}}, Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}}}
 	}
 	f.Fuzz(func(t *testing.T, line, headers, body string) {
 		var req fasthttp.RequestCtx

@@ -22,7 +22,7 @@ const (
 // region has no further entries.
 func (c *call) getLog(query url.Values) error {
 	if !c.api.Positions.RegionExists(c.key) {
-		return problemNoRoute.withDetail("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
+		return problemNoRoute.withDetail("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().RegionNames())
 	}
 	origin, from, err := parseLogPosition(c.key, query.Get("from"))
 	if err != nil {

@@ -68,8 +68,8 @@ func (w *world) lay(t *testing.T, donors map[string]give) *topology.Topology {
 	const nobody = "127.0.0.1:1"
 	topo := &topology.Topology{
 		RTT:     map[string]time.Duration{"us-eu": time.Millisecond, "us-ap": time.Millisecond, "eu-ap": time.Millisecond},
-		Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0-0"}},
-		Links:   topology.Links{API: "127.0.0.1:0", Listeners: map[string]string{}},
+		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0-0"}},
+		Links:   topology.LinkProxies{ToxiproxyAPI: "127.0.0.1:0", Listeners: map[string]string{}},
 		Regions: []topology.Region{{Name: "us", HTTP: nobody, NATS: nobody}},
 	}
 	listeners := map[string]net.Listener{}

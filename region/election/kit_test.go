@@ -107,14 +107,14 @@ func dice(seed, stream uint64) func(n int) int {
 
 func newWorld(seed uint64, names ...string) *world {
 	chance := dice(seed, 0)
-	t := &topology.Topology{Handles: topology.Handles{Shards: len(names), Owners: map[string]string{}}}
+	t := &topology.Topology{Handles: topology.HandleSharding{Shards: len(names), ShardsByHome: map[string]string{}}}
 	for i, name := range names {
 		if name == region.Witness {
 			t.Witness = &topology.Witness{}
 			continue
 		}
 		t.Regions = append(t.Regions, topology.Region{Name: name})
-		t.Handles.Owners[name] = fmt.Sprint(i)
+		t.Handles.ShardsByHome[name] = fmt.Sprint(i)
 	}
 	w := &world{topology: t, members: map[string]*member{}, cut: map[string]bool{}, deaf: map[string]bool{}, terms: map[string]uint64{}, responded: map[string]crdt.Vector{}}
 	w.lags = func(string, string) bool { return false }
@@ -224,7 +224,7 @@ func (m *member) stored() crdt.Vector {
 // before the question.
 func (m *member) ask() {
 	for i := 0; m.ctx.Err() == nil; i++ {
-		if homes := m.world.topology.Names(); !m.world.idle.Load() {
+		if homes := m.world.topology.RegionNames(); !m.world.idle.Load() {
 			m.request(homes[i%len(homes)], i/len(homes)%2 == 0)
 		}
 		time.Sleep(40 * time.Millisecond)
@@ -316,7 +316,7 @@ func (w *world) waitForLeaders(t *testing.T, within time.Duration, owner func(ho
 }
 
 func (w *world) whyUnavailable(owner func(home string) string) string {
-	for _, home := range w.topology.Names() {
+	for _, home := range w.topology.RegionNames() {
 		by := owner(home)
 		m := w.members[by]
 		if a := m.election.Assignment(); a == nil || a.NeedsUnanimity {

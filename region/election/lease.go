@@ -62,7 +62,7 @@ func homeOf(a *region.Assignment, name string) string {
 	if a == nil {
 		return ""
 	}
-	return topology.Handles{Shards: a.ShardCount, Owners: a.ShardsByHome}.Owner(name)
+	return topology.HandleSharding{Shards: a.ShardCount, ShardsByHome: a.ShardsByHome}.Owner(name)
 }
 
 // A LeaseGuard ties one request for a handle to a term of this leader. Holding a guard does not guarantee leadership:

@@ -26,10 +26,10 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	c.scheduler.run(ctx, []Job{
 		{Name: "logs", Interval: r.TrimInterval, Step: (&logTrimJob{Collector: c, retention: r}).step},
 		{Name: "idempotency_keys", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.Idempotency, maxRowsPerPurge))
+			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.IdempotencyKeyTTL, maxRowsPerPurge))
 		}},
 		{Name: "conflicts", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeConflicts(ctx, r.Conflicts, maxRowsPerPurge))
+			return retentionProgress(c.Store.PurgeConflicts(ctx, r.MaxConflicts, maxRowsPerPurge))
 		}},
 	})
 }

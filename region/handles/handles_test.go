@@ -40,7 +40,7 @@ func twoRegions(t *testing.T, link string) (us, eu *site) {
 	listeners := map[string]net.Listener{"us": listen(t), "eu": listen(t)}
 	topo := &topology.Topology{
 		RTT:     map[string]time.Duration{"us-eu": time.Millisecond},
-		Handles: topology.Handles{Shards: 64, Owners: map[string]string{"us": "0-63"}},
+		Handles: topology.HandleSharding{Shards: 64, ShardsByHome: map[string]string{"us": "0-63"}},
 	}
 	for _, name := range []string{"us", "eu"} {
 		topo.Regions = append(topo.Regions, topology.Region{Name: name, HTTP: listeners[name].Addr().String()})
@@ -209,8 +209,8 @@ func threeRegions(t *testing.T, link, broken string) (us, eu *site) {
 	t.Helper()
 	topo := &topology.Topology{
 		RTT:     map[string]time.Duration{"us-eu": time.Millisecond, "us-ap": time.Millisecond, "eu-ap": time.Millisecond},
-		Handles: topology.Handles{Shards: 64, Owners: map[string]string{"us": "0-63"}},
-		Links:   topology.Links{Listeners: map[string]string{"eu_us_http": link}},
+		Handles: topology.HandleSharding{Shards: 64, ShardsByHome: map[string]string{"us": "0-63"}},
+		Links:   topology.LinkProxies{Listeners: map[string]string{"eu_us_http": link}},
 	}
 	if broken != "" {
 		topo.Links.Listeners["ap_us_http"] = broken
@@ -280,7 +280,7 @@ func TestForward_OwnerIsNotInTheFile(t *testing.T) {
 	l := listen(t)
 	topo := &topology.Topology{
 		Regions: []topology.Region{{Name: "eu", HTTP: l.Addr().String()}},
-		Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0"}},
+		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}},
 	}
 	eu := start(t, topo, "eu", l)
 	eu.want(t, 503, "owner-away", "GET /handle/x", "")

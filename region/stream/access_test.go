@@ -35,9 +35,9 @@ func TestAccess_IsForRegionsAndTheWitness(t *testing.T) {
 	s, world := securedServer(t)
 	for who, config := range map[string]*tls.Config{
 		"no certificate":    trusttest.TLS(t, world),
-		"an operator":       trusttest.ClientTLS(t, world, world.Trust, trust.Identity{Kind: "operator", Name: "eu"}),
-		"a router":          trusttest.ClientTLS(t, world, world.Trust, trust.Identity{Kind: trust.KindRouter, Name: "eu"}),
-		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).Trust, trust.PeerIdentity("eu")),
+		"an operator":       trusttest.ClientTLS(t, world, world.TrustPath, trust.Identity{Kind: "operator", Name: "eu"}),
+		"a router":          trusttest.ClientTLS(t, world, world.TrustPath, trust.Identity{Kind: trust.KindRouter, Name: "eu"}),
+		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).TrustPath, trust.PeerIdentity("eu")),
 	} {
 		if conn, err := nats.Connect(s.Address(), nats.Secure(config), nats.NoReconnect()); err == nil {
 			conn.Close()
@@ -54,7 +54,7 @@ func TestAccess_APeerOnlyReads(t *testing.T) {
 		region.Witness: {"position.us", "$JS.API.STREAM.INFO.LOG_us", "$JS.API.CONSUMER.CREATE.LOG_us.witness-session"},
 	} {
 		refused := make(chan error, 1)
-		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.ClientTLS(t, world, world.Trust, trust.PeerIdentity(reader))),
+		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.ClientTLS(t, world, world.TrustPath, trust.PeerIdentity(reader))),
 			nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { refused <- err }))
 		if err != nil {
 			t.Fatal(err)

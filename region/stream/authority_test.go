@@ -41,16 +41,16 @@ func endsWith(t *testing.T, remove func(), own *stream.Server, address string, o
 func TestAccess_EndsWithTheAuthorityOfAPeer(t *testing.T) {
 	t.Parallel()
 	s, world := securedServer(t)
-	root, remove := trusttest.AddRoot(t, world.Trust)
+	root, remove := trusttest.AddRoot(t, world.TrustPath)
 	ofEU, c := trusttest.Copy(t, world), root.Issue(t, trust.PeerIdentity("eu"), 1, time.Hour)
-	trusttest.Write(t, trust.CertificateFile(ofEU.Trust, trust.PeerIdentity("eu")), c.Chain+c.Key)
+	trusttest.Write(t, trust.CertificateFile(ofEU.TrustPath, trust.PeerIdentity("eu")), c.Chain+c.Key)
 	endsWith(t, remove, s, s.Address(), ofEU)
 }
 
 func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
 	t.Parallel()
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
-	root, remove := trusttest.AddRoot(t, world.Trust)
+	root, remove := trusttest.AddRoot(t, world.TrustPath)
 	cluster, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, NoSigs: true, TLSConfig: &tls.Config{
 		Certificates: []tls.Certificate{root.Issue(t, trust.Identity{Kind: "nats"}, 1, time.Hour).Certificate},
 		ClientCAs:    trusttest.TLS(t, world).RootCAs, ClientAuth: tls.RequireAndVerifyClientCert,

@@ -11,9 +11,9 @@ import (
 
 // listener is one listening address in the topology.
 type listener struct {
-	name    string // path of the address in topology.yaml, such as us.http
-	address string
-	set     func(address string)
+	yamlPath   string // path of the address in topology.yaml, such as us.http
+	address    string
+	setAddress func(address string)
 }
 
 // listeners returns the addresses of all regions, routers, databases, link proxies and the witness.
@@ -22,8 +22,8 @@ func (t *Topology) listeners() []listener {
 	for i := range t.Regions {
 		r := &t.Regions[i]
 		for _, p := range t.services(r) {
-			if p.key != "postgres" || !isDSN(*p.address) {
-				all = append(all, listener{r.Name + "." + p.key, *p.address, func(a string) { *p.address = a }})
+			if p.yamlKey != "postgres" || !isDSN(*p.address) {
+				all = append(all, listener{r.Name + "." + p.yamlKey, *p.address, func(a string) { *p.address = a }})
 			}
 		}
 	}
@@ -33,7 +33,7 @@ func (t *Topology) listeners() []listener {
 	if len(t.Links.Listeners) == 0 {
 		return all
 	}
-	all = append(all, listener{"links.api", t.Links.API, func(a string) { t.Links.API = a }})
+	all = append(all, listener{"links.api", t.Links.ToxiproxyAPI, func(a string) { t.Links.ToxiproxyAPI = a }})
 	for _, name := range slices.Sorted(maps.Keys(t.Links.Listeners)) {
 		all = append(all, listener{"links." + name, t.Links.Listeners[name], func(a string) { t.Links.Listeners[name] = a }})
 	}
@@ -45,12 +45,12 @@ func (t *Topology) validateAddresses() error {
 	taken := map[string]string{}
 	for _, l := range t.listeners() {
 		if host, port, err := net.SplitHostPort(l.address); err != nil || host == "" || port == "" || strings.Contains(port, "@") {
-			return fmt.Errorf("%s: address %q is not host:port", l.name, withoutUser(l.address))
+			return fmt.Errorf("%s: address %q is not host:port", l.yamlPath, stripCredentials(l.address))
 		}
 		if other, ok := taken[l.address]; ok {
-			return fmt.Errorf("%s and %s have the same address, %s", other, l.name, l.address)
+			return fmt.Errorf("%s and %s have the same address, %s", other, l.yamlPath, l.address)
 		}
-		taken[l.address] = l.name
+		taken[l.address] = l.yamlPath
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func (t *Topology) validateAddresses() error {
 // applyPortOffset adds t.PortOffset to the port of every loopback address, and resets the offset to 0. After an error,
 // the caller must discard the topology.
 func (t *Topology) applyPortOffset() error {
-	if t.Ports == 0 {
+	if t.PortOffset == 0 {
 		return nil
 	}
 	const maxPort = 1<<16 - 1
@@ -70,16 +70,16 @@ func (t *Topology) applyPortOffset() error {
 		host, port, _ := net.SplitHostPort(l.address) // Validate has checked the address.
 		n, err := strconv.Atoi(port)
 		if err != nil {
-			return fmt.Errorf("ports: cannot be added to %s: write %q as a number", l.name, port)
+			return fmt.Errorf("ports: cannot be added to %s: write %q as a number", l.yamlPath, port)
 		}
 		low, high = min(low, n), max(high, n)
-		l.set(net.JoinHostPort(host, strconv.Itoa(n+t.Ports)))
+		l.setAddress(net.JoinHostPort(host, strconv.Itoa(n+t.PortOffset)))
 	}
-	if low+t.Ports < 1 || high+t.Ports > maxPort {
+	if low+t.PortOffset < 1 || high+t.PortOffset > maxPort {
 		return fmt.Errorf("ports is %d, want %d to %d: it is added to ports from %d to %d, and the sum must be 1 to %d",
-			t.Ports, 1-low, maxPort-high, low, high, maxPort)
+			t.PortOffset, 1-low, maxPort-high, low, high, maxPort)
 	}
-	t.Ports = 0
+	t.PortOffset = 0
 	return nil
 }
 

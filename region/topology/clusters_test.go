@@ -13,9 +13,9 @@ func clustered(t *testing.T) *topology.Topology {
 	t.Helper()
 	top := *load(t)
 	top.Regions = slices.Clone(top.Regions)
-	top.Regions[1].NATS, top.Regions[1].Monitor = "", ""
-	top.Links = topology.Links{}
-	top.NATS = topology.Clusters{
+	top.Regions[1].NATS, top.Regions[1].NATSMonitor = "", ""
+	top.Links = topology.LinkProxies{}
+	top.NATS = topology.NATSClusters{
 		URL:         map[string]string{"eu": "nats://n1:4222,n2:4222, nats://n3:4222"},
 		Credentials: map[string]string{"eu": "/run/secrets/eu.creds"},
 	}
@@ -43,7 +43,7 @@ func TestTopology_Cluster(t *testing.T) {
 // server would be the loss of the log.
 func TestTopology_LinksToACluster(t *testing.T) {
 	top := clustered(t)
-	top.Links = topology.Links{API: "127.0.0.1:8474", Listeners: map[string]string{}}
+	top.Links = topology.LinkProxies{ToxiproxyAPI: "127.0.0.1:8474", Listeners: map[string]string{}}
 	for _, l := range top.AllLinks() {
 		top.Links.Listeners[l.Name()] = "proxy-" + l.Name() + ":1"
 	}

@@ -10,27 +10,27 @@ import (
 func defaults() *Topology {
 	return &Topology{
 		Jitter:  10 * time.Millisecond,
-		Handles: Handles{Shards: 64},
+		Handles: HandleSharding{Shards: 64},
 		Retention: Retention{
-			PeerAge:     24 * time.Hour,
-			PeerBytes:   8 << 30,
-			StreamBytes: 2 << 30,
-			Conflicts:   1_000_000,
-			Idempotency: 24 * time.Hour,
+			MaxPeerAbsence:    24 * time.Hour,
+			MaxBytesPerPeer:   8 << 30,
+			MaxStreamBytes:    2 << 30,
+			MaxConflicts:      1_000_000,
+			IdempotencyKeyTTL: 24 * time.Hour,
 		},
-		Relay:  Relay{Enabled: true, After: 5 * time.Second},
+		Relay:  Relay{Enabled: true, AfterUnreachableFor: 5 * time.Second},
 		Clock:  Clock{Mode: "hlc"},
 		Router: Router{Policy: "static"},
-		Guards: Guards{CausalWait: new(true), Readiness: new(true)},
+		Guards: ConsistencyGuards{CausalWait: new(true), Readiness: new(true)},
 	}
 }
 
-// fillRTT sets a default round-trip time for each pair of regions that has none.
-func (t *Topology) fillRTT() {
+// fillDefaultRTTs sets a default round-trip time for each pair of regions that has none.
+func (t *Topology) fillDefaultRTTs() {
 	if t.RTT == nil {
 		t.RTT = map[string]time.Duration{}
 	}
-	ends := t.endpoints()
+	ends := t.regionsAndWitness()
 	for i, a := range ends {
 		for _, b := range ends[i+1:] {
 			if _, ok := t.RTT[b.Name+"-"+a.Name]; !ok {
@@ -56,18 +56,18 @@ func defaultRTT(a, b string) time.Duration {
 
 // fillDefaultShardOwners distributes the shards of handles (unique names) evenly over the regions, in the order of
 // topology.yaml. It does nothing if the file assigns any shards itself.
-func (t *Topology) fillOwners() {
-	if len(t.Handles.Owners) > 0 {
+func (t *Topology) fillDefaultShardOwners() {
+	if len(t.Handles.ShardsByHome) > 0 {
 		return
 	}
-	t.Handles.Owners = map[string]string{}
+	t.Handles.ShardsByHome = map[string]string{}
 	from := 0
 	stay := slices.DeleteFunc(slices.Clone(t.Regions), func(r Region) bool { return r.Removed })
 	for i, r := range stay {
 		left := len(stay) - i
 		to := from + (t.Handles.Shards-from+left-1)/left // Round up, so that the first regions get the extra shards.
 		if from < to {                                   // there may be fewer shards than regions
-			t.Handles.Owners[r.Name] = fmt.Sprintf("%d-%d", from, to-1)
+			t.Handles.ShardsByHome[r.Name] = fmt.Sprintf("%d-%d", from, to-1)
 		}
 		from = to
 	}

@@ -65,14 +65,14 @@ retention: {peer_age: 1h, peer_bytes: 1, stream_bytes: 2, conflicts: 3, idempote
 func TestLoad_TakesAWholeFileAsItIs(t *testing.T) {
 	same(t, mustLoad(t, whole), &topology.Topology{
 		Regions: []topology.Region{
-			{Name: "us", Router: "h:1", HTTP: "h:2", NATS: "h:3", Monitor: "h:4", Postgres: "h:5"},
-			{Name: "eu", Router: "h:6", HTTP: "h:7", NATS: "h:8", Monitor: "h:9", Postgres: "h:10"},
+			{Name: "us", Router: "h:1", HTTP: "h:2", NATS: "h:3", NATSMonitor: "h:4", Postgres: "h:5"},
+			{Name: "eu", Router: "h:6", HTTP: "h:7", NATS: "h:8", NATSMonitor: "h:9", Postgres: "h:10"},
 		},
 		RTT:       map[string]time.Duration{"us-eu": time.Millisecond},
-		Handles:   topology.Handles{Shards: 1, Owners: map[string]string{"eu": "0"}},
-		Retention: topology.Retention{PeerAge: time.Hour, PeerBytes: 1, StreamBytes: 2, Conflicts: 3, Idempotency: 4 * time.Second},
+		Handles:   topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"eu": "0"}},
+		Retention: topology.Retention{MaxPeerAbsence: time.Hour, MaxBytesPerPeer: 1, MaxStreamBytes: 2, MaxConflicts: 3, IdempotencyKeyTTL: 4 * time.Second},
 	})
-	if got := mustLoad(t, whole+"relay: {after: 9s}").Relay; got != (topology.Relay{After: 9 * time.Second}) {
+	if got := mustLoad(t, whole+"relay: {after: 9s}").Relay; got != (topology.Relay{AfterUnreachableFor: 9 * time.Second}) {
 		t.Errorf("half a relay: got %+v, want it off, as it was", got)
 	}
 }
@@ -83,17 +83,17 @@ func TestLoad_FillsUpSections(t *testing.T) {
 		text   string
 		change func(*topology.Topology)
 	}{
-		{"retention: {peer_age: 72h}", func(w *topology.Topology) { w.Retention.PeerAge = 72 * time.Hour }},
+		{"retention: {peer_age: 72h}", func(w *topology.Topology) { w.Retention.MaxPeerAbsence = 72 * time.Hour }},
 		{"retention:", func(*topology.Topology) {}},
 		{"jitter: 0s", func(w *topology.Topology) { w.Jitter = 0 }},
 		{"relay: {enabled: false}", func(w *topology.Topology) { w.Relay.Enabled = false }},
-		{"relay: {after: 9s}", func(w *topology.Topology) { w.Relay.After = 9 * time.Second }},
+		{"relay: {after: 9s}", func(w *topology.Topology) { w.Relay.AfterUnreachableFor = 9 * time.Second }},
 		{"rtt: {ap-us: 90ms}", func(w *topology.Topology) { delete(w.RTT, "us-ap"); w.RTT["ap-us"] = 90 * time.Millisecond }},
 		{"links: {listeners: {us_eu_http: '127.0.0.1:9'}}", func(w *topology.Topology) { w.Links.Listeners["us_eu_http"] = "127.0.0.1:9" }},
-		{"links: {api: '127.0.0.1:9'}", func(w *topology.Topology) { w.Links.API = "127.0.0.1:9" }},
-		{"links: {listeners: {}}", func(w *topology.Topology) { w.Links = topology.Links{} }},
+		{"links: {api: '127.0.0.1:9'}", func(w *topology.Topology) { w.Links.ToxiproxyAPI = "127.0.0.1:9" }},
+		{"links: {listeners: {}}", func(w *topology.Topology) { w.Links = topology.LinkProxies{} }},
 		{"handles: {shards: 2}", func(w *topology.Topology) {
-			w.Handles = topology.Handles{Shards: 2, Owners: map[string]string{"us": "0-0", "eu": "1-1"}}
+			w.Handles = topology.HandleSharding{Shards: 2, ShardsByHome: map[string]string{"us": "0-0", "eu": "1-1"}}
 		}},
 		{"guards: {readiness: false}", func(w *topology.Topology) { w.Guards.Readiness = new(false) }},
 	} {
@@ -111,7 +111,7 @@ func TestLoad_SharesHandlesOutEvenly(t *testing.T) {
 		"a b":           {"a": "0-31", "b": "32-63"},
 		"a b c d e f g": {"a": "0-9", "b": "10-18", "c": "19-27", "d": "28-36", "e": "37-45", "f": "46-54", "g": "55-63"},
 	} {
-		if got := mustLoad(t, regions(strings.Fields(names)...)).Handles.Owners; !reflect.DeepEqual(got, want) {
+		if got := mustLoad(t, regions(strings.Fields(names)...)).Handles.ShardsByHome; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %v, want %v", names, got, want)
 		}
 	}
@@ -134,7 +134,7 @@ func TestParse_AsEditorsSaveIt(t *testing.T) {
 	for what, content := range map[string][]byte{
 		"CRLF": []byte(text), "a mark": []byte("\ufeff" + text), "UTF-16": wide(binary.LittleEndian), "UTF-16 BE": wide(binary.BigEndian),
 	} {
-		if top, err := topology.Parse("topology.yaml", content); err != nil || !slices.Equal(top.Names(), []string{"us", "eu", "ap"}) {
+		if top, err := topology.Parse("topology.yaml", content); err != nil || !slices.Equal(top.RegionNames(), []string{"us", "eu", "ap"}) {
 			t.Errorf("with %s: %v, %v", what, top, err)
 		}
 	}

@@ -12,20 +12,20 @@ const maxShards = 1 << 16
 
 // HandleSharding divides the handles (globally unique names) into shards, and assigns each shard to the region that
 // normally owns it (I10).
-type Handles struct {
-	Shards int               `yaml:"shards"`
-	Owners map[string]string `yaml:"owners"` // each region's shard numbers, such as "0-21", "3" or "0-4,9"
+type HandleSharding struct {
+	Shards       int               `yaml:"shards"`
+	ShardsByHome map[string]string `yaml:"owners"` // each region's shard numbers, such as "0-21", "3" or "0-4,9"
 }
 
 // Shard returns the shard of a handle: the CRC-32 (IEEE) of its name, modulo the number of shards.
-func (h Handles) Shard(name string) int {
+func (h HandleSharding) Shard(name string) int {
 	return int(crc32.ChecksumIEEE([]byte(name)) % uint32(h.Shards))
 }
 
 // Owner returns the region to which topology.yaml assigns the handle's shard.
-func (h Handles) Owner(name string) string {
+func (h HandleSharding) Owner(name string) string {
 	shard := h.Shard(name)
-	for region, ranges := range h.Owners {
+	for region, ranges := range h.ShardsByHome {
 		for r := range strings.SplitSeq(ranges, ",") {
 			if first, last, err := parseRange(r); err == nil && first <= shard && shard <= last {
 				return region
@@ -35,10 +35,10 @@ func (h Handles) Owner(name string) string {
 	return "" // unreachable once validated
 }
 
-// owners returns the owner of each shard, or an error unless each has exactly one.
-func (h Handles) owners() ([]string, error) {
+// ownerOfEachShard returns the owner of each shard, or an error unless each has exactly one.
+func (h HandleSharding) ownerOfEachShard() ([]string, error) {
 	owners := make([]string, h.Shards)
-	for region, ranges := range h.Owners {
+	for region, ranges := range h.ShardsByHome {
 		for r := range strings.SplitSeq(ranges, ",") {
 			first, last, err := parseRange(r)
 			if err != nil || first < 0 || last >= h.Shards || first > last {
@@ -67,15 +67,15 @@ func parseRange(s string) (first, last int, err error) {
 	return first, last, err
 }
 
-func (h Handles) validate(regions map[string]bool) error {
+func (h HandleSharding) validate(regions map[string]bool) error {
 	if h.Shards < 1 || h.Shards > maxShards {
 		return fmt.Errorf("handles.shards is %d, want 1 to %d", h.Shards, maxShards)
 	}
-	for region := range h.Owners {
+	for region := range h.ShardsByHome {
 		if !regions[region] {
 			return fmt.Errorf("handles.owners: unknown region %q", region)
 		}
 	}
-	_, err := h.owners()
+	_, err := h.ownerOfEachShard()
 	return err
 }

@@ -57,7 +57,7 @@ func TestHandles_OwnerCoversEveryShard(t *testing.T) {
 }
 
 func TestHandles_OwnerOfListsAndSingleShards(t *testing.T) {
-	h := topology.Handles{Shards: 4, Owners: map[string]string{"us": "0, 3", "eu": "1-2"}}
+	h := topology.HandleSharding{Shards: 4, ShardsByHome: map[string]string{"us": "0, 3", "eu": "1-2"}}
 	for i := range 100 {
 		name := fmt.Sprintf("name-%d", i)
 		want := "us"

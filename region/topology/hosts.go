@@ -10,7 +10,7 @@ import (
 func (t *Topology) ForContainers() *Topology {
 	named := *t
 	named.Regions = slices.Clone(t.Regions)
-	named.Insecure = t.Insecure || t.Trust == "" // The container networks are private.
+	named.Insecure = t.Insecure || t.TrustPath == "" // The container networks are private.
 	for i := range named.Regions {
 		r := &named.Regions[i]
 		for _, p := range t.services(r) {
@@ -25,7 +25,7 @@ func (t *Topology) ForContainers() *Topology {
 	if len(t.Links.Listeners) == 0 {
 		return &named
 	}
-	named.Links = Links{API: withHost("toxiproxy", t.Links.API), Listeners: map[string]string{}}
+	named.Links = LinkProxies{ToxiproxyAPI: withHost("toxiproxy", t.Links.ToxiproxyAPI), Listeners: map[string]string{}}
 	for _, l := range t.AllLinks() {
 		named.Links.Listeners[l.Name()] = withHost("links-"+l.Dialer, l.Listen)
 	}

@@ -11,7 +11,7 @@ func TestOnNamedHosts_MovesEveryPartToItsOwnHost(t *testing.T) {
 	named := file.ForContainers()
 	want := topology.Region{
 		Name: "eu", Router: "router-eu:8082", HTTP: "region-eu:8102",
-		NATS: "region-eu:4202", Monitor: "region-eu:8202", Postgres: "postgres-eu:5402",
+		NATS: "region-eu:4202", NATSMonitor: "region-eu:8202", Postgres: "postgres-eu:5402",
 	}
 	if got, err := named.Region("eu"); err != nil || got != want {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
@@ -21,7 +21,7 @@ func TestOnNamedHosts_MovesEveryPartToItsOwnHost(t *testing.T) {
 			t.Errorf("%s reaches eu at %s, want %s", dialer, got, want)
 		}
 	}
-	if got, want := named.Links.API, "toxiproxy:8474"; got != want {
+	if got, want := named.Links.ToxiproxyAPI, "toxiproxy:8474"; got != want {
 		t.Errorf("toxiproxy's API is at %s, want %s", got, want)
 	}
 	if err := named.Validate(); err != nil {
@@ -34,7 +34,7 @@ func TestOnNamedHosts_MovesEveryPartToItsOwnHost(t *testing.T) {
 
 func TestOnNamedHosts_WithoutLinks(t *testing.T) {
 	file := load(t)
-	file.Links = topology.Links{}
+	file.Links = topology.LinkProxies{}
 	named := file.ForContainers()
 	if err := named.Validate(); err != nil {
 		t.Errorf("a world of named hosts without links: %v", err)

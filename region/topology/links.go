@@ -18,11 +18,11 @@ const (
 	HTTP Protocol = "http" // the dialing region sends HTTP requests to the target region
 )
 
-// Links holds the address of toxiproxy's API, and its proxy addresses by link name. Without proxies, regions connect
+// LinkProxies holds the address of toxiproxy's API, and its proxy addresses by link name. Without proxies, regions connect
 // directly.
-type Links struct {
-	API       string            `yaml:"api"`
-	Listeners map[string]string `yaml:"listeners"`
+type LinkProxies struct {
+	ToxiproxyAPI string            `yaml:"api"`
+	Listeners    map[string]string `yaml:"listeners"`
 }
 
 // Link is a proxied network path from one region to another. The region Dialer connects to the proxy address Listen in
@@ -30,7 +30,7 @@ type Links struct {
 type Link struct {
 	Dialer, Target string
 	Protocol       Protocol
-	Server         int    // index of the server in Target's NATS cluster
+	ServerIndex    int    // index of the server in Target's NATS cluster
 	Listen         string // address of the proxy
 	Upstream       string // address to which the proxy forwards
 }
@@ -39,8 +39,8 @@ type Link struct {
 // eu's cluster.
 func (l Link) Name() string {
 	name := l.Dialer + "_" + l.Target + "_" + string(l.Protocol)
-	if l.Server > 0 {
-		name += "_" + strconv.Itoa(l.Server+1)
+	if l.ServerIndex > 0 {
+		name += "_" + strconv.Itoa(l.ServerIndex+1)
 	}
 	return name
 }
@@ -55,7 +55,7 @@ func (l Link) involvesWitness() bool { return l.Dialer == region.Witness || l.Ta
 
 func (t *Topology) possibleLinks() []Link {
 	var links []Link
-	ends := t.endpoints()
+	ends := t.regionsAndWitness()
 	for _, a := range ends {
 		for _, b := range ends {
 			if a.Name != b.Name {
@@ -69,17 +69,17 @@ func (t *Topology) possibleLinks() []Link {
 	return links
 }
 
-// endpoints returns the regions, followed by the witness if there is one.
-func (t *Topology) endpoints() []Region {
+// regionsAndWitness returns the regions, followed by the witness if there is one.
+func (t *Topology) regionsAndWitness() []Region {
 	if t.Witness == nil {
 		return t.Regions
 	}
 	return append(slices.Clone(t.Regions), Region{Name: region.Witness, NATS: t.Witness.NATS})
 }
 
-// LinkedNames returns the names of all regions, and of the witness if it has proxied links.
-func (t *Topology) LinkedNames() []string {
-	names := t.Names()
+// LinkEndpointNames returns the names of all regions, and of the witness if it has proxied links.
+func (t *Topology) LinkEndpointNames() []string {
+	names := t.RegionNames()
 	if slices.ContainsFunc(t.AllLinks(), Link.involvesWitness) {
 		names = append(names, region.Witness)
 	}
@@ -88,16 +88,16 @@ func (t *Topology) LinkedNames() []string {
 
 // linksBetween returns the links from dialer to target for protocol p, one per server of target.
 func (t *Topology) linksBetween(dialer string, target Region, p Protocol) (links []Link) {
-	for i, upstream := range t.servers(target, p) {
-		l := Link{Dialer: dialer, Target: target.Name, Protocol: p, Server: i, Upstream: upstream}
+	for i, upstream := range t.serverAddresses(target, p) {
+		l := Link{Dialer: dialer, Target: target.Name, Protocol: p, ServerIndex: i, Upstream: upstream}
 		l.Listen = t.Links.Listeners[l.Name()]
 		links = append(links, l)
 	}
 	return links
 }
 
-// servers returns the addresses on which a region or its cluster listens.
-func (t *Topology) servers(r Region, p Protocol) []string {
+// serverAddresses returns the addresses on which a region or its cluster listens.
+func (t *Topology) serverAddresses(r Region, p Protocol) []string {
 	if p == HTTP {
 		return []string{r.HTTP}
 	}
@@ -110,13 +110,13 @@ func (t *Topology) servers(r Region, p Protocol) []string {
 // Address returns the address at which dialer reaches target, directly or through a proxy. For a NATS cluster it
 // returns a URL with all servers.
 func (t *Topology) Address(dialer, target string, p Protocol) string {
-	ends := t.endpoints()
+	ends := t.regionsAndWitness()
 	at := slices.IndexFunc(ends, func(r Region) bool { return r.Name == target })
 	if at < 0 {
 		return ""
 	}
 	to := ends[at]
-	addresses := t.servers(to, p)
+	addresses := t.serverAddresses(to, p)
 	if len(t.Links.Listeners) > 0 && dialer != target {
 		for i, l := range t.linksBetween(dialer, to, p) {
 			addresses[i] = cmp.Or(l.Listen, addresses[i])

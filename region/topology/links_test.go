@@ -39,7 +39,7 @@ func TestTopology_AllLinks(t *testing.T) {
 func TestTopology_Address(t *testing.T) {
 	top := load(t)
 	direct := *top
-	direct.Links = topology.Links{}
+	direct.Links = topology.LinkProxies{}
 	for _, tt := range []struct {
 		name           string
 		top            *topology.Topology

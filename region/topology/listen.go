@@ -8,7 +8,7 @@ import (
 
 // WithListenAddresses returns a copy of r whose advertised addresses are replaced by the addresses to bind.
 func (r Region) WithListenAddresses() Region {
-	for _, address := range []*string{&r.Router, &r.HTTP, &r.NATS, &r.Monitor} {
+	for _, address := range []*string{&r.Router, &r.HTTP, &r.NATS, &r.NATSMonitor} {
 		*address = bindAddress(r.Listen, *address)
 	}
 	return r

@@ -17,7 +17,7 @@ witness: {listen: 10.0.0.7, http: "w.example.com:8110", nats: "w.example.com:421
 		t.Fatal(err)
 	}
 	here := world.Regions[0].WithListenAddresses()
-	if got, want := []string{here.Router, here.HTTP, here.NATS, here.Monitor}, "[::]:8081 [::]:8101 [::]:4201 127.0.0.1:8201"; strings.Join(got, " ") != want {
+	if got, want := []string{here.Router, here.HTTP, here.NATS, here.NATSMonitor}, "[::]:8081 [::]:8101 [::]:4201 127.0.0.1:8201"; strings.Join(got, " ") != want {
 		t.Errorf("eu listens on %v, want %s", got, want)
 	}
 	if got, want := world.Witness.WithListenAddresses(), (topology.Witness{HTTP: "10.0.0.7:8110", NATS: "10.0.0.7:4210"}); got != want {

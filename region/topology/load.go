@@ -42,9 +42,9 @@ func Parse(path string, content []byte) (*Topology, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	t.dropEmpty()
-	if t.Trust != "" && !filepath.IsAbs(t.Trust) {
-		t.Dir = filepath.Dir(path)
+	t.setEmptyMapsToNil()
+	if t.TrustPath != "" && !filepath.IsAbs(t.TrustPath) {
+		t.ConfigDir = filepath.Dir(path)
 	}
 	return t, nil
 }
@@ -67,27 +67,27 @@ func decodeWithDefaults(text []byte) (*Topology, error) {
 	if linked {
 		t.fillLinks()
 	}
-	t.fillRTT()
-	t.fillOwners()
+	t.fillDefaultRTTs()
+	t.fillDefaultShardOwners()
 	return t, t.Validate()
 }
 
-// dropEmpty replaces empty maps with nil, so that a Topology remains deeply equal when it is written and
+// setEmptyMapsToNil replaces empty maps with nil, so that a Topology remains deeply equal when it is written and
 // loaded again.
-func (t *Topology) dropEmpty() {
-	dropEmpty(&t.RTT)
-	dropEmpty(&t.Links.Listeners)
-	dropEmpty(&t.Clock.Skew)
-	dropEmpty(&t.Pins)
-	dropEmpty(&t.Unpin)
-	dropEmpty(&t.NATS.URL)
-	dropEmpty(&t.NATS.Credentials)
+func (t *Topology) setEmptyMapsToNil() {
+	setNilIfEmpty(&t.RTT)
+	setNilIfEmpty(&t.Links.Listeners)
+	setNilIfEmpty(&t.Clock.Skew)
+	setNilIfEmpty(&t.Pins)
+	setNilIfEmpty(&t.PinsToRemove)
+	setNilIfEmpty(&t.NATS.URL)
+	setNilIfEmpty(&t.NATS.Credentials)
 	if len(t.Origins) == 0 {
 		t.Origins = nil
 	}
 }
 
-func dropEmpty[M ~map[string]V, V any](m *M) {
+func setNilIfEmpty[M ~map[string]V, V any](m *M) {
 	if len(*m) == 0 {
 		*m = nil
 	}

@@ -13,7 +13,7 @@ const maxLocalRegions = 9
 
 // service is one of a region's listening services, such as its router or database.
 type service struct {
-	key        string // key of the address in topology.yaml
+	yamlKey    string // key of the address in topology.yaml
 	hostPrefix string // container host name, without the region suffix
 	address    *string
 	basePort   int // default port in the first region; each further region adds 1
@@ -22,14 +22,14 @@ type service struct {
 func (t *Topology) services(r *Region) []service {
 	all := []service{{"router", "router", &r.Router, 8081}, {"http", "region", &r.HTTP, 8101}}
 	if _, ok := t.NATS.URL[r.Name]; !ok {
-		all = append(all, service{"nats", "region", &r.NATS, 4201}, service{"monitor", "region", &r.Monitor, 8201})
+		all = append(all, service{"nats", "region", &r.NATS, 4201}, service{"monitor", "region", &r.NATSMonitor, 8201})
 	}
 	return append(all, service{"postgres", "postgres", &r.Postgres, 5401})
 }
 
 // fillAddresses assigns a default loopback address to every service that has no address.
 func (t *Topology) fillAddresses() error {
-	remote := t.firstRemoteSetting()
+	remote := t.firstNonLoopbackSetting()
 	for i := range t.Regions {
 		r := &t.Regions[i]
 		var missing []string
@@ -37,9 +37,9 @@ func (t *Topology) fillAddresses() error {
 			switch {
 			case *p.address != "":
 			case i >= maxLocalRegions:
-				missing = append(missing, r.Name+"."+p.key)
-			case remote != "" && (p.key == "http" || p.key == "nats"):
-				return fmt.Errorf("%s.%s is missing: %s is not on this machine, so write the host:port at which other regions reach %[1]s", r.Name, p.key, remote)
+				missing = append(missing, r.Name+"."+p.yamlKey)
+			case remote != "" && (p.yamlKey == "http" || p.yamlKey == "nats"):
+				return fmt.Errorf("%s.%s is missing: %s is not on this machine, so write the host:port at which other regions reach %[1]s", r.Name, p.yamlKey, remote)
 			default:
 				*p.address = loopbackAddress(p.basePort + i)
 			}
@@ -53,12 +53,12 @@ func (t *Topology) fillAddresses() error {
 }
 
 // IsMultiHost reports whether regions dial each other at addresses that are not loopback.
-func (t *Topology) IsMultiHost() bool { return t.firstRemoteSetting() != "" }
+func (t *Topology) IsMultiHost() bool { return t.firstNonLoopbackSetting() != "" }
 
 // firstNonLoopbackSetting returns the name, such as us.http, of the first HTTP or NATS address of a region that is not
 // loopback, or "" if there is none. Such an address indicates several machines, between which loopback defaults would
 // not work.
-func (t *Topology) firstRemoteSetting() string {
+func (t *Topology) firstNonLoopbackSetting() string {
 	for _, r := range t.Regions {
 		if r.HTTP != "" && !isLoopback(r.HTTP) {
 			return r.Name + ".http"
@@ -76,7 +76,7 @@ func (t *Topology) firstRemoteSetting() string {
 // If topology.yaml lists some proxies, the rest get defaults; "listeners: {}" disables all proxies. If the file does
 // not mention proxies, they are added unless a region has an explicit HTTP or NATS address.
 func (t *Topology) needsDefaultLinks() bool {
-	if len(t.Regions) < 2 || t.firstRemoteSetting() != "" {
+	if len(t.Regions) < 2 || t.firstNonLoopbackSetting() != "" {
 		return false
 	}
 	if t.Links.Listeners != nil {
@@ -88,18 +88,18 @@ func (t *Topology) needsDefaultLinks() bool {
 // fillLinks adds the missing proxy addresses. The last two digits of a port are the positions of dialer and target in
 // the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has position 0.
 func (t *Topology) fillLinks() {
-	t.Links.API = cmp.Or(t.Links.API, loopbackAddress(8474))
+	t.Links.ToxiproxyAPI = cmp.Or(t.Links.ToxiproxyAPI, loopbackAddress(8474))
 	if t.Links.Listeners == nil {
 		t.Links.Listeners = map[string]string{}
 	}
-	names := t.Names()
+	names := t.RegionNames()
 	for _, l := range t.possibleLinks() {
 		port := 21000 + 10*(slices.Index(names, l.Dialer)+1) + slices.Index(names, l.Target) + 1
 		if l.Protocol == HTTP {
 			port += 100
 		}
-		if l.Server > 0 {
-			port += 100 * (l.Server + 1)
+		if l.ServerIndex > 0 {
+			port += 100 * (l.ServerIndex + 1)
 		}
 		setDefault(t.Links.Listeners, l.Name(), loopbackAddress(port))
 	}

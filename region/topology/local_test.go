@@ -30,7 +30,7 @@ func TestLoad_LinksOnlyWhereNoAddressIsNamed(t *testing.T) {
 // Each server of a cluster has a default link, and the region no server of its own.
 func TestLoad_LinksToACluster(t *testing.T) {
 	top := mustLoad(t, short+`nats: {url: {eu: "nats://n1:4222,n2:4222,n3:4222"}}`)
-	if eu := top.Regions[1]; eu.NATS != "" || eu.Monitor != "" {
+	if eu := top.Regions[1]; eu.NATS != "" || eu.NATSMonitor != "" {
 		t.Errorf("eu embeds a server: %+v", eu)
 	}
 	if got, want := top.Address("us", "eu", topology.NATS), "nats://127.0.0.1:21012,nats://127.0.0.1:21212,nats://127.0.0.1:21312"; got != want {

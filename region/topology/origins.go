@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// validateOrigins checks that each CORS origin is written exactly as browsers send it, because origins are compared as
+// validateCORSOrigins checks that each CORS origin is written exactly as browsers send it, because origins are compared as
 // strings.
-func (t *Topology) validateOrigins() error {
+func (t *Topology) validateCORSOrigins() error {
 	for _, origin := range t.Origins {
-		if !isOrigin(origin) {
+		if !isWebOrigin(origin) {
 			return fmt.Errorf("origins: %q: write it as browsers do, such as https://app.example.com or http://localhost:3000:"+
 				" http or https, a whole host in lower case, a port unless it is the usual one, and nothing after it", origin)
 		}
@@ -18,7 +18,7 @@ func (t *Topology) validateOrigins() error {
 	return nil
 }
 
-func isOrigin(s string) bool {
+func isWebOrigin(s string) bool {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme+"://"+u.Host != s || u.Hostname() == "" || strings.HasSuffix(s, ":") {
 		return false

@@ -33,7 +33,7 @@ func validatePins(pins, unpin region.Pins, known map[string]bool) error {
 
 // formatPinsForDigest returns one line of text for each pinned key prefix, sorted, so that equal configurations have
 // equal hashes.
-func pinLines(pins region.Pins) (lines []string) {
+func formatPinsForDigest(pins region.Pins) (lines []string) {
 	for prefix, home := range pins {
 		lines = append(lines, fmt.Sprintf("pin %q %s", prefix, home))
 	}

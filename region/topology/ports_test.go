@@ -45,7 +45,7 @@ ports: 1000`)
 		{"connection string", us.Postgres, "postgres://me@127.0.0.1:5432/pangea"},
 		{"half a connection string", top.Regions[2].Postgres, "localhost:5432/pangea?sslmode=disable"},
 		{"database elsewhere", eu.Postgres, "db.example:5432"},
-		{"API of the links", top.Links.API, "127.0.0.1:9474"},
+		{"API of the links", top.Links.ToxiproxyAPI, "127.0.0.1:9474"},
 		{"written link", top.Links.Listeners["us_eu_http"], "127.0.0.1:8003"},
 		{"default link", top.Links.Listeners["eu_us_http"], "127.0.0.1:22121"},
 		{"cluster", top.NATS.URL["eu"], "nats://127.0.0.1:4222"},

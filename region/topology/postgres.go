@@ -18,7 +18,7 @@ func (r Region) DSN() string {
 func isDSN(s string) bool { return strings.Contains(s, "://") || strings.Contains(s, "=") }
 
 // stripCredentials removes any user and password from an address, so that an error message can quote it.
-func withoutUser(address string) string {
+func stripCredentials(address string) string {
 	return address[strings.LastIndexByte(address, '@')+1:]
 }
 

@@ -7,25 +7,25 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Reloads delivers each new content of topology.yaml to a process, and records whether the last one was refused.
+// ReloadFeed delivers each new content of topology.yaml to a process, and records whether the last one was refused.
 // The methods accept a nil receiver.
-type Reloads struct {
-	Files   chan *Topology
-	Refused atomic.Bool
+type ReloadFeed struct {
+	Topologies        chan *Topology
+	LastReloadRefused atomic.Bool
 }
 
-// Refuse logs and records that a reloaded topology.yaml was rejected because of err.
-func (r *Reloads) Refuse(log *slog.Logger, err error) {
+// RecordRefusal logs and records that a reloaded topology.yaml was rejected because of err.
+func (r *ReloadFeed) RecordRefusal(log *slog.Logger, err error) {
 	if r != nil {
-		r.Refused.Store(true)
+		r.LastReloadRefused.Store(true)
 	}
 	log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
 }
 
 // Problems returns a problem for operators if the last reload of topology.yaml was rejected. It omits the error, which
 // may quote a line with a password.
-func (r *Reloads) Problems() []region.Problem {
-	if r == nil || !r.Refused.Load() {
+func (r *ReloadFeed) Problems() []region.Problem {
+	if r == nil || !r.LastReloadRefused.Load() {
 		return nil
 	}
 	return []region.Problem{{

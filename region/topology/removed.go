@@ -26,13 +26,13 @@ func (t *Topology) dropRemovedRegions() error {
 		delete(t.Clock.Skew, r.Name)
 		delete(t.NATS.URL, r.Name)
 		delete(t.NATS.Credentials, r.Name)
-		t.Handles.reassignShards(r.Name, successor(all, i))
+		t.Handles.reassignShards(r.Name, nextRemainingRegion(all, i))
 	}
 	return nil
 }
 
-// successor returns the first region after all[i] that is not removed, wrapping around at the end.
-func successor(all []Region, i int) string {
+// nextRemainingRegion returns the first region after all[i] that is not removed, wrapping around at the end.
+func nextRemainingRegion(all []Region, i int) string {
 	for _, r := range slices.Concat(all[i:], all[:i]) {
 		if !r.Removed {
 			return r.Name
@@ -41,14 +41,14 @@ func successor(all []Region, i int) string {
 	return ""
 }
 
-func (h *Handles) reassignShards(from, to string) {
-	ranges, ok := h.Owners[from]
+func (h *HandleSharding) reassignShards(from, to string) {
+	ranges, ok := h.ShardsByHome[from]
 	if !ok {
 		return
 	}
-	delete(h.Owners, from)
-	if has := h.Owners[to]; has != "" {
+	delete(h.ShardsByHome, from)
+	if has := h.ShardsByHome[to]; has != "" {
 		ranges = has + "," + ranges
 	}
-	h.Owners[to] = ranges
+	h.ShardsByHome[to] = ranges
 }

@@ -23,16 +23,16 @@ func StarterFile(ports int, names ...string) []byte {
 		fmt.Fprintf(&b, "\nports: %d   # added to every port on this machine, so that two worlds run side by side\n", ports)
 	}
 	b.WriteString("\n# To use a line below, or the one for postgres, delete its first # and the space after that.\n")
-	for _, e := range examples(names) {
+	for _, e := range exampleSettings(names) {
 		fmt.Fprintf(&b, "# %-33s # %s\n", e.line, e.comment)
 	}
 	return []byte(b.String())
 }
 
-type example struct{ line, comment string }
+type exampleSetting struct{ line, comment string }
 
-func examples(names []string) []example {
-	all := []example{
+func exampleSettings(names []string) []exampleSetting {
+	all := []exampleSetting{
 		{"retention: {peer_age: 72h}", "a region away for longer starts anew, from a copy of another"},
 		{"router: {policy: measured}", "clients go where responses are fastest, not where rtt is least"},
 		{"clock: {skew: {" + names[0] + ": -200ms}}", "an experiment: the clock of " + names[0] + " is late"},
@@ -41,6 +41,6 @@ func examples(names []string) []example {
 	if len(names) == 1 {
 		return all // A single region has no round-trip time.
 	}
-	rtt := example{"rtt: {" + names[0] + "-" + names[1] + ": 30ms}", "the round trip between two regions"}
-	return append([]example{rtt}, all...)
+	rtt := exampleSetting{"rtt: {" + names[0] + "-" + names[1] + ": 30ms}", "the round trip between two regions"}
+	return append([]exampleSetting{rtt}, all...)
 }

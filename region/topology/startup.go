@@ -6,10 +6,10 @@ import "time"
 // runs.
 func (t *Topology) StartupSettings(region string) Topology {
 	fixed := *t
-	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, Links{}, Handles{}, Router{}
-	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.Unpin = nil, 0, nil, nil, nil
+	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, LinkProxies{}, HandleSharding{}, Router{}
+	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.PinsToRemove = nil, 0, nil, nil, nil
 	if _, clustered := t.Cluster(region); !clustered {
-		fixed.NATS = Clusters{}
+		fixed.NATS = NATSClusters{}
 	}
 	fixed.Clock.Skew = map[string]time.Duration{region: t.Clock.Skew[region]}
 	self, _ := t.Region(region)

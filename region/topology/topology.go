@@ -14,33 +14,33 @@ type Topology struct {
 	Regions   []Region                 `yaml:"regions"`
 	RTT       map[string]time.Duration `yaml:"rtt"`    // round-trip time by pair of regions, such as "us-eu"
 	Jitter    time.Duration            `yaml:"jitter"` // maximum random deviation from the round-trip time
-	Links     Links                    `yaml:"links"`
-	Handles   Handles                  `yaml:"handles"`
+	Links     LinkProxies              `yaml:"links"`
+	Handles   HandleSharding           `yaml:"handles"`
 	Retention Retention                `yaml:"retention"`
 	Relay     Relay                    `yaml:"relay"`
-	NATS      Clusters                 `yaml:"nats,omitempty"`
+	NATS      NATSClusters             `yaml:"nats,omitempty"`
 	Clock     Clock                    `yaml:"clock,omitempty"`
 	Router    Router                   `yaml:"router,omitempty"`
-	Guards    Guards                   `yaml:"guards,omitempty"`
+	Guards    ConsistencyGuards        `yaml:"guards,omitempty"`
 	Witness   *Witness                 `yaml:"witness,omitempty"` // nil if there is no witness
 	// Generation is a number that an operator raises when regions are permanently lost. The remaining regions then form
 	// a quorum and elect leaders without the lost ones.
 	Generation uint64 `yaml:"generation,omitempty"`
 	// PortOffset is added to every loopback port, so that two deployments can run on one machine. Load applies it and
 	// resets it to 0.
-	Ports int `yaml:"ports,omitempty"`
+	PortOffset int `yaml:"ports,omitempty"`
 	// TrustPath is the directory of certificates and tokens as written in the file, or "" if the deployment has no TLS.
 	// TrustDir resolves a relative path.
-	Trust string `yaml:"trust,omitempty"`
+	TrustPath string `yaml:"trust,omitempty"`
 	// Insecure allows plaintext connections without credentials, even if TLS is configured.
 	Insecure bool `yaml:"insecure,omitempty"`
 	// ConfigDir is the directory of topology.yaml. It is set only if TrustPath is relative.
-	Dir string `yaml:"-"`
+	ConfigDir string `yaml:"-"`
 	// Pins maps key prefixes to the only region that may store such keys.
 	Pins region.Pins `yaml:"pins,omitempty"`
 	// PinsToRemove lists the key prefixes that are no longer restricted to one region. Deleting a prefix from Pins is
 	// not enough, because regions remember their pins.
-	Unpin region.Pins `yaml:"unpin,omitempty"`
+	PinsToRemove region.Pins `yaml:"unpin,omitempty"`
 	// Origins lists the web origins that may send cross-origin requests (CORS).
 	Origins []string `yaml:"origins,omitempty"`
 }
@@ -48,24 +48,24 @@ type Topology struct {
 // Region is a region's name and the addresses (host:port) at which others reach it. NATS and NATSMonitor are empty if
 // the region uses an external NATS cluster.
 type Region struct {
-	Name     string `yaml:"name"`
-	Router   string `yaml:"router"`
-	HTTP     string `yaml:"http"`
-	NATS     string `yaml:"nats,omitempty"`
-	Monitor  string `yaml:"monitor,omitempty"`
-	Listen   string `yaml:"listen,omitempty"`  // host to bind, if it differs from the advertised addresses
-	Postgres string `yaml:"postgres"`          // host:port, or a libpq connection string
-	Removed  bool   `yaml:"removed,omitempty"` // marks a decommissioned region; Load drops such regions
+	Name        string `yaml:"name"`
+	Router      string `yaml:"router"`
+	HTTP        string `yaml:"http"`
+	NATS        string `yaml:"nats,omitempty"`
+	NATSMonitor string `yaml:"monitor,omitempty"`
+	Listen      string `yaml:"listen,omitempty"`  // host to bind, if it differs from the advertised addresses
+	Postgres    string `yaml:"postgres"`          // host:port, or a libpq connection string
+	Removed     bool   `yaml:"removed,omitempty"` // marks a decommissioned region; Load drops such regions
 }
 
 // Retention limits how much history a region keeps: log entries for lagging peers (I4), conflict records, and
 // idempotency keys.
 type Retention struct {
-	PeerAge     time.Duration `yaml:"peer_age"`     // how long log entries are retained for a peer that sends no status reports
-	PeerBytes   int64         `yaml:"peer_bytes"`   // the maximum size of the log entries retained for a lagging peer; beyond it, retention for that peer ends
-	StreamBytes int64         `yaml:"stream_bytes"` // size limit of the region's NATS stream
-	Conflicts   int64         `yaml:"conflicts"`    // number of conflict records to retain
-	Idempotency time.Duration `yaml:"idempotency"`  // how long an Idempotency-Key is retained
+	MaxPeerAbsence    time.Duration `yaml:"peer_age"`     // how long log entries are retained for a peer that sends no status reports
+	MaxBytesPerPeer   int64         `yaml:"peer_bytes"`   // the maximum size of the log entries retained for a lagging peer; beyond it, retention for that peer ends
+	MaxStreamBytes    int64         `yaml:"stream_bytes"` // size limit of the region's NATS stream
+	MaxConflicts      int64         `yaml:"conflicts"`    // number of conflict records to retain
+	IdempotencyKeyTTL time.Duration `yaml:"idempotency"`  // how long an Idempotency-Key is retained
 
 	// LogAge is the age at which a log entry is deleted, provided that no peer still needs it. See LogAgeOrDefault.
 	LogAge time.Duration `yaml:"log_age,omitempty"`
@@ -77,8 +77,8 @@ func (r Retention) LogAgeOrDefault() time.Duration { return cmp.Or(r.LogAge, tim
 
 // Relay configures fetching an unreachable region's log through a third region.
 type Relay struct {
-	Enabled bool          `yaml:"enabled"`
-	After   time.Duration `yaml:"after"`
+	Enabled             bool          `yaml:"enabled"`
+	AfterUnreachableFor time.Duration `yaml:"after"`
 }
 
 // Clock configures the clock that timestamps writes. Only experiments change it.
@@ -99,11 +99,11 @@ func (t *Topology) Region(name string) (Region, error) {
 			return r, nil
 		}
 	}
-	return Region{}, fmt.Errorf("unknown region %q: topology.yaml has %v", name, t.Names())
+	return Region{}, fmt.Errorf("unknown region %q: topology.yaml has %v", name, t.RegionNames())
 }
 
-// Names lists the regions in the file's order.
-func (t *Topology) Names() []string {
+// RegionNames lists the regions in the file's order.
+func (t *Topology) RegionNames() []string {
 	names := make([]string, len(t.Regions))
 	for i, r := range t.Regions {
 		names[i] = r.Name
@@ -122,11 +122,11 @@ func (t *Topology) URLs() map[string]string {
 
 // Peers lists every region but self, in the file's order.
 func (t *Topology) Peers(self string) []string {
-	return slices.DeleteFunc(t.Names(), func(name string) bool { return name == self })
+	return slices.DeleteFunc(t.RegionNames(), func(name string) bool { return name == self })
 }
 
-// Distance returns the round-trip time between two regions, 0 from one to itself.
-func (t *Topology) Distance(a, b string) time.Duration {
+// RoundTripTime returns the round-trip time between two regions, 0 from one to itself.
+func (t *Topology) RoundTripTime(a, b string) time.Duration {
 	if d, ok := t.RTT[a+"-"+b]; ok {
 		return d
 	}

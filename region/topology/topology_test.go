@@ -24,21 +24,21 @@ func load(t *testing.T) *topology.Topology {
 
 func TestLoad_TheWorld(t *testing.T) {
 	top := load(t)
-	if got, want := top.Names(), []string{"us", "eu", "ap"}; !slices.Equal(got, want) {
+	if got, want := top.RegionNames(), []string{"us", "eu", "ap"}; !slices.Equal(got, want) {
 		t.Errorf("got regions %v, want %v", got, want)
 	}
 	want := topology.Region{
 		Name: "eu", Router: "127.0.0.1:8082", HTTP: "127.0.0.1:8102",
-		NATS: "127.0.0.1:4202", Monitor: "127.0.0.1:8202", Postgres: "127.0.0.1:5402",
+		NATS: "127.0.0.1:4202", NATSMonitor: "127.0.0.1:8202", Postgres: "127.0.0.1:5402",
 	}
 	if got, err := top.Region("eu"); err != nil || got != want {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
-	if top.Jitter != 10*time.Millisecond || !top.Relay.Enabled || top.Relay.After != 5*time.Second {
+	if top.Jitter != 10*time.Millisecond || !top.Relay.Enabled || top.Relay.AfterUnreachableFor != 5*time.Second {
 		t.Errorf("got jitter %v, relay %+v", top.Jitter, top.Relay)
 	}
 	if want := (topology.Retention{
-		PeerAge: 24 * time.Hour, PeerBytes: 8 << 30, StreamBytes: 2 << 30, Conflicts: 1_000_000, Idempotency: 24 * time.Hour,
+		MaxPeerAbsence: 24 * time.Hour, MaxBytesPerPeer: 8 << 30, MaxStreamBytes: 2 << 30, MaxConflicts: 1_000_000, IdempotencyKeyTTL: 24 * time.Hour,
 	}); top.Retention != want {
 		t.Errorf("got %+v, want %+v", top.Retention, want)
 	}
@@ -53,7 +53,7 @@ func TestTopology_Distance(t *testing.T) {
 		{"eu", "ap"}: 120 * time.Millisecond,
 		{"us", "us"}: 0,
 	} {
-		if got := top.Distance(pair[0], pair[1]); got != want {
+		if got := top.RoundTripTime(pair[0], pair[1]); got != want {
 			t.Errorf("%v: got %v, want %v", pair, got, want)
 		}
 	}

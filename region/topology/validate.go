@@ -24,10 +24,10 @@ func (t *Topology) Validate() error {
 		t.validateLinks(),
 		t.Handles.validate(known),
 		t.Retention.validate(),
-		t.validateModes(known),
-		t.validateOrigins(),
+		t.validateRelayClockRouter(known),
+		t.validateCORSOrigins(),
 		t.validateTrust(),
-		validatePins(t.Pins, t.Unpin, known),
+		validatePins(t.Pins, t.PinsToRemove, known),
 	)
 }
 
@@ -73,7 +73,7 @@ func (t *Topology) validateRTT(known map[string]bool) error {
 	}
 	for i, a := range t.Regions {
 		for _, b := range t.Regions[i+1:] {
-			if t.Distance(a.Name, b.Name) <= 0 {
+			if t.RoundTripTime(a.Name, b.Name) <= 0 {
 				return fmt.Errorf("rtt: %s-%s is missing or not positive", a.Name, b.Name)
 			}
 		}
@@ -86,17 +86,17 @@ func (t *Topology) validateRTT(known map[string]bool) error {
 
 // minPeerAbsenceLimit is the lowest allowed value of retention.peer_age. It exceeds the timeout after which a peer
 // counts as unreachable. Otherwise log retention for a merely slow peer would flap on and off.
-const minPeerAge = 6 * time.Second
+const minPeerAbsenceLimit = 6 * time.Second
 
 // minLogAge is the lower limit of Retention.LogAge. It leaves time for a few rounds of reports and garbage collection.
 const minLogAge = 5 * time.Second
 
 func (r Retention) validate() error {
-	if r.PeerAge <= 0 || r.PeerBytes <= 0 || r.StreamBytes <= 0 || r.Conflicts <= 0 || r.Idempotency <= 0 {
+	if r.MaxPeerAbsence <= 0 || r.MaxBytesPerPeer <= 0 || r.MaxStreamBytes <= 0 || r.MaxConflicts <= 0 || r.IdempotencyKeyTTL <= 0 {
 		return errors.New("retention: peer_age, peer_bytes, stream_bytes, conflicts and idempotency must all be positive")
 	}
-	if r.PeerAge < minPeerAge {
-		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that has not reported for 5 s may only be slow", r.PeerAge, minPeerAge)
+	if r.MaxPeerAbsence < minPeerAbsenceLimit {
+		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that has not reported for 5 s may only be slow", r.MaxPeerAbsence, minPeerAbsenceLimit)
 	}
 	if r.LogAgeOrDefault() < minLogAge {
 		return fmt.Errorf("retention: log_age is %s, want at least %s", r.LogAge, minLogAge)
@@ -104,10 +104,10 @@ func (r Retention) validate() error {
 	return nil
 }
 
-// validateModes checks the sections relay, clock and router.
-func (t *Topology) validateModes(known map[string]bool) error {
+// validateRelayClockRouter checks the sections relay, clock and router.
+func (t *Topology) validateRelayClockRouter(known map[string]bool) error {
 	var errs []error
-	if t.Relay.Enabled && t.Relay.After <= 0 {
+	if t.Relay.Enabled && t.Relay.AfterUnreachableFor <= 0 {
 		errs = append(errs, errors.New("relay.after must be positive (use relay.enabled: false to switch it off)"))
 	}
 	if m := t.Clock.Mode; m != "" && m != "hlc" && m != "wall" {

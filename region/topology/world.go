@@ -12,10 +12,10 @@ import (
 // World returns the membership and shard configuration. Regions must agree on it before they accept claims of handles
 // (unique names).
 func (t *Topology) World() region.World {
-	names := slices.Sorted(slices.Values(t.Names()))
+	names := slices.Sorted(slices.Values(t.RegionNames()))
 	digest := sha256.New()
 	fmt.Fprintln(digest, names, t.Handles.Shards)
-	owners, _ := t.Handles.owners() // Validate has checked the owners.
+	owners, _ := t.Handles.ownerOfEachShard() // Validate has checked the owners.
 	for _, owner := range owners {
 		fmt.Fprintln(digest, owner)
 	}
@@ -25,8 +25,8 @@ func (t *Topology) World() region.World {
 	if t.Witness != nil {
 		fmt.Fprintln(digest, "witness")
 	}
-	for _, line := range pinLines(t.Pins) {
+	for _, line := range formatPinsForDigest(t.Pins) {
 		fmt.Fprintln(digest, line)
 	}
-	return region.World{Digest: hex.EncodeToString(digest.Sum(nil)[:8]), Regions: names, Shards: t.Handles.Shards, ShardsByHome: t.Handles.Owners, Generation: t.Generation, HasWitness: t.Witness != nil, Pins: t.Pins}
+	return region.World{Digest: hex.EncodeToString(digest.Sum(nil)[:8]), Regions: names, Shards: t.Handles.Shards, ShardsByHome: t.Handles.ShardsByHome, Generation: t.Generation, HasWitness: t.Witness != nil, Pins: t.Pins}
 }

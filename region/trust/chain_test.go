@@ -30,7 +30,7 @@ func later(d time.Duration) { <-time.After(d) }
 
 func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 	revoke := func(line string) func(rig, func()) {
-		return func(r rig, _ func()) { r.write(trust.RevokedFile(r.world.Trust), line) }
+		return func(r rig, _ func()) { r.write(trust.RevokedFile(r.world.TrustPath), line) }
 	}
 	for name, end := range map[string]func(r rig, removeRoot func()){
 		"the root is removed":         func(_ rig, remove func()) { remove() },
@@ -43,11 +43,11 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t)
-				root, remove := trusttest.AddRoot(t, r.world.Trust)
+				root, remove := trusttest.AddRoot(t, r.world.TrustPath)
 				issuer := root.Issue(t, trust.Identity{Name: "issuer"}, 1<<61, 99*day)
 				for _, h := range []trust.Identity{trust.PeerIdentity("us"), trust.PeerIdentity("eu")} {
 					c := issuer.Issue(t, h, 2, year)
-					r.write(trust.CertificateFile(r.world.Trust, h), c.Chain+c.Key)
+					r.write(trust.CertificateFile(r.world.TrustPath, h), c.Chain+c.Key)
 				}
 				r.world.Regions[0].HTTP = "127.0.0.1:1"
 				r.us = trusttest.Open(t, r.world, trust.PeerIdentity("us"))
@@ -76,7 +76,7 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 
 func TestRevoked_DistinguishesIssuers(t *testing.T) {
 	r := newRig(t)
-	root, _ := trusttest.AddRoot(t, r.world.Trust)
+	root, _ := trusttest.AddRoot(t, r.world.TrustPath)
 	r.must(settle(r.us))
 	a, b := root.Issue(t, trust.Identity{Name: "a"}, 7, year), root.Issue(t, trust.Identity{Name: "b"}, 8, year)
 	writer := trust.Identity{Kind: "writer", Name: "app"}
@@ -88,7 +88,7 @@ func TestRevoked_DistinguishesIssuers(t *testing.T) {
 		fmt.Sprintf("%X", sha256.Sum256(joe.Leaf.Raw)):                   {401, 200, 200},
 		fmt.Sprintf("%x", sha256.Sum256(a.Leaf.RawSubjectPublicKeyInfo)): {401, 200, 401},
 	} {
-		r.write(trust.RevokedFile(r.world.Trust), line)
+		r.write(trust.RevokedFile(r.world.TrustPath), line)
 		r.must(settle(r.us))
 		for i, c := range visits {
 			if got := r.status(c, ""); got != want[i] {
@@ -103,8 +103,8 @@ func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
 		r := newRig(t)
 		c := r.visit(trusttest.TLS(t, r.world))
 		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.RoleWriter))
-		r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "")
-		r.must(os.Mkdir(trust.RevokedFile(r.world.Trust), 0o700)) // a file that cannot be read does not delay the others
+		r.write(trust.TokenFile(r.world.TrustPath, trust.RoleWriter), "")
+		r.must(os.Mkdir(trust.RevokedFile(r.world.TrustPath), 0o700)) // a file that cannot be read does not delay the others
 		_ = settle(r.us)
 		_, early := io.WriteString(c, "a")
 		later(time.Second)
@@ -118,7 +118,7 @@ func TestRenewal_RetiresConnections(t *testing.T) {
 	r, us := newRig(t), trust.PeerIdentity("us")
 	client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return r.us.ClientHandshake(t.Context(), c, us) })
 	r.must(err)
-	r.must(trust.Issue(r.world.Trust, us, nil, year))
+	r.must(trust.Issue(r.world.TrustPath, us, nil, year))
 	if r.must(r.us.Read()); !trust.IsStale(client) || !trust.ShouldClose(accepted) || r.status(accepted, "") != 200 {
 		t.Error("a connection with the former certificate must finish its request, and get no other")
 	}
@@ -127,14 +127,14 @@ func TestRenewal_RetiresConnections(t *testing.T) {
 func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 	us := trust.PeerIdentity("us")
 	add := func(name, text string) func(rig) {
-		return func(r rig) { file := r.world.Trust + "/" + name; r.write(file, text+trusttest.Write(r, file, "")) }
+		return func(r rig) { file := r.world.TrustPath + "/" + name; r.write(file, text+trusttest.Write(r, file, "")) }
 	}
 	for want, change := range map[string]func(rig){
 		"operator, line 1": add("tokens/operator", "changeme\n"),
 		"revoked, line 1":  add("revoked", "changeme\n"),
 		"damaged":          add("ca.pem", "-----BEGIN CERTIFICATE-----\nabcd\n-----END CERTIFICATE-----\n"),
-		"lacks the host a": func(r rig) { r.must(trust.Issue(r.world.Trust, us, []string{"b"}, year)) },
-		"valid only until": func(r rig) { r.must(trust.Issue(r.world.Trust, us, []string{"a"}, 10*time.Minute)) },
+		"lacks the host a": func(r rig) { r.must(trust.Issue(r.world.TrustPath, us, []string{"b"}, year)) },
+		"valid only until": func(r rig) { r.must(trust.Issue(r.world.TrustPath, us, []string{"a"}, 10*time.Minute)) },
 		"is revoked":       func(r rig) { trusttest.Revoke(r, r.world, us) },
 	} {
 		r := newRig(t)
@@ -144,7 +144,7 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 		if len(got) != 1 || !strings.Contains(got[0].Detail, want) || !slices.Equal(got, started) {
 			t.Errorf("want %q, got %v after a reload and %v after a start", want, got, started)
 		}
-		if strings.Contains(fmt.Sprint(got, trust.Token(r.world.Trust)), "changeme") {
+		if strings.Contains(fmt.Sprint(got, trust.Token(r.world.TrustPath)), "changeme") {
 			t.Errorf("%s: the invalid line is shown or used", want)
 		}
 	}
@@ -153,13 +153,13 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 func TestProblems_NameWhatWouldPreventAStart(t *testing.T) {
 	for _, name := range []string{"/ca.pem", "/certs/region-us.pem"} {
 		r := newRig(t)
-		config, previous := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.Trust+name, "")
+		config, previous := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.TrustPath+name, "")
 		_ = settle(r.us)
 		r.visit(config)
 		if _, err := trust.Open(trust.ConfigFor(r.world, trust.PeerIdentity("us"))); err == nil || !strings.Contains(fmt.Sprint(r.us.Problems()), err.Error()) {
 			t.Errorf("%s: a start says %v, and a reload %v", name, err, r.us.Problems())
 		}
-		r.write(r.world.Trust+name, previous)
+		r.write(r.world.TrustPath+name, previous)
 		if r.must(settle(r.us)); len(r.us.Problems()) > 0 {
 			t.Errorf("%s is corrected: %v", name, r.us.Problems())
 		}

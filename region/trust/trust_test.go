@@ -85,17 +85,17 @@ func TestAdmit_FollowsTheTokens(t *testing.T) {
 			t.Errorf("%s: got %d, want %d", when, got, status)
 		}
 	}
-	r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "")
+	r.write(trust.TokenFile(r.world.TrustPath, trust.RoleWriter), "")
 	r.must(r.us.Read())
 	want(200, "while the file is being written")
 	r.must(r.us.Read())
 	want(401, "without the token")
-	r.write(trust.TokenFile(r.world.Trust, trust.RoleWriter), "short\n"+token)
+	r.write(trust.TokenFile(r.world.TrustPath, trust.RoleWriter), "short\n"+token)
 	if r.must(settle(r.us)); len(r.us.Problems()) != 1 {
 		t.Error("a short token is no problem")
 	}
 	want(200, "beside a bad token")
-	r.write(trust.TokenFile(r.world.Trust, trust.RoleReader), token)
+	r.write(trust.TokenFile(r.world.TrustPath, trust.RoleReader), token)
 	_ = settle(r.us)
 	want(403, "in the files of two roles")
 }
@@ -105,8 +105,8 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	t.Parallel()
 	r, ada, bob := newRig(t), trust.Identity{Kind: "writer", Name: "ada"}, trust.Identity{Kind: "writer", Name: "bob"}
 	ends := time.Now().Add(6 * time.Second)
-	r.must(trust.Issue(r.world.Trust, bob, nil, time.Until(ends)))
-	ofBob, ofAda := r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, bob)), r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, ada))
+	r.must(trust.Issue(r.world.TrustPath, bob, nil, time.Until(ends)))
+	ofBob, ofAda := r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, bob)), r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, ada))
 	want := func(c net.Conn, status int, when string) {
 		t.Helper()
 		if got := r.status(c, ""); got != status || trust.ShouldClose(c) != (status == 401) {
@@ -117,7 +117,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	trusttest.Revoke(t, r.world, ada)
 	r.must(settle(r.us))
 	want(ofAda, 401, "revoked")
-	r.write(trust.RevokedFile(r.world.Trust), "<<<")
+	r.write(trust.RevokedFile(r.world.TrustPath), "<<<")
 	_ = settle(r.us)
 	want(ofAda, 401, "while the file is damaged")
 	time.Sleep(time.Until(ends) + time.Second)
@@ -127,7 +127,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 	r := newRig(t)
 	for h, want := range map[trust.Identity]bool{trust.PeerIdentity("eu"): true, trust.PeerIdentity("ap"): false, {Kind: trust.KindRouter, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
-		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, h)), Method: "GET", Path: "/handle/a"})
+		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, h)), Method: "GET", Path: "/handle/a"})
 		if refusal != nil || caller.MayActAs("eu") != want || caller.MayActAs("") {
 			t.Errorf("%s is taken for %+v: %v", h, caller, refusal)
 		}
@@ -174,12 +174,12 @@ func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
 	r := newRig(t)
 	config, us := trusttest.TLS(t, r.world), trust.PeerIdentity("us")
 	config.ServerName = "renewed.example"
-	r.must(trust.Issue(r.world.Trust, us, []string{config.ServerName}, time.Hour))
+	r.must(trust.Issue(r.world.TrustPath, us, []string{config.ServerName}, time.Hour))
 	r.must(r.us.Read())
 	r.visit(config)
-	r.must(trust.Issue(r.world.Trust, us, nil, -time.Minute))
+	r.must(trust.Issue(r.world.TrustPath, us, nil, -time.Minute))
 	expired := r.us.Read()
-	r.must(os.Rename(trust.CertificateFile(r.world.Trust, trust.PeerIdentity("eu")), trust.CertificateFile(r.world.Trust, us)))
+	r.must(os.Rename(trust.CertificateFile(r.world.TrustPath, trust.PeerIdentity("eu")), trust.CertificateFile(r.world.TrustPath, us)))
 	if foreign := r.us.Read(); expired == nil || foreign == nil {
 		t.Errorf("an expired certificate: %v; that of another region: %v", expired, foreign)
 	}

@@ -24,7 +24,7 @@ type Parts struct {
 	Now     func() time.Time
 	Dial    func(stream.PeerConfig) (Peer, error)
 	Logger  *slog.Logger
-	Reloads *topology.Reloads // records that a reloaded topology.yaml was refused; may be nil
+	Reloads *topology.ReloadFeed // records that a reloaded topology.yaml was refused; may be nil
 }
 
 // Peer is a connection on which a region's reports arrive.
@@ -59,13 +59,13 @@ func (v *Voter) ApplyTopology(t *topology.Topology) error {
 			delete(v.peers, name)
 		}
 	}
-	for _, name := range t.Names() {
+	for _, name := range t.RegionNames() {
 		if v.peers[name] != nil {
 			continue
 		}
 		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.Observe, Logger: v.parts.Logger}
 		if cluster, ok := t.Cluster(name); ok {
-			c.World, c.Credentials = cluster.World, cluster.Credentials
+			c.World, c.Credentials = cluster.NamePrefix, cluster.Credentials
 		}
 		p, err := v.parts.Dial(c)
 		if err != nil {
@@ -101,7 +101,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 				v.tracker.Heartbeat()
 			case next := <-changes:
 				if err := v.ApplyTopology(next); err != nil {
-					v.parts.Reloads.Refuse(v.parts.Logger, err)
+					v.parts.Reloads.RecordRefusal(v.parts.Logger, err)
 				}
 			}
 		}

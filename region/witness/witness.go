@@ -20,10 +20,10 @@ import (
 
 // Config describes a witness.
 type Config struct {
-	Topology *topology.Topology // the parsed topology.yaml, which must have a witness section
-	Reloads  *topology.Reloads  // delivers reloaded versions of topology.yaml. Defaults to no reloads
-	Dir      string             // directory in which the vote is stored
-	Logger   *slog.Logger       // defaults to discarding the log
+	Topology *topology.Topology   // the parsed topology.yaml, which must have a witness section
+	Reloads  *topology.ReloadFeed // delivers reloaded versions of topology.yaml. Defaults to no reloads
+	Dir      string               // directory in which the vote is stored
+	Logger   *slog.Logger         // defaults to discarding the log
 }
 
 // Witness is a Voter with its vote file, NATS server and HTTP server. Create it with New, then call Run once.
@@ -37,7 +37,7 @@ type Witness struct {
 
 // New binds the addresses of the witness. Run releases them.
 func New(cfg Config) (_ *Witness, err error) {
-	cfg.Reloads = cmp.Or(cfg.Reloads, &topology.Reloads{})
+	cfg.Reloads = cmp.Or(cfg.Reloads, &topology.ReloadFeed{})
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Topology.Witness == nil {
 		return nil, errors.New("topology.yaml has no witness: write witness: {} for one on this machine")
@@ -76,7 +76,7 @@ func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
 func (w *Witness) Run(ctx context.Context) error {
 	defer w.close()
 	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Reloads.Files) })
+	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Reloads.Topologies) })
 	g.Go(func() error { return w.serve(ctx) })
 	g.Go(func() error { return w.trust.Watch(ctx) })
 	return g.Wait()

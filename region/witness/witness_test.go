@@ -21,14 +21,14 @@ func TestWitness_ReportsTheTopologyThatItHasTakenUp(t *testing.T) {
 	file := func(eu, us string) *topology.Topology {
 		return &topology.Topology{
 			Regions: []topology.Region{{Name: "eu", HTTP: "127.0.0.1:9", NATS: "127.0.0.1:9"}, {Name: "us", HTTP: "127.0.0.1:9", NATS: "127.0.0.1:9"}},
-			Handles: topology.Handles{Shards: 4, Owners: map[string]string{"eu": eu, "us": us}},
+			Handles: topology.HandleSharding{Shards: 4, ShardsByHome: map[string]string{"eu": eu, "us": us}},
 			Witness: &at,
 			RTT:     map[string]time.Duration{"eu-us": time.Millisecond},
 		}
 	}
 	was, next := file("0-1", "2-3"), file("0-2", "3")
 	changes := make(chan *topology.Topology)
-	w, err := witness.New(witness.Config{Topology: was, Reloads: &topology.Reloads{Files: changes}, Dir: t.TempDir()})
+	w, err := witness.New(witness.Config{Topology: was, Reloads: &topology.ReloadFeed{Topologies: changes}, Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,7 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 // servers.
 func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
-	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.Trust != "" {
+	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.TrustPath != "" {
 		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
 	}
 	config := &tls.Config{}

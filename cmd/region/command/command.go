@@ -57,14 +57,14 @@ func checkReady(ctx context.Context, c *cli.Command) error {
 	return probe.Ready(ctx, self.WithListenAddresses().HTTP)
 }
 
-func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
+func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.ReloadFeed) error {
 	topo, self, err := program.LoadRegion(c)
 	if err != nil {
 		return err
 	}
 	log = log.With("region", self.Name)
 	here := self.WithListenAddresses()
-	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS, here.Monitor); err != nil {
+	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
 		return err
 	}
 	if err := program.CheckReachable(ctx, topo, here.HTTP, here.NATS); err != nil {

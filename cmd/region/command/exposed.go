@@ -23,7 +23,7 @@ import (
 // An existing deployment without TLS only gets a warning, so that it can keep running and add regions (I16). "insecure:
 // true" in topology.yaml disables the check.
 func checkExposure(ctx context.Context, cfg node.Config, data string) error {
-	exposed := cfg.Topology.ExposedAddress()
+	exposed := cfg.Topology.FirstUnprotectedAddress()
 	if exposed == "" {
 		return nil
 	}
@@ -43,7 +43,7 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 const tlsMarkerFile = "secure"
 
 func writeTLSMarker(world *topology.Topology, data string) error {
-	if world.Trust == "" || world.Insecure {
+	if world.TrustPath == "" || world.Insecure {
 		return nil
 	}
 	if err := os.MkdirAll(data, 0o700); err != nil {

@@ -26,7 +26,7 @@ type routerBuilder struct {
 	region              topology.Region // the region's configuration at startup
 	address             net.Addr        // the address of the client listener
 	log                 *slog.Logger
-	reloads             *topology.Reloads
+	reloads             *topology.ReloadFeed
 	requiredCredentials bool // whether any router built so far has required credentials
 }
 
@@ -35,13 +35,13 @@ func (p *routerBuilder) watchReloads(ctx context.Context, next chan<- *router.Ro
 	for {
 		var top *topology.Topology
 		select {
-		case top = <-p.reloads.Files:
+		case top = <-p.reloads.Topologies:
 		case <-ctx.Done():
 			return nil
 		}
 		r, err := p.rebuild(top)
 		if err != nil {
-			p.reloads.Refuse(p.log, err)
+			p.reloads.RecordRefusal(p.log, err)
 			continue
 		}
 		select {
@@ -63,7 +63,7 @@ func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) 
 		return nil, fmt.Errorf("the router address of %s is %s in %s, and this router listens on %s: to move it, restart it",
 			region.Name, next, p.cmd.String("topology"), now)
 	}
-	if exposed := top.ExposedAddress(); exposed != "" && p.requiredCredentials {
+	if exposed := top.FirstUnprotectedAddress(); exposed != "" && p.requiredCredentials {
 		return nil, fmt.Errorf("anybody could use %s: write the key trust again, or insecure: true", exposed)
 	}
 	return p.build(top)

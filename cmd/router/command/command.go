@@ -58,7 +58,7 @@ func checkReady(ctx context.Context, c *cli.Command) error {
 	return probe.Ready(ctx, region.WithListenAddresses().Router)
 }
 
-func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
+func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.ReloadFeed) error {
 	if address := c.String("console-only"); address != "" {
 		return serveConsoleOnly(ctx, c, address, log)
 	}

@@ -28,7 +28,7 @@ func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.
 			}
 			return toConsoleLinks(response.Val.([]links.LinkState)), nil
 		case <-ctx.Done():
-			return nil, fmt.Errorf("toxiproxy on %s does not respond in time", top.Links.API)
+			return nil, fmt.Errorf("toxiproxy on %s does not respond in time", top.Links.ToxiproxyAPI)
 		}
 	}
 }

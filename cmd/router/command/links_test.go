@@ -27,7 +27,7 @@ func TestWires_AskOneQuestionAtATime(t *testing.T) {
 			asked <- conn
 		}
 	}()
-	ask := linkStatusFetcher(&topology.Topology{Links: topology.Links{API: ln.Addr().String(), Listeners: map[string]string{"us-eu-nats": "127.0.0.1:1"}}})
+	ask := linkStatusFetcher(&topology.Topology{Links: topology.LinkProxies{ToxiproxyAPI: ln.Addr().String(), Listeners: map[string]string{"us-eu-nats": "127.0.0.1:1"}}})
 	for range 5 {
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		if _, err := ask(ctx); err == nil {

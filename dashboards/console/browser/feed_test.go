@@ -63,8 +63,8 @@ func TestFeed_ResumesInBrowsersOverTLS(t *testing.T) {
 			}
 			s := start(t, root)
 			site.top = new(*s.Topology())
-			site.top.Trust = site.top.TrustDir()
-			launch(t, browser, filepath.Join(site.top.Trust, "ca.pem"), server.URL)
+			site.top.TrustPath = site.top.TrustDir()
+			launch(t, browser, filepath.Join(site.top.TrustPath, "ca.pem"), server.URL)
 			site.await("native start", "polyfill start")
 
 			id := site.write("other")
@@ -78,7 +78,7 @@ func TestFeed_ResumesInBrowsersOverTLS(t *testing.T) {
 			site.await("native cart:1", "polyfill cart:1")
 
 			// A new token revokes the ticket, so the page gets another one.
-			if err := os.WriteFile(trust.TokenFile(site.top.Trust, trust.RoleWriter), []byte("the-next-token-of-the-site"), 0o600); err != nil {
+			if err := os.WriteFile(trust.TokenFile(site.top.TrustPath, trust.RoleWriter), []byte("the-next-token-of-the-site"), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			site.await("native start")

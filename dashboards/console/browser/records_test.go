@@ -127,7 +127,7 @@ func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 		t.Fatal(err)
 	}
 	top := new(*start(t, root).Topology())
-	top.Trust = top.TrustDir() // not relative to the root
+	top.TrustPath = top.TrustDir() // not relative to the root
 	for _, role := range []trust.Role{trust.RoleOperator, trust.RoleWriter, trust.RoleReader} {
 		t.Run(role.String(), func(t *testing.T) {
 			p := open(t, loggedIn(t, top, role)+"/")

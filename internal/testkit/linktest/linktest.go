@@ -29,7 +29,7 @@ type Server struct {
 // Serve starts an in-process toxiproxy and creates the links of topo. Addresses in topo may have port 0;
 // Server.Topology returns the ports chosen. The caller must call Close.
 func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", topo.Links.API)
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", topo.Links.ToxiproxyAPI)
 	if err != nil {
 		return nil, fmt.Errorf("listen for toxiproxy's API: %w", err)
 	}
@@ -46,7 +46,7 @@ func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 // addresses.
 func createLinks(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
 	actual := *topo
-	actual.Links = topology.Links{API: api, Listeners: maps.Clone(topo.Links.Listeners)}
+	actual.Links = topology.LinkProxies{ToxiproxyAPI: api, Listeners: maps.Clone(topo.Links.Listeners)}
 	n := links.Open(&actual)
 	if err := n.EnsureLinks(ctx); err != nil {
 		return nil, err

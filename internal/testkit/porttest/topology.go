@@ -16,13 +16,13 @@ func Topology(t testing.TB, rtt time.Duration, regions ...string) *topology.Topo
 	const shards = 64
 	topo := &topology.Topology{
 		RTT: map[string]time.Duration{}, Jitter: rtt / 10,
-		Links:   topology.Links{API: Address(t), Listeners: map[string]string{}},
-		Handles: topology.Handles{Shards: shards, Owners: map[string]string{}},
+		Links:   topology.LinkProxies{ToxiproxyAPI: Address(t), Listeners: map[string]string{}},
+		Handles: topology.HandleSharding{Shards: shards, ShardsByHome: map[string]string{}},
 		Retention: topology.Retention{
-			PeerAge: 24 * time.Hour, PeerBytes: 8 << 30, StreamBytes: 256 << 20,
-			Conflicts: 1_000_000, Idempotency: 24 * time.Hour,
+			MaxPeerAbsence: 24 * time.Hour, MaxBytesPerPeer: 8 << 30, MaxStreamBytes: 256 << 20,
+			MaxConflicts: 1_000_000, IdempotencyKeyTTL: 24 * time.Hour,
 		},
-		Relay: topology.Relay{Enabled: true, After: 5 * time.Second},
+		Relay: topology.Relay{Enabled: true, AfterUnreachableFor: 5 * time.Second},
 	}
 	if last := len(regions) - 1; regions[last] == region.Witness {
 		regions = regions[:last]
@@ -30,9 +30,9 @@ func Topology(t testing.TB, rtt time.Duration, regions ...string) *topology.Topo
 	}
 	for i, name := range regions {
 		topo.Regions = append(topo.Regions, topology.Region{
-			Name: name, Router: Address(t), HTTP: Address(t), NATS: Address(t), Monitor: Address(t), Postgres: Address(t),
+			Name: name, Router: Address(t), HTTP: Address(t), NATS: Address(t), NATSMonitor: Address(t), Postgres: Address(t),
 		})
-		topo.Handles.Owners[name] = fmt.Sprintf("%d-%d", i*shards/len(regions), (i+1)*shards/len(regions)-1)
+		topo.Handles.ShardsByHome[name] = fmt.Sprintf("%d-%d", i*shards/len(regions), (i+1)*shards/len(regions)-1)
 		for _, other := range regions[i+1:] {
 			topo.RTT[name+"-"+other] = rtt
 		}

@@ -18,7 +18,7 @@ func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 	topo.Regions = slices.Clone(topo.Regions)
 	for i := range topo.Regions {
 		if r := &topo.Regions[i]; r.Name == name {
-			r.HTTP, r.NATS, r.Monitor = porttest.Address(t), porttest.Address(t), porttest.Address(t)
+			r.HTTP, r.NATS, r.NATSMonitor = porttest.Address(t), porttest.Address(t), porttest.Address(t)
 		}
 	}
 	if cut {

@@ -19,9 +19,9 @@ func WithoutRegion(t testing.TB, full *topology.Topology, gone, successor string
 	topo.RTT, topo.Links.Listeners = maps.Clone(full.RTT), maps.Clone(full.Links.Listeners)
 	maps.DeleteFunc(topo.RTT, func(pair string, _ time.Duration) bool { return slices.Contains(strings.Split(pair, "-"), gone) })
 	maps.DeleteFunc(topo.Links.Listeners, func(link, _ string) bool { return slices.Contains(strings.Split(link, "_"), gone) })
-	topo.Handles.Owners = maps.Clone(full.Handles.Owners)
-	topo.Handles.Owners[successor] += "," + topo.Handles.Owners[gone]
-	delete(topo.Handles.Owners, gone)
+	topo.Handles.ShardsByHome = maps.Clone(full.Handles.ShardsByHome)
+	topo.Handles.ShardsByHome[successor] += "," + topo.Handles.ShardsByHome[gone]
+	delete(topo.Handles.ShardsByHome, gone)
 	if err := topo.Validate(); err != nil {
 		t.Fatalf("the smaller topology is not a valid one: %v", err)
 	}

@@ -92,7 +92,7 @@ func New(t testing.TB, opts Options) *World {
 func (w *World) newTopology(t testing.TB) *topology.Topology {
 	t.Helper()
 	topo := porttest.Topology(t, w.opts.RTT, w.opts.Regions...)
-	topo.Relay = topology.Relay{Enabled: w.opts.RelayAfter > 0, After: w.opts.RelayAfter}
+	topo.Relay = topology.Relay{Enabled: w.opts.RelayAfter > 0, AfterUnreachableFor: w.opts.RelayAfter}
 	topo.Pins = w.opts.Pins
 	name := w.opts.Clustered
 	if name == "" {
@@ -104,8 +104,8 @@ func (w *World) newTopology(t testing.TB) *topology.Topology {
 		w.NATS = newNATSCluster(t)
 	}
 	i := slices.Index(w.opts.Regions, name)
-	topo.Regions[i].NATS, topo.Regions[i].Monitor = "", ""
-	topo.NATS = topology.Clusters{URL: map[string]string{name: w.NATS.URL()}, World: w.opts.Name}
+	topo.Regions[i].NATS, topo.Regions[i].NATSMonitor = "", ""
+	topo.NATS = topology.NATSClusters{URL: map[string]string{name: w.NATS.URL()}, NamePrefix: w.opts.Name}
 	for _, l := range topo.AllLinks() {
 		if topo.Links.Listeners[l.Name()] == "" {
 			topo.Links.Listeners[l.Name()] = porttest.Address(t)
@@ -150,7 +150,7 @@ func (w *World) Launch(t testing.TB, name string) {
 	t.Helper()
 	c := w.Config(name)
 	changes := make(chan *topology.Topology)
-	c.Reloads = &topology.Reloads{Files: changes}
+	c.Reloads = &topology.ReloadFeed{Topologies: changes}
 	n, err := node.New(t.Context(), c)
 	if err != nil {
 		t.Fatalf("start %s: %v", name, err)

@@ -157,7 +157,7 @@ func (w *World) whyNotConverged() string {
 	var first, next crdt.Vector
 	for _, name := range w.regions() {
 		if m := w.machines[name]; !w.hasLatestTopology(m) {
-			return fmt.Sprintf("%s waits for a region of %s to leave", name, m.topology.Names())
+			return fmt.Sprintf("%s waits for a region of %s to leave", name, m.topology.RegionNames())
 		}
 		if err := w.getJSON(name, "/readyz", nil); err != nil {
 			return err.Error()

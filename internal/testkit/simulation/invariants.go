@@ -71,7 +71,7 @@ func (d *database) entry(at region.Position) *region.Entry {
 // peers have applied (I13).
 func (w *World) expectCatchUp(p *process) {
 	p.mustCover = map[string]crdt.Vector{}
-	for _, name := range p.topology.Names() {
+	for _, name := range p.topology.RegionNames() {
 		if own := p.database.current(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
 			continue
 		}

@@ -146,7 +146,7 @@ func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
 	if !step.InStage(region.StageErased) {
 		return
 	}
-	for _, other := range w.machines[name].topology.Names() {
+	for _, other := range w.machines[name].topology.RegionNames() {
 		if same, finished := p.aged[other]; (same || !finished) && !w.isForceRemoved(other) {
 			w.violation = cmp.Or(w.violation, audit.Erasure{Traces: w.machine(other).tracesOf(p)}.Check())
 		}

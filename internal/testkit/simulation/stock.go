@@ -61,7 +61,7 @@ func (w *World) releaseOrDrop(at, key string, whole bool) {
 // hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
 // sales may exist only on its own disks.
 func (w *World) hasUnfinishedRemoval() bool {
-	names := topologyOf(w.latestTopology).Names()
+	names := topologyOf(w.latestTopology).RegionNames()
 	for name, m := range w.machines {
 		if m.voteFile == nil && !m.left && !slices.Contains(names, name) {
 			return true

@@ -16,7 +16,7 @@ import (
 func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	secure := *world
-	secure.Trust = t.TempDir()
+	secure.TrustPath = t.TempDir()
 	if _, err := trust.CreateMissing(&secure); err != nil {
 		t.Fatal(err)
 	}
@@ -46,8 +46,8 @@ func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.T
 func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	other := *world
-	other.Trust = t.TempDir()
-	if err := os.CopyFS(other.Trust, os.DirFS(world.Trust)); err != nil {
+	other.TrustPath = t.TempDir()
+	if err := os.CopyFS(other.TrustPath, os.DirFS(world.TrustPath)); err != nil {
 		t.Fatal(err)
 	}
 	return &other
@@ -56,8 +56,8 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 // Revoke overwrites the revocation list so that it names only the certificate of the given identity.
 func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 	t.Helper()
-	own, _ := ClientTLS(t, world, world.Trust, h).GetClientCertificate(nil)
-	if err := os.WriteFile(trust.RevokedFile(world.Trust), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
+	own, _ := ClientTLS(t, world, world.TrustPath, h).GetClientCertificate(nil)
+	if err := os.WriteFile(trust.RevokedFile(world.TrustPath), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -65,14 +65,14 @@ func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 // Token returns the access token of role.
 func Token(t testing.TB, world *topology.Topology, role trust.Role) string {
 	t.Helper()
-	return strings.TrimSpace(string(read(t, trust.TokenFile(world.Trust, role))))
+	return strings.TrimSpace(string(read(t, trust.TokenFile(world.TrustPath, role))))
 }
 
 // TLS returns the configuration of a client without a certificate that trusts the world's authority.
 func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 	t.Helper()
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(read(t, trust.AuthorityFile(world.Trust)))
+	roots.AppendCertsFromPEM(read(t, trust.AuthorityFile(world.TrustPath)))
 	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
 }
 
