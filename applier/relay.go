@@ -109,7 +109,7 @@ func (r *Relay) nextLog() (w position.RelayRequest, ok bool) {
 // readPageFromAnyPeer reads one page of the requested log. It tries the regions that have a copy (w.Holders) in order,
 // until one succeeds.
 func (r *Relay) readFromHolders(ctx context.Context, w position.RelayRequest) (err error) {
-	for _, holder := range w.Holders {
+	for _, holder := range w.SourcePeers {
 		if _, err = r.pager.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
 			return err
 		}

@@ -82,7 +82,7 @@ func (r *relay) report() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, said := range r.reports {
-		r.sink.tracker.Observe(said)
+		r.sink.tracker.ObserveReport(said)
 	}
 }
 

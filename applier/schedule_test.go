@@ -11,7 +11,7 @@ import (
 
 func wanted(names ...string) (all []position.RelayRequest) {
 	for _, name := range names {
-		all = append(all, position.RelayRequest{Origin: crdt.Origin{Region: name, Epoch: 1}, Holders: []string{"us"}})
+		all = append(all, position.RelayRequest{Origin: crdt.Origin{Region: name, Epoch: 1}, SourcePeers: []string{"us"}})
 	}
 	return all
 }

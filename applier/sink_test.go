@@ -91,7 +91,7 @@ func (s *sink) advance() {
 		stored[log] = p.Stored
 	}
 	own := crdt.Origin{Region: "eu", Epoch: 2}
-	s.tracker.Advance(&position.Local{Log: recovery.Verifying, Origin: own, Stored: stored, Applied: maps.Clone(stored)})
+	s.tracker.RecordCommit(&position.LocalState{OwnLogState: recovery.Verifying, Origin: own, Stored: stored, Applied: maps.Clone(stored)})
 }
 
 // await waits until all of h is stored.

@@ -173,7 +173,7 @@ func (w *world) report(ctx context.Context, to *position.Tracker) {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for ; ctx.Err() == nil; <-tick.C {
-		to.Observe(region.Report{Origin: w.us.origin, Head: region.LogHead{Seq: w.us.head()}})
+		to.ObserveReport(region.Report{Origin: w.us.origin, Head: region.LogHead{Seq: w.us.head()}})
 	}
 }
 

@@ -19,7 +19,7 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 		}
 	}
 	view := n.tracker.View()
-	add("merge", view.WhyStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
+	add("merge", view.WhyMergeStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
 	add("topology", view.TopologyMismatch(), "Give all regions and routers the same topology.yaml, and reload them.")
 	detail, remedy := n.pinProblem(view)
 	add("pins", detail, remedy)
@@ -34,7 +34,7 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 // pinProblem describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
 // list it. It returns empty strings if there is none.
 func (n *Node) pinProblem(view position.View) (detail, remedy string) {
-	unlisted := view.UnlistedPins()
+	unlisted := view.PinsNotInTopology()
 	if len(unlisted) == 0 {
 		return "", ""
 	}

@@ -54,7 +54,7 @@ func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoin
 func (n *Node) connect(r streamEndpoint) (*link, error) {
 	c := stream.PeerConfig{
 		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,
-		Trust: n.trust, OnReport: n.tracker.Observe, Logger: n.cfg.Logger,
+		Trust: n.trust, OnReport: n.tracker.ObserveReport, Logger: n.cfg.Logger,
 	}
 	if r.clustered {
 		c.ConfirmInstance = n.instanceConfirmer(r.name)

@@ -28,14 +28,14 @@ func measured(peers ...position.PeerState) *measurement {
 
 func at(name string, ofUs, ofEu uint64) position.PeerState {
 	return position.PeerState{
-		Region: name, Registered: true, HasReported: true, Reachable: true, Reported: time.Now(),
+		Region: name, Registered: true, HasReported: true, Reachable: true, LastReportAt: time.Now(),
 		Stored: crdt.Vector{us: ofUs, eu: ofEu}, Applied: crdt.Vector{us: ofUs, eu: ofEu},
 	}
 }
 
 // silent is a peer that has not reported for so long.
 func silent(p position.PeerState, d time.Duration) position.PeerState {
-	p.Reachable, p.SinceReport, p.Reported = false, d, p.Reported.Add(-d)
+	p.Reachable, p.SinceReport, p.LastReportAt = false, d, p.LastReportAt.Add(-d)
 	return p
 }
 

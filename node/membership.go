@@ -66,7 +66,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 		links, added = append(links, l), append(added, l)
 	}
 	n.links.Store(&links)
-	n.tracker.SetUnpin(next.PinsToRemove)
+	n.tracker.SetPinsToRemove(next.PinsToRemove)
 	n.tracker.SetMembership(next.World()) // must come first, so that the tracker knows of the change before any request uses the new topology
 	n.topology.Store(next)
 	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
@@ -101,7 +101,7 @@ func (n *Node) closeDecommissioned(shouldClose func(*link) bool) {
 	n.decommissioning = slices.DeleteFunc(n.decommissioning, func(l *link) bool {
 		if shouldClose(l) {
 			n.closeLinks([]*link{l})
-			n.tracker.LinkClosed(l.endpoint.name)
+			n.tracker.MarkLinkClosed(l.endpoint.name)
 			return true
 		}
 		return false
@@ -151,9 +151,9 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	n.tracker.Leave(next.World())
+	n.tracker.BeginLeaving(next.World())
 	n.cfg.Logger.Info("the region accepts no more writes, and ends when the others have its log")
-	if n.tracker.WaitLeft(ctx, next.RegionNames()) != nil {
+	if n.tracker.WaitLogsHandedOver(ctx, next.RegionNames()) != nil {
 		return false
 	}
 	n.cfg.Logger.Info(region.DecommissionedMessage)

@@ -43,11 +43,11 @@ func (c metricsCollector) collectRegion(gauge gaugeFunc) {
 	ready, _ := n.tracker.Ready()
 	gauge("ready", "1 if the region serves clients.", metric.Bool(ready), nil)
 	view := n.tracker.View()
-	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", metric.Bool(view.WhyStalled() != ""), nil)
+	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", metric.Bool(view.WhyMergeStalled() != ""), nil)
 	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", metric.Bool(view.TopologyMismatch() != ""), nil)
-	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
+	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.PinsNotInTopology())), nil)
 	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", metric.Bool(n.whyHandlesUnavailable() == ""), nil)
-	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
+	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockAheadOfMedian().Seconds(), nil)
 }
 
 func (c metricsCollector) collectPeers(gauge gaugeFunc) {
@@ -78,9 +78,9 @@ func (c metricsCollector) collectLogs(gauge gaugeFunc) {
 		gauge("log_stored_entries", "Last entry in the database, applied or not, by log.", float64(seq), origin)
 		gauge("log_applied_entries", "Last entry applied here, by log.", float64(local.Applied[log]), origin)
 	}
-	for log, w := range local.Waiting {
+	for log, w := range local.BlockedLogs {
 		gauge("blocked_seconds", "How long the next entry of a log has waited for an entry of another that it depends on.",
-			time.Since(w.Since).Seconds(), prometheus.Labels{"origin": log.String(), "on": w.On.Origin.String()})
+			time.Since(w.Since).Seconds(), prometheus.Labels{"origin": log.String(), "on": w.MissingDep.Origin.String()})
 	}
 }
 

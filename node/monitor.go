@@ -25,8 +25,8 @@ type monitor struct {
 	space               atomic.Pointer[spaceUsage]
 	appliedByAll        atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
 
-	savedPeers []store.Peer    // the peers' state at the last save
-	savedLocal *position.Local // this region's committed state when the peers' progress was last saved
+	savedPeers []store.Peer         // the peers' state at the last save
+	savedLocal *position.LocalState // this region's committed state when the peers' progress was last saved
 	savedAt    time.Time
 
 	clockWarned     bool   // a warning about the clock was logged, and still applies
@@ -155,7 +155,7 @@ func (k *monitor) preparePeerSave() bool {
 func (k *monitor) peers() (peers []store.Peer) {
 	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
-			Region: p.Region, Registered: p.Registered, Reported: p.Reported, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
+			Region: p.Region, Registered: p.Registered, Reported: p.LastReportAt, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
 		})
 	}
 	return peers
@@ -172,7 +172,7 @@ func samePosition(now, saved store.Peer) bool {
 // commit.
 func (k *monitor) abortAbandonedReservations(ctx context.Context) error {
 	view := k.node.tracker.View()
-	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.AllRegisteredAcknowledge() {
+	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().NewestAppliedFormat < format.Atomic || !view.AcknowledgedByAllRegisteredPeers() {
 		return nil
 	}
 	return k.node.handles.AbortAbandoned(ctx)

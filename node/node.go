@@ -103,7 +103,7 @@ func (n *Node) Run(ctx context.Context) error {
 	loops := []func(context.Context) error{
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
 		n.writer.Run, n.runShipper, n.relay.Run, n.bootstrapper.Run,
-		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
+		func(ctx context.Context) error { return n.tracker.PublishReports(ctx, n.stream) },
 		n.monitor.run, n.runRetention,
 		n.election.Run,
 		n.runLinks,

@@ -63,7 +63,7 @@ func (n *Node) openWriter() {
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
 	if guards.ReadinessOff() {
-		n.tracker.AllowStale()
+		n.tracker.AllowServingStaleData()
 	}
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
@@ -149,8 +149,8 @@ func (n *Node) openAPI() (err error) {
 	}, api.Backends{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.ListUnfinished, CountMatches: n.eraser.CountMatches,
-		Escrow: stock, Releaser: func() string { return n.tracker.View().StockReleaser() }, Freeze: n.freezeStock,
-		StallReason: func() string { return n.tracker.View().WhyStalled() },
+		Escrow: stock, Releaser: func() string { return n.tracker.View().RegionThatReleasesStock() }, Freeze: n.freezeStock,
+		StallReason: func() string { return n.tracker.View().WhyMergeStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
@@ -164,13 +164,13 @@ func (n *Node) openAPI() (err error) {
 // Once leaders for handles are elected, it refuses a peer whose build predates elections. That peer would ignore the
 // leaders, and grant handles as their fixed owner (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.election.UsesLeaders() && slices.Contains(n.tracker.View().PeersWithout(region.SupportsElections), peer) {
+	if n.election.UsesLeaders() && slices.Contains(n.tracker.View().PeersWithoutFeature(region.SupportsElections), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
-	n.tracker.SetRegistered(peer, true)
+	n.tracker.SetPeerRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
 		// If the peer can read it, use at least the format that carries all deletion metadata (state.Lifecycle).
-		if n.tracker.View().Voters()[peer].Format >= format.Deletion {
+		if n.tracker.View().VoterReports()[peer].Format >= format.Deletion {
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)

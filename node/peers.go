@@ -19,7 +19,7 @@ func (k *monitor) updateRegistrations(m *measurement) {
 		if registered == p.Registered {
 			continue
 		}
-		k.node.tracker.SetRegistered(p.Region, registered)
+		k.node.tracker.SetPeerRegistered(p.Region, registered)
 		if registered {
 			k.node.cfg.Logger.Info("peer registered again", "peer", p.Region)
 		} else {
@@ -49,7 +49,7 @@ func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerS
 
 // timeSinceReport returns the time since p's last report, but at most the time since this process started.
 func timeSinceReport(p position.PeerState) time.Duration {
-	return min(time.Since(p.Reported), p.SinceReport)
+	return min(time.Since(p.LastReportAt), p.SinceReport)
 }
 
 // retainedBytes estimates the bytes of stored log entries that a peer has yet to apply, given the peer's applied

@@ -12,18 +12,22 @@ import (
 // position.View.
 type positions struct{ *position.Tracker }
 
-func (p positions) Shorten(v crdt.Vector) crdt.Vector           { return p.View().Shorten(v) }
-func (p positions) Lengthen(v crdt.Vector) crdt.Vector          { return p.View().Lengthen(v) }
-func (p positions) WithoutLost(v crdt.Vector) crdt.Vector       { return p.View().WithoutLost(v) }
-func (p positions) Reachable(name string) bool                  { return p.View().Reachable(name) }
-func (p positions) RegionExists(name string) bool               { return p.View().RegionExists(name) }
-func (p positions) RoutesTo(name string) []string               { return p.View().RoutesTo(name) }
-func (p positions) PeersWithout(f region.FeatureCheck) []string { return p.View().PeersWithout(f) }
-func (p positions) NumRegistered() int                          { return p.View().NumRegistered() }
-func (p positions) WorldClock() time.Time                       { return p.View().WorldClock() }
-func (p positions) Isolated() bool                              { return p.View().Isolated() }
-func (p positions) TopologyMismatch() string                    { return p.View().TopologyMismatch() }
-func (p positions) PeerHead(name string) region.Position        { return p.View().PeerHead(name) }
-func (p positions) FullyRemoved(name string) bool               { return p.View().FullyRemoved(name) }
-func (p positions) CanSettle() bool                             { return p.View().CanSettle() }
-func (p positions) EscrowAccounts() region.EscrowAccounts       { return p.View().EscrowAccounts() }
+func (p positions) ShortenVector(v crdt.Vector) crdt.Vector { return p.View().ShortenVector(v) }
+func (p positions) ExpandVector(v crdt.Vector) crdt.Vector  { return p.View().ExpandVector(v) }
+func (p positions) WithoutLostEntries(v crdt.Vector) crdt.Vector {
+	return p.View().WithoutLostEntries(v)
+}
+func (p positions) Reachable(name string) bool    { return p.View().Reachable(name) }
+func (p positions) RegionExists(name string) bool { return p.View().RegionExists(name) }
+func (p positions) RoutesTo(name string) []string { return p.View().RoutesTo(name) }
+func (p positions) PeersWithout(f region.FeatureCheck) []string {
+	return p.View().PeersWithoutFeature(f)
+}
+func (p positions) NumRegistered() int                    { return p.View().NumRegisteredPeers() }
+func (p positions) WorldClock() time.Time                 { return p.View().MedianClockTime() }
+func (p positions) Isolated() bool                        { return p.View().Isolated() }
+func (p positions) TopologyMismatch() string              { return p.View().TopologyMismatch() }
+func (p positions) PeerHead(name string) region.Position  { return p.View().PeerHead(name) }
+func (p positions) FullyRemoved(name string) bool         { return p.View().FullyRemoved(name) }
+func (p positions) CanSettle() bool                       { return p.View().CanResolveReservations() }
+func (p positions) EscrowAccounts() region.EscrowAccounts { return p.View().EscrowAccounts() }

@@ -20,7 +20,7 @@ func (n *Node) problems() []region.Problem {
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
 // maxClockLead. In a world of two, only the region that is ahead reports it.
 func (n *Node) clockProblems() []region.Problem {
-	lead, direction := n.tracker.View().ClockLead(), "ahead of"
+	lead, direction := n.tracker.View().ClockAheadOfMedian(), "ahead of"
 	if lead.Abs() <= maxClockLead {
 		return nil
 	}

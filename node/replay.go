@@ -38,7 +38,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 		found := s.numRecovered
 		err := s.replayRemaining(ctx)
 		if err == nil {
-			n.tracker.SetReplayed(own, true)
+			n.tracker.MarkStreamReplayed(own, true)
 			break
 		}
 		n.serveIfReplayBlocked(own, since, err)
@@ -60,7 +60,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errGapUnreachable) {
-		n.tracker.SetReplayed(own, false)
+		n.tracker.MarkStreamReplayed(own, false)
 	}
 }
 

@@ -25,7 +25,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		local := n.tracker.Local()
 		// Wait until the writer has compared the stream with the database. Shipping could rebuild the stream from the
 		// database, and so destroy the signs of a rollback (I18).
-		if !local.Log.Permits(recovery.Ship) {
+		if !local.OwnLogState.Permits(recovery.Ship) {
 			poll.Sleep(ctx, streamCheckPollInterval)
 			continue
 		}

@@ -85,7 +85,7 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err erro
 func (k *monitor) describeStores(m *measurement) ([]region.StorageUsage, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
-		unsettled = k.node.tracker.View().PeerDelaying(k.lastMeasuredApplied)
+		unsettled = k.node.tracker.View().PeerDelayingStability(k.lastMeasuredApplied)
 	}
 	stores := []region.StorageUsage{
 		k.describeLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),

@@ -14,15 +14,15 @@ import (
 // Status returns the response to GET /status. It does not use the database.
 func (n *Node) Status(context.Context) (region.Status, error) {
 	r, view := n.tracker.Readiness(), n.tracker.View()
-	permitted := r.Log.Permissions() & r.Data.Permissions()
-	if !view.HasOwnDecisions() {
+	permitted := r.OwnLogState.Permissions() & r.DataState.Permissions()
+	if !view.HasAllOwnHandleWrites() {
 		permitted &^= recovery.Lead
 	}
 	s := region.Status{
 		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.started, Instance: n.instance,
-		Recovery: region.RecoveryStatus{LogState: string(r.Log), DataState: string(r.Data), PermittedActions: permitted.Names()},
+		Recovery: region.RecoveryStatus{LogState: string(r.OwnLogState), DataState: string(r.DataState), PermittedActions: permitted.Names()},
 		Clock: region.Clock{
-			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockLead().Seconds(),
+			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockAheadOfMedian().Seconds(),
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // never null in JSON
@@ -34,8 +34,8 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	}
 	s.Epoch, s.Vector, s.StoredVector = local.Origin.Epoch, local.Applied.String(), local.Stored.String()
 	s.Head = region.HeadStatus{Seq: local.Head.Seq, Ordinal: local.Head.Ordinal, Checksum: local.Head.Checksum.String()}
-	for origin, w := range local.Waiting {
-		s.BlockedOn[origin.String()] = fmt.Sprintf("%s=%d for %s", w.On.Origin, w.On.Seq, time.Since(w.Since).Round(time.Millisecond))
+	for origin, w := range local.BlockedLogs {
+		s.BlockedOn[origin.String()] = fmt.Sprintf("%s=%d for %s", w.MissingDep.Origin, w.MissingDep.Seq, time.Since(w.Since).Round(time.Millisecond))
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
@@ -87,7 +87,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 		Shards: n.topology.Load().Handles.Shards, OwnedShards: n.election.OwnedShards(), Durability: "peer", RejectionReason: n.whyHandlesUnavailable(),
 	}
 	s.AcceptsClaims = s.RejectionReason == ""
-	if n.tracker.View().NumRegistered() == 0 && !n.election.UsesLeaders() {
+	if n.tracker.View().NumRegisteredPeers() == 0 && !n.election.UsesLeaders() {
 		s.Durability = "local"
 	}
 	return s
@@ -98,7 +98,7 @@ func (n *Node) whyHandlesUnavailable() string {
 	if n.election.UsesLeaders() {
 		return n.election.WhyUnavailable()
 	}
-	if why := n.tracker.WhyNotLeading(); why != "" || !n.tracker.View().Isolated() {
+	if why := n.tracker.WhyCannotOwnHandles(); why != "" || !n.tracker.View().Isolated() {
 		return why
 	}
 	return "no other region is reachable to confirm a decision"

@@ -57,7 +57,7 @@ type Report struct {
 }
 
 // FeatureCheck reports whether the build that sent a report supports a capability that older builds lack. Regions use a
-// capability only once all of them support it; see position.View.PeersWithout.
+// capability only once all of them support it; see position.View.PeersWithoutFeature.
 type FeatureCheck func(*Report) bool
 
 // ReadsFormat returns a FeatureCheck that reports whether the sender can read entries of the given version.

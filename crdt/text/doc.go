@@ -56,7 +56,7 @@
 //
 // Delivery is causal (I6) and, per origin, in order and exactly once (I5).
 //
-// The author of every op that has yet to arrive has seen the stable vector passed to Collect. position.View.Stable
+// The author of every op that has yet to arrive has seen the stable vector passed to Collect. position.View.StableVector
 // returns what every region has applied, and a region falls behind that vector only if its database is restored from a
 // backup. A starting region must therefore not call Splice until it has caught up with a peer that was not restored
 // itself. Readiness (I13) waits for that, but only for 5 s if no peer is reachable. After that,

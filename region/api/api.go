@@ -34,12 +34,12 @@ type Writer interface {
 // Positions reports the replication progress of this region and its peers.
 type Positions interface {
 	Vector() crdt.Vector
-	// Replacements counts how often the region's database was replaced by a stale copy, such as a restored backup,
+	// DatabaseRollbackCount counts how often the region's database was replaced by a stale copy, such as a restored backup,
 	// that lacks log entries that the region had already applied.
-	Replacements() uint64
-	// Shorten compacts a version vector that lists very many logs. A read that waits for the shorter vector sees the
+	DatabaseRollbackCount() uint64
+	// ShortenVector compacts a version vector that lists very many logs. A read that waits for the shorter vector sees the
 	// same writes as a read that waits for v.
-	Shorten(v crdt.Vector) crdt.Vector
+	ShortenVector(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	Reachable(region string) bool

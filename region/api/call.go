@@ -130,7 +130,7 @@ func (c *call) run() error {
 func (c *call) checkReady() error {
 	// Read the count of database replacements before checking readiness, so that no rollback is missed: an earlier
 	// rollback fails the readiness check, and a later one changes the count.
-	c.replacements = c.api.Positions.Replacements()
+	c.replacements = c.api.Positions.DatabaseRollbackCount()
 	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return problemNotReady.withDetail("Try another region, or this one later: %s.", reason)
@@ -163,7 +163,7 @@ func (c *call) failIfRolledBack(err error) error {
 
 // rolledBack reports whether the database was replaced during the request. The data read may then be older than the
 // response's version vector.
-func (c *call) rolledBack() bool { return c.api.Positions.Replacements() != c.replacements }
+func (c *call) rolledBack() bool { return c.api.Positions.DatabaseRollbackCount() != c.replacements }
 
 // execute waits for the client's X-Min-Version-Vector, and then calls the operation's handler.
 func (c *call) execute(op *operation) error {

@@ -20,7 +20,7 @@ type restless struct {
 	replacements atomic.Uint64
 }
 
-func (r *restless) Replacements() uint64 { return r.replacements.Add(1) }
+func (r *restless) DatabaseRollbackCount() uint64 { return r.replacements.Add(1) }
 
 // The refusal takes the place of a feed that was about to be sent, and its watcher is released.
 func TestChanges_AreRefusedIfTheDatabaseIsReplacedMeanwhile(t *testing.T) {

@@ -115,7 +115,7 @@ type encodedVector struct {
 func (c *call) setVersion(v crdt.Vector) {
 	last := c.api.lastVector.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
-		last = &encodedVector{v, c.api.Positions.Shorten(v).String()}
+		last = &encodedVector{v, c.api.Positions.ShortenVector(v).String()}
 		c.api.lastVector.Store(last)
 	}
 	c.version = last

@@ -60,7 +60,7 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 	pause := s.cfg.RetryMin
 	for {
 		wait := s.cfg.PollInterval
-		why, donors := s.tracker.SnapshotNeed()
+		why, donors := s.tracker.WhySnapshotNeeded()
 		s.recordNeed(why, donors)
 		if why == "" {
 			pause = s.cfg.RetryMin
@@ -122,12 +122,12 @@ func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error 
 	// A snapshot adds peers' entries to the database. Until it is installed, this region must not confirm to a
 	// restarted peer how much of that peer's log it stores.
 	defer s.tracker.BeginDelivery()()
-	s.tracker.SetDonor(donor)
+	s.tracker.SetSnapshotDonor(donor)
 	if err := s.install(ctx, s.beginAttempt(donor, snap)); err != nil {
-		s.tracker.SetDonor("")
+		s.tracker.SetSnapshotDonor("")
 		return err
 	}
-	s.tracker.SnapshotInstalled()
+	s.tracker.MarkSnapshotInstalled()
 	return nil
 }
 

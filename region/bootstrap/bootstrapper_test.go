@@ -23,7 +23,7 @@ import (
 func TestBootstrapper_UsesTheFirstDonor(t *testing.T) {
 	w := begin(t, bootstrap.Config{}, whole("eu"), whole("ap"))
 	w.waitJoined(t, "eu")
-	if why, _ := w.tracker.SnapshotNeed(); why != "" {
+	if why, _ := w.tracker.WhySnapshotNeeded(); why != "" {
 		t.Errorf("a snapshot is still needed: %s", why)
 	}
 	eventually(t, func() string {
@@ -178,7 +178,7 @@ func TestBootstrapper_NeverGivesUp(t *testing.T) {
 	}
 	w := begin(t, bootstrap.Config{}, donor("eu"), donor("ap"))
 	said := make(needs)
-	go func() { _ = w.tracker.Report(t.Context(), said) }()
+	go func() { _ = w.tracker.PublishReports(t.Context(), said) }()
 	next := regexp.MustCompile(`next="asking again in (\S+)"`)
 	var pauses []time.Duration
 	eventually(t, func() string {

@@ -1,8 +1,8 @@
 // Package bootstrap downloads a snapshot from a peer, the donor, when a region cannot catch up from the logs. The
 // writer installs the snapshot by merging it into the region's state.
 //
-//	Tracker.SnapshotNeed ──why, donors──▶ Bootstrapper ──GET /snapshot──▶ donor
-//	                                       └──snapshot.Reader──▶ Writer.InstallSnapshot ──▶ Tracker.SnapshotInstalled
+//	Tracker.WhySnapshotNeeded ──why, donors──▶ Bootstrapper ──GET /snapshot──▶ donor
+//	                                       └──snapshot.Reader──▶ Writer.InstallSnapshot ──▶ Tracker.MarkSnapshotInstalled
 //
 // # Guarantees
 //

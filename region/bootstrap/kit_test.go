@@ -49,7 +49,7 @@ func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 	w.tracker = position.New("us", "us-process", time.Now)
 	w.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
 	w.writer = &memory{tracker: w.tracker}
-	w.tracker.Advance(local(crdt.Vector{}))
+	w.tracker.RecordCommit(local(crdt.Vector{}))
 
 	cfg.Region, cfg.Registerer, cfg.Logger = "us", w.registry, slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	cfg.Address = func(name string) string { return topo.Address("us", name, topology.HTTP) }
@@ -104,8 +104,8 @@ func (w *world) run(t *testing.T) {
 		tick := time.NewTicker(50 * time.Millisecond)
 		defer tick.Stop()
 		for ctx.Err() == nil {
-			w.tracker.Observe(report("eu", true))
-			w.tracker.Observe(report("ap", false))
+			w.tracker.ObserveReport(report("eu", true))
+			w.tracker.ObserveReport(report("ap", false))
 			w.tracker.Ready()
 			<-tick.C
 		}
@@ -131,10 +131,10 @@ var (
 	all = crdt.Vector{us: 5, eu: 10, ap: 10}
 )
 
-func local(applied crdt.Vector) *position.Local {
+func local(applied crdt.Vector) *position.LocalState {
 	applied = applied.Clone()
 	applied[us2] = 0
-	return &position.Local{Log: recovery.Verifying, Origin: us2, Stored: applied, Applied: applied, Ordinals: applied}
+	return &position.LocalState{OwnLogState: recovery.Verifying, Origin: us2, Stored: applied, Applied: applied, AppliedEventCounts: applied}
 }
 
 // report is what a peer says that is ready, or is not.
@@ -178,7 +178,7 @@ func (m *memory) InstallSnapshot(ctx context.Context, s *snapshot.Reader) error 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.joins = append(m.joins, j)
-	m.tracker.Advance(local(s.Header.Vector()))
+	m.tracker.RecordCommit(local(s.Header.Vector()))
 	return nil
 }
 

@@ -151,10 +151,10 @@ func (w *world) start(name string, d *disk) {
 	w.members[name] = m
 	w.mu.Unlock()
 	w.running.Go(func() { _ = m.election.Run(m.ctx) })
-	w.running.Go(func() { _ = m.tracker.Report(m.ctx, m) })
+	w.running.Go(func() { _ = m.tracker.PublishReports(m.ctx, m) })
 	w.running.Go(func() {
 		for m.ctx.Err() == nil {
-			m.tracker.Heartbeat()
+			m.tracker.RecordWriterHeartbeat()
 			time.Sleep(time.Second)
 		}
 	})
@@ -181,7 +181,7 @@ func (m *member) PublishReport(r region.Report) error {
 			if m.name != region.Witness && name != region.Witness && !lags {
 				other.store(r.Stored) // the log comes as fast as reports
 			}
-			other.tracker.Observe(r)
+			other.tracker.ObserveReport(r)
 		})
 	}
 	return nil
@@ -200,8 +200,8 @@ func (m *member) store(entries crdt.Vector) {
 	for log := range stored {
 		sums[log] = region.Checksum{}
 	}
-	m.tracker.Advance(&position.Local{
-		Origin: m.disk.own, Head: region.LogHead{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Checksums: sums, Log: recovery.Verified,
+	m.tracker.RecordCommit(&position.LocalState{
+		Origin: m.disk.own, Head: region.LogHead{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Checksums: sums, OwnLogState: recovery.Verified,
 	})
 }
 

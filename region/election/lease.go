@@ -93,7 +93,7 @@ func (c *Election) Acquire(ctx context.Context, name string) (*LeaseGuard, error
 		if t != nil && t.leader == leader && t.open && t.resigningSince.IsZero() && !t.ended.Load() {
 			t.activeRequests++
 			c.mu.Unlock()
-			return &LeaseGuard{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.Replacements()}, nil
+			return &LeaseGuard{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.DatabaseRollbackCount()}, nil
 		}
 		c.mu.Unlock()
 		if leader.Region != "" && leader.Region != c.cfg.Region {
@@ -144,7 +144,7 @@ func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	if err := s.waitForLease(ctx); err != nil {
 		return err
 	}
-	if now := c.tracker.View(); now.Replacements() != s.dbReplacements || !now.HasOwnDecisions() {
+	if now := c.tracker.View(); now.DatabaseRollbackCount() != s.dbReplacements || !now.HasAllOwnHandleWrites() {
 		return errDatabaseReplaced
 	}
 	return nil
@@ -187,7 +187,7 @@ const (
 
 // sendProbe asks the members to confirm this leader, at most once per probeInterval. The caller must hold mu.
 func (c *Election) sendProbe() {
-	if n := len(c.probes); n > 0 && time.Since(c.probes[n-1].Sent) < probeInterval {
+	if n := len(c.probes); n > 0 && time.Since(c.probes[n-1].SentAt) < probeInterval {
 		return
 	}
 	if len(c.probes) == maxProbes {

@@ -61,7 +61,7 @@ func (c *Election) discardVote() {
 // acknowledgedByPeer reports whether at least one peer has confirmed receiving a status report from this process, or
 // there are no peers.
 func (v *view) acknowledgedByPeer() bool {
-	return len(v.Peers) == 0 || v.anyPeer(func(p position.VoterReport) bool { return p.Acknowledged })
+	return len(v.Peers) == 0 || v.anyPeer(func(p position.VoterReport) bool { return p.AcknowledgesThisProcess })
 }
 
 // peerSawLaterPromise reports whether a peer has seen this region promise a higher ballot than vote.Promised, which
@@ -80,7 +80,7 @@ func (v *view) peerSawLaterPromise(vote region.Vote) bool {
 func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 	responders, voters, withheld := regionSet{}, regionSet{}, false
 	for name, p := range v.Peers {
-		if !p.Acknowledged || !v.reachable(name) {
+		if !p.AcknowledgesThisProcess || !v.reachable(name) {
 			continue
 		}
 		responders[name], withheld = true, withheld || p.VoteWithheld
@@ -101,7 +101,7 @@ func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 	if c.recoveryTarget == nil || !responders.isSupersetOf(c.recoveryPeers) {
 		c.recoveryTarget, c.recoveryPeers = v.storedByAny(responders), responders
 	}
-	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLost(c.recoveryTarget))
+	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLostEntries(c.recoveryTarget))
 }
 
 // intersectsAllQuorums reports whether voters contains a member of every majority that this region may have voted in.

@@ -135,9 +135,9 @@ func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, follo
 	if t.catchUpTarget == nil || !followers.isSupersetOf(t.catchUpPeers) {
 		t.catchUpTarget, t.catchUpPeers = v.storedByAny(followers), followers
 	}
-	c.tracker.RelayEarly(t.catchUpTarget)
-	if v.Local.Applied.Covers(t.catchUpTarget) || v.Local.Applied.Covers(c.tracker.View().WithoutLost(t.catchUpTarget)) {
-		c.tracker.RelayEarly(nil)
+	c.tracker.RequestEarlyRelay(t.catchUpTarget)
+	if v.Local.Applied.Covers(t.catchUpTarget) || v.Local.Applied.Covers(c.tracker.View().WithoutLostEntries(t.catchUpTarget)) {
+		c.tracker.RequestEarlyRelay(nil)
 		c.update(func() { t.open, t.mustRewrite = true, !followers.containsAll(v.vote.Assignment.Members) })
 	}
 }
@@ -153,11 +153,11 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 		echoed := func(name string) bool {
 			return followers[name] && (name == v.self || q.EchoedBy(v.Peers[name].Echoes[v.self].LeadershipProbe))
 		}
-		if !q.Sent.After(leaseStart) {
+		if !q.SentAt.After(leaseStart) {
 			return
 		}
 		if v.vote.Assignment.HasQuorum(echoed) {
-			c.update(func() { c.terms[home].leaseStart, c.terms[home].leaseStartSinceBoot = q.Sent, q.sentSinceBoot })
+			c.update(func() { c.terms[home].leaseStart, c.terms[home].leaseStartSinceBoot = q.SentAt, q.sentSinceBoot })
 			return
 		}
 	}
@@ -168,7 +168,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 func (c *Election) publishState(v *view, includeVote bool) {
 	c.mu.Lock()
 	vote := c.vote
-	s := position.ElectionState{NoStoredVote: c.voteLost, Proposes: c.proposal, Eligible: c.isEligible(v.self), Resigned: maps.Clone(c.endedTerms)}
+	s := position.ElectionState{NoStoredVote: c.voteLost, Proposal: c.proposal, EligibleToLead: c.isEligible(v.self), ResignedTerms: maps.Clone(c.endedTerms)}
 	c.mu.Unlock()
 	if includeVote {
 		s.Vote = &vote

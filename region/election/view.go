@@ -11,10 +11,10 @@ import (
 
 // A view is the input of one election step: the state of this region, and the latest report of every other voter.
 type view struct {
-	Local           *position.Local // the committed state of this region's database; nil before the database is open
-	Eligible        bool            // whether the region may lead: it is ready, can commit, and has lost none of its handle claims
-	HasOwnDecisions bool            // whether the database has every claim and release of a handle that this region has written
-	DBReplacements  uint64          // number of times that the database was replaced while this process ran
+	Local           *position.LocalState // the committed state of this region's database; nil before the database is open
+	Eligible        bool                 // whether the region may lead: it is ready, can commit, and has lost none of its handle claims
+	HasOwnDecisions bool                 // whether the database has every claim and release of a handle that this region has written
+	DBReplacements  uint64               // number of times that the database was replaced while this process ran
 	World           region.World
 	Peers           map[string]position.VoterReport
 
@@ -27,8 +27,8 @@ func (c *Election) refreshView(v *view) position.View {
 	ready, _ := c.tracker.Ready()
 	seen := c.tracker.View()
 	v.self, v.process = c.cfg.Region, c.cfg.Process
-	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.Voters()
-	v.HasOwnDecisions, v.DBReplacements = seen.HasOwnDecisions(), seen.Replacements()
+	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.VoterReports()
+	v.HasOwnDecisions, v.DBReplacements = seen.HasAllOwnHandleWrites(), seen.DatabaseRollbackCount()
 	v.Eligible = ready && v.HasOwnDecisions && seen.CanCommit()
 	return seen
 }

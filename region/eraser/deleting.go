@@ -27,7 +27,7 @@ func (c emptySearchStreak) afterEmptySearch(before, after position.View) emptySe
 	switch {
 	case c.barrierVector == nil || !before.Local().Applied.Covers(c.barrierVector): // start a new streak: this is the first empty search, or the database was rolled back
 		return emptySearchStreak{barrierVector: after.Local().Applied}
-	case before.AllReporting() && before.Stable().Covers(c.barrierVector):
+	case before.AllPeersReporting() && before.StableVector().Covers(c.barrierVector):
 		return emptySearchStreak{after.Local().Applied, c.barriersPassed + 1}
 	}
 	return c

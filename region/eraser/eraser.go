@@ -82,7 +82,7 @@ func (e *Eraser) blockedReason(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
-	case !view.Synced():
+	case !view.InitialSyncDone():
 		return "this region to synchronize with one that has kept running, or with all, as it may have been restored"
 	case !view.CaughtUpWithReadyPeer():
 		return "this region to reach another one for the first time since it started"
@@ -94,9 +94,9 @@ func (e *Eraser) blockedReason(view position.View) string {
 type erasureScan struct {
 	*Eraser
 	stage              region.ErasureStage
-	lastScanned        store.Erasure   // the last erasure that the round has read
-	backlog            gc.Progress     // the number and age of the unfinished erasures found so far, for status reports
-	stateWhenLastEmpty *position.Local // the region's committed state when a scan last found no erasures; scans are skipped until it changes
+	lastScanned        store.Erasure        // the last erasure that the round has read
+	backlog            gc.Progress          // the number and age of the unfinished erasures found so far, for status reports
+	stateWhenLastEmpty *position.LocalState // the region's committed state when a scan last found no erasures; scans are skipped until it changes
 }
 
 // nextPage reads the next page of erasures. An empty page ends the round.
@@ -105,7 +105,7 @@ func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	if r.lastScanned.ID == "" {
 		r.backlog = gc.Progress{}
 	}
-	if view.Local().Format < format.Erasure || view.Local() == r.stateWhenLastEmpty {
+	if view.Local().NewestAppliedFormat < format.Erasure || view.Local() == r.stateWhenLastEmpty {
 		return nil, nil
 	}
 	page, err := r.Store.Erasures(ctx, r.stage, r.lastScanned, erasuresPerPage)
@@ -145,7 +145,7 @@ func writesToAdvanceStage(view position.View, e store.Erasure, finished crdt.Vec
 	switch {
 	case !slices.Contains(e.StageFinishedIn, own):
 		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: e.Stage}
-	case len(view.RegionsNotIn(e.StageFinishedIn))+len(view.UnavailablePeers()) > 0:
+	case len(view.RegionsWithCurrentLogNotIn(e.StageFinishedIn))+len(view.UnavailablePeers()) > 0:
 		return nil
 	case e.Stage == region.StageDeleting:
 		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageAgingOut, AffectedEntries: finished}

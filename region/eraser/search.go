@@ -73,7 +73,7 @@ func (s *erasureSearch) step(ctx context.Context) (done bool, err error) {
 	after := s.Tracker.View()
 	var writes []region.Write
 	for _, e := range s.erasures {
-		if s.erasuresWithMatches[e.ID] || after.Replacements() != s.startView.Replacements() {
+		if s.erasuresWithMatches[e.ID] || after.DatabaseRollbackCount() != s.startView.DatabaseRollbackCount() {
 			delete(s.emptySearchStreaks, e.ID)
 		} else if s.emptySearchStreaks[e.ID] = s.emptySearchStreaks[e.ID].afterEmptySearch(s.startView, after); s.emptySearchStreaks[e.ID].isConclusive() {
 			writes = append(writes, writesToAdvanceStage(after, e, after.Local().Applied)...)

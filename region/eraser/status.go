@@ -51,7 +51,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 func blockingRegions(view position.View, e store.Erasure) []string {
 	names := view.UnavailablePeers()
 	if len(names) == 0 || e.Stage == region.StageAgingOut {
-		names = append(names, view.RegionsNotIn(e.StageFinishedIn)...)
+		names = append(names, view.RegionsWithCurrentLogNotIn(e.StageFinishedIn)...)
 	}
 	if len(names) == 0 { // this region is about to begin the next stage
 		return []string{view.Local().Origin.Region}

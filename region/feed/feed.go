@@ -27,9 +27,9 @@ type Config struct {
 
 // Positions is the subset of position.View that converts version vectors to and from event ids.
 type Positions interface {
-	Shorten(crdt.Vector) crdt.Vector
-	Lengthen(crdt.Vector) crdt.Vector
-	WithoutLost(crdt.Vector) crdt.Vector
+	ShortenVector(crdt.Vector) crdt.Vector
+	ExpandVector(crdt.Vector) crdt.Vector
+	WithoutLostEntries(crdt.Vector) crdt.Vector
 }
 
 // Feed distributes one region's record changes to its watchers. It is safe for concurrent use.
@@ -147,7 +147,7 @@ type notification struct {
 func (f *Feed) newNotification(e *region.Entry, applied crdt.Vector, now time.Time) *notification {
 	log, seq := e.Origin, e.Seq
 	return &notification{changes: changeList(nil).withEntries(e), createdAt: now, ids: sync.OnceValue(func() eventIDs {
-		return newEventIDs(f.cfg.Positions.Shorten(applied), log, seq)
+		return newEventIDs(f.cfg.Positions.ShortenVector(applied), log, seq)
 	})}
 }
 

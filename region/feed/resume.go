@@ -17,7 +17,7 @@ import (
 // region may be unreachable. The client instead gets those changes again when this region applies them, so that an
 // event id never refers to data that cannot be read here.
 func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
-	sent = w.feed.cfg.Positions.Lengthen(sent)
+	sent = w.feed.cfg.Positions.ExpandVector(sent)
 	if w.sent = (crdt.Vector{}); !w.startVector.Covers(sent) {
 		w.clientVector = sent
 	}
@@ -38,10 +38,10 @@ func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 	switch positions := w.feed.cfg.Positions; {
 	case reached.Covers(w.clientVector):
 		w.clientVector = nil
-	case !positions.WithoutLost(w.clientVector).Covers(w.clientVector):
-		id := positions.Shorten(reached).String()
+	case !positions.WithoutLostEntries(w.clientVector).Covers(w.clientVector):
+		id := positions.ShortenVector(reached).String()
 		w.out.writeStart(id, fmt.Appendf(nil, `{"version_vector":%q}`, id))
-		w.clientVector = positions.WithoutLost(w.clientVector)
+		w.clientVector = positions.WithoutLostEntries(w.clientVector)
 	}
 }
 
@@ -87,7 +87,7 @@ func (w *Watcher) sendPage(p *page) error {
 // shortened by omitting logs whose positions are implied by causality. catchUp does not send in causal order, so every
 // log that is not yet completely sent is listed explicitly.
 func (w *Watcher) catchUpPosition() crdt.Vector {
-	short := w.feed.cfg.Positions.Shorten(w.sent).Clone()
+	short := w.feed.cfg.Positions.ShortenVector(w.sent).Clone()
 	for log, seq := range w.sent {
 		if seq < w.startVector[log] {
 			short[log] = seq

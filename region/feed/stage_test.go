@@ -40,9 +40,9 @@ func play(t *testing.T, test func(*stage)) {
 // whole shortens no vector.
 type whole struct{}
 
-func (whole) WithoutLost(v crdt.Vector) crdt.Vector { return v }
-func (whole) Shorten(v crdt.Vector) crdt.Vector     { return v }
-func (whole) Lengthen(v crdt.Vector) crdt.Vector    { return v }
+func (whole) WithoutLostEntries(v crdt.Vector) crdt.Vector { return v }
+func (whole) ShortenVector(v crdt.Vector) crdt.Vector      { return v }
+func (whole) ExpandVector(v crdt.Vector) crdt.Vector       { return v }
 
 func origin(name string) crdt.Origin {
 	log, _ := crdt.ParseOrigin(name)

@@ -138,7 +138,7 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 // sendInitial sends the "start" event or, to a resuming watcher, the changes that it has missed.
 func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
 	if w.out.writeRetry(); w.sent == nil {
-		w.out.writeStart(w.feed.cfg.Positions.Shorten(w.startVector).String(), start)
+		w.out.writeStart(w.feed.cfg.Positions.ShortenVector(w.startVector).String(), start)
 		return w.out.flush()
 	}
 	w.out.writeHeartbeat(w.catchUpPosition().String())
@@ -169,7 +169,7 @@ func (w *Watcher) sendBacklog(heartbeat bool) error {
 	}
 	if reached != nil && (heartbeat || ended != "") {
 		w.restartIfEntriesLost(reached)
-		if err := w.sendHeartbeat(w.feed.cfg.Positions.Shorten(reached)); err != nil {
+		if err := w.sendHeartbeat(w.feed.cfg.Positions.ShortenVector(reached)); err != nil {
 			return err
 		}
 	}

@@ -75,12 +75,12 @@ func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecycleP
 // deleted.
 func (j *expiryJob) deletionCutoffs(view position.View) (until time.Time, seen crdt.Vector) {
 	if j.pinnedKeysOnly {
-		return view.WorldClock(), view.Local().Applied
+		return view.MedianClockTime(), view.Local().Applied
 	}
-	if until = view.CompleteUntil(); until.IsZero() {
+	if until = view.AllWritesAppliedUntil(); until.IsZero() {
 		return until, nil
 	}
-	return until.Add(-clockSkewMargin - j.gracePeriod), view.Stable()
+	return until.Add(-clockSkewMargin - j.gracePeriod), view.StableVector()
 }
 
 // blockedReason returns what the job must wait for before it can delete anything, or "" if it is not blocked.
@@ -88,7 +88,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 	switch ready, why := j.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
-	case !j.pinnedKeysOnly && (!view.Synced() || view.CompleteUntil().IsZero()):
+	case !j.pinnedKeysOnly && (!view.InitialSyncDone() || view.AllWritesAppliedUntil().IsZero()):
 		return cmp.Or(DescribeUnreachable(view), "the reports of all regions")
 	}
 	return ""
@@ -96,7 +96,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 
 func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.View()
-	if view.Local().Format < format.Deletion || j.pinnedKeysOnly && !hasPinnedKeys(view, j.Region) {
+	if view.Local().NewestAppliedFormat < format.Deletion || j.pinnedKeysOnly && !hasPinnedKeys(view, j.Region) {
 		return Progress{}, nil
 	}
 	if why := j.blockedReason(view); why != "" {
@@ -124,7 +124,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	if err != nil || p.HasMoreSteps || p.WaitsFor != "" {
 		return p, err
 	}
-	if j.pinnedKeysOnly || view.WorldClock().Sub(until)-j.gracePeriod < lowPriorityJobInterval {
+	if j.pinnedKeysOnly || view.MedianClockTime().Sub(until)-j.gracePeriod < lowPriorityJobInterval {
 		return Progress{}, nil
 	}
 	return j.estimateBlockedBacklog(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
@@ -172,7 +172,7 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart
 
 // estimateBlockedBacklog reports the backlog of a blocked job, estimated from one page of the oldest expired records.
 func (j *expiryJob) estimateBlockedBacklog(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.WorldClock()), rowsPerScanPage)
+	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.MedianClockTime()), rowsPerScanPage)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecyclePart) bool { return !j.isResponsibleFor(view, e) }) {
 		p.AddBacklogItem(expiredSince(expiry))
 		p.WaitsFor = why

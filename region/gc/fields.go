@@ -29,7 +29,7 @@ func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, nil
 	}
 	view, unchanged := j.Tracker.View(), false
-	horizon := state.GCHorizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
+	horizon := state.GCHorizon{Stable: view.StableVector(), MinClock: crdt.StampAt(view.SlowestClockTime())}
 	if j.lastScanned == (state.Member{}) {
 		unchanged = j.stableAtRoundStart != nil && maps.Equal(horizon.Stable, j.stableAtRoundStart)
 		j.stableAtRoundStart, j.backlog = horizon.Stable, Progress{}

@@ -23,7 +23,7 @@ type releasedHandleJob struct {
 // step processes the next page of released handles. Nothing can be deleted while a peer is unreachable, so the round
 // then ends after one page.
 func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
-	if j.Tracker.Local().Format < format.Erasure {
+	if j.Tracker.Local().NewestAppliedFormat < format.Erasure {
 		return Progress{}, nil
 	}
 	page, err := j.Store.ReleasedHandles(ctx, j.lastScanned, j.rowLimit)
@@ -31,14 +31,14 @@ func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, err
 	}
 	view := j.Tracker.View()
-	if len(page) == 0 || !view.AllReporting() {
+	if len(page) == 0 || !view.AllPeersReporting() {
 		p := Progress{Backlog: j.backlog + len(page)}
 		if j.lastScanned, j.backlog = "", 0; p.Backlog > 0 {
 			p.WaitsFor = DescribeUnreachable(view)
 		}
 		return p, nil
 	}
-	stable := view.Stable()
+	stable := view.StableVector()
 	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecyclePart) bool { return stable[p.Origin] < p.Seq })
 	j.lastScanned, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
 	err = j.dropTombstones(ctx, due)

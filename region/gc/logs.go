@@ -23,9 +23,9 @@ type logTrimJob struct {
 	*Collector
 	retention       Retention
 	history         appliedVectorHistory
-	completedRounds int             // the number of completed rounds
-	firstRetained   crdt.Vector     // the first retained entry of each log
-	stateAtLastRead *position.Local // the region's committed state when firstRetained was read; used to skip the query while nothing changes
+	completedRounds int                  // the number of completed rounds
+	firstRetained   crdt.Vector          // the first retained entry of each log
+	stateAtLastRead *position.LocalState // the region's committed state when firstRetained was read; used to skip the query while nothing changes
 }
 
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
@@ -48,7 +48,7 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	floors, failure := j.Store.FirstRetained(ctx)
 	if failure == nil {
 		j.firstRetained, j.stateAtLastRead = floors, view.Local()
-		j.Tracker.SetFloors(floors)
+		j.Tracker.SetFirstRetained(floors)
 	}
 	return p, errors.Join(err, failure)
 }
@@ -60,7 +60,7 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 // retention.log_age.
 func (j *logTrimJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.DeletableEntries()
-	age, now, applied := j.retention.LogAgeOrDefault(), view.WorldClock(), position.VectorMin(view.AppliedByAll(), deletable)
+	age, now, applied := j.retention.LogAgeOrDefault(), view.MedianClockTime(), position.VectorMin(view.AppliedByAll(), deletable)
 	settled := j.history.addAndLookBack(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().DiskFull {

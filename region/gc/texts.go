@@ -57,7 +57,7 @@ func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
 // advanced.
 func (j *textTombstoneJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.View()
-	next := view.Stable()
+	next := view.StableVector()
 	skip := j.nextRoundHorizon == nil || j.gcHorizon != nil && maps.Equal(j.nextRoundHorizon, j.gcHorizon)
 	*j = textTombstoneJob{txRunner: j.txRunner, roundStart: time.Now(), nextRoundHorizon: next, gcHorizon: j.nextRoundHorizon, roundDone: skip}
 	if !skip || DescribeUnreachable(view) == "" {
@@ -76,7 +76,7 @@ func (j *textTombstoneJob) collectHeavilyEdited(ctx context.Context) (Progress, 
 	if key == "" {
 		return Progress{}, nil
 	}
-	finished, err := j.collect(ctx, j.Tracker.View().Stable(), key)
+	finished, err := j.collect(ctx, j.Tracker.View().StableVector(), key)
 	if finished == 1 {
 		j.heavilyEdited.remove(key)
 	}

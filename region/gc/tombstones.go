@@ -38,8 +38,8 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		return j.backlog, nil
 	}
 	view := j.Tracker.View()
-	horizon := state.GCHorizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
-	if !view.AllReporting() {
+	horizon := state.GCHorizon{Stable: view.StableVector(), MinClock: crdt.StampAt(view.SlowestClockTime())}
+	if !view.AllPeersReporting() {
 		horizon.Stable = nil
 	}
 	due := j.selectCollectable(page, view, horizon)
@@ -119,7 +119,7 @@ func (p *Progress) addBlockedTombstone(view position.View, tombstone crdt.Meta) 
 		return
 	}
 	p.WaitsFor = DescribeUnreachable(view)
-	switch peer := view.PeerDelaying(crdt.Vector{tombstone.Origin: tombstone.Seq}); {
+	switch peer := view.PeerDelayingStability(crdt.Vector{tombstone.Origin: tombstone.Seq}); {
 	case p.WaitsFor != "":
 	case peer != "":
 		p.WaitsFor = "region " + peer
@@ -147,14 +147,14 @@ type collectionWatermark struct {
 }
 
 func newWatermark(view position.View) *collectionWatermark {
-	return &collectionWatermark{view.Local().Applied, view.Replacements()}
+	return &collectionWatermark{view.Local().Applied, view.DatabaseRollbackCount()}
 }
 
 // CollectedUpTo returns the log positions up to which this database has purged tombstones and soft-deleted rows. An
 // erasure of personal data is not complete until these positions include its deletions (I17). Tombstones with a
 // timestamp in the future may remain.
 func (c *Collector) CollectedUpTo() crdt.Vector {
-	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.softDeleteWatermark.Load(), c.Tracker.Replacements()
+	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.softDeleteWatermark.Load(), c.Tracker.DatabaseRollbackCount()
 	if tombstones == nil || hidden == nil || tombstones.databaseReplacements != replaced || hidden.databaseReplacements != replaced {
 		return nil
 	}

@@ -60,7 +60,7 @@ func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error
 
 // checkOwner returns an error unless this region owns the named handle and may currently act as its owner (I10).
 func (f fixedOwners) checkOwner(name string) error {
-	if why := f.parts.Positions.WhyNotLeading(); why != "" {
+	if why := f.parts.Positions.WhyCannotOwnHandles(); why != "" {
 		return &UnavailableError{why}
 	}
 	if f.owner(name) != f.cfg.Region {
@@ -93,7 +93,7 @@ func (f fixedOwners) waitDurable(ctx context.Context, p region.Position, peers A
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	if err := f.parts.Positions.WaitConfirmed(ctx, p.Vector(), peers.All); err != nil {
+	if err := f.parts.Positions.WaitStoredWithSameTopology(ctx, p.Vector(), peers.All); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil

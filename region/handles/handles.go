@@ -48,9 +48,9 @@ type Positions interface {
 	// WaitStored waits until one registered peer stores the entries up to the vector v or, if all is true, until every
 	// registered peer does.
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
-	// WaitConfirmed is like WaitStored, but counts only peers that have the same topology.yaml, and so agree on who
+	// WaitStoredWithSameTopology is like WaitStored, but counts only peers that have the same topology.yaml, and so agree on who
 	// owns each handle.
-	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
+	WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitAppliedBy waits until each of the given regions has applied the version vector v or is unreachable.
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
 	// CanSettle reports whether this region is currently able to commit or abort the handle reservations of an atomic
@@ -61,8 +61,8 @@ type Positions interface {
 	NumRegistered() int
 	// RoutesTo returns the next hops for a request to the region: the region itself, and peers that can forward to it.
 	RoutesTo(region string) []string
-	// WhyNotLeading returns why this region must not act as the owner of handles now, or "" if it may.
-	WhyNotLeading() string
+	// WhyCannotOwnHandles returns why this region must not act as the owner of handles now, or "" if it may.
+	WhyCannotOwnHandles() string
 	// PeersWithout lists the regions whose build lacks a feature.
 	PeersWithout(than region.FeatureCheck) []string
 	// Isolated reports whether no peer is reachable that could replicate a claim or release of a handle.

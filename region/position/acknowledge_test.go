@@ -14,8 +14,8 @@ import (
 func TestReport_AcknowledgesAfterEarlierDeliveriesAreStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
-		here.Advance(has(eu, 1, nil))
-		there.Advance(has(us, 2, nil))
+		here.RecordCommit(has(eu, 1, nil))
+		there.RecordCommit(has(us, 2, nil))
 		acknowledged := func() bool {
 			synctest.Wait()
 			_, all, _ := survey(there)
@@ -41,15 +41,15 @@ func TestReport_AcknowledgesAfterEarlierDeliveriesAreStored(t *testing.T) {
 func TestReport_DoesNotAcknowledgeWhileAMergeIsInDoubt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
-		here.Advance(has(eu, 1, nil))
-		there.Advance(has(us, 2, nil))
-		here.CommitInDoubt()
+		here.RecordCommit(has(eu, 1, nil))
+		there.RecordCommit(has(us, 2, nil))
+		here.MarkCommitInDoubt()
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
 		if _, all, _ := survey(there); all {
 			t.Error("eu acknowledges and does not know what it stores")
 		}
-		here.Advance(has(eu, 1, nil))
+		here.RecordCommit(has(eu, 1, nil))
 		time.Sleep(time.Second)
 		if _, all, _ := survey(there); !all {
 			t.Error("eu does not acknowledge")
@@ -64,21 +64,21 @@ func TestWaitStored_IsForTheEntryAndNotForItsNumber(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		ours, theirs := has(us, 7, nil), report(eu, 0, crdt.Vector{us: 7})
 		ours.Head.Checksum = region.Checksum{1}
-		tracker.Advance(ours)
+		tracker.RecordCommit(ours)
 		theirs.WorldDigest = "of a build that sends checksums"
 		stored := waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) })
 		for _, sums := range []map[crdt.Origin]region.Checksum{nil, {us: {2}}} {
 			theirs.Checksums = sums
-			tracker.Observe(theirs)
+			tracker.ObserveReport(theirs)
 			stored.want(t, errWaiting)
 		}
 		theirs.Checksums = map[crdt.Origin]region.Checksum{us: {1}}
-		tracker.Observe(theirs)
+		tracker.ObserveReport(theirs)
 		stored.want(t, nil)
 
 		behind := report(eu, 0, crdt.Vector{us: 2})
 		behind.Instance, behind.WorldDigest, behind.Checksums = "another", theirs.WorldDigest, map[crdt.Origin]region.Checksum{us: {9}}
-		tracker.Observe(behind) // of so long ago no region has two entries
+		tracker.ObserveReport(behind) // of so long ago no region has two entries
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 2}, false) }).want(t, nil)
 	})
 }

@@ -39,15 +39,15 @@ func TestWhyNotLeading_InAnotherWorldThanBefore(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
 				tracker.SetMembership(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
-				l.World, l.Suspicion, l.Log = c.before, c.suspicion, recovery.Verified
-				tracker.Advance(l)
+				l.World, l.RollbackSuspicion, l.OwnLogState = c.before, c.suspicion, recovery.Verified
+				tracker.RecordCommit(l)
 				time.Sleep(11 * time.Second)
 				for _, origin := range []crdt.Origin{eu, ap, {Region: "sa", Epoch: 1}}[c.missing:] {
 					r := report(origin, 0, nil)
 					r.MayLackHandleWrites = c.lost && origin.Region == "sa"
-					tracker.Observe(r)
+					tracker.ObserveReport(r)
 				}
-				if why := tracker.WhyNotLeading(); (why == "") != c.leads {
+				if why := tracker.WhyCannotOwnHandles(); (why == "") != c.leads {
 					t.Errorf("got %q", why)
 				}
 			})
@@ -62,17 +62,17 @@ func TestWhyNotLeading_UntilEarlierDecisionsAreApplied(t *testing.T) {
 		tracker.SetMembership(world("new", "eu", "us"))
 		local := func(eus uint64) {
 			l := has(us, 1, crdt.Vector{eu: eus})
-			l.World, l.Log = world("old", "eu", "us"), recovery.Verified
-			tracker.Advance(l)
+			l.World, l.OwnLogState = world("old", "eu", "us"), recovery.Verified
+			tracker.RecordCommit(l)
 		}
 		local(3)
-		tracker.Observe(report(eu, 5, nil))
-		tracker.Observe(report(eu, 9, nil))
-		if tracker.WhyNotLeading() == "" {
+		tracker.ObserveReport(report(eu, 5, nil))
+		tracker.ObserveReport(report(eu, 9, nil))
+		if tracker.WhyCannotOwnHandles() == "" {
 			t.Error("us leads without entries 4 and 5 of eu")
 		}
 		local(5)
-		if why := tracker.WhyNotLeading(); why != "" {
+		if why := tracker.WhyCannotOwnHandles(); why != "" {
 			t.Error(why)
 		}
 	})
@@ -85,25 +85,25 @@ func TestDisagreement(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.SetMembership(world("old", "ap", "eu", "us"))
 		l := has(us, 7, nil)
-		l.World, l.Log = world("old", "ap", "eu", "us"), recovery.Verified
-		tracker.Advance(l)
+		l.World, l.OwnLogState = world("old", "ap", "eu", "us"), recovery.Verified
+		tracker.RecordCommit(l)
 		other := report(eu, 0, crdt.Vector{us: 7})
 		other.WorldDigest, other.Checksums = "new", map[crdt.Origin]region.Checksum{us: {}}
-		tracker.Observe(other)
-		if tracker.WhyNotLeading() == "" || tracker.View().TopologyMismatch() == "" {
+		tracker.ObserveReport(other)
+		if tracker.WhyCannotOwnHandles() == "" || tracker.View().TopologyMismatch() == "" {
 			t.Error("us leads beside another file")
 		}
-		confirmed := waitFor(func() error { return tracker.WaitConfirmed(t.Context(), crdt.Vector{us: 7}, false) })
+		confirmed := waitFor(func() error { return tracker.WaitStoredWithSameTopology(t.Context(), crdt.Vector{us: 7}, false) })
 		confirmed.want(t, errWaiting)
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) }).want(t, nil)
-		if !tracker.View().Isolated() || tracker.WhyNotLeading() != tracker.View().TopologyMismatch() {
-			t.Errorf("no reachable peer agrees, and %s", tracker.WhyNotLeading())
+		if !tracker.View().Isolated() || tracker.WhyCannotOwnHandles() != tracker.View().TopologyMismatch() {
+			t.Errorf("no reachable peer agrees, and %s", tracker.WhyCannotOwnHandles())
 		}
-		tracker.Observe(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
 		confirmed.want(t, nil)
 		time.Sleep(6 * time.Second)
-		tracker.Observe(report(ap, 0, crdt.Vector{us: 7}))
-		if why := tracker.WhyNotLeading(); why != "" {
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{us: 7}))
+		if why := tracker.WhyCannotOwnHandles(); why != "" {
 			t.Errorf("eu is unreachable, and %s", why)
 		}
 	})
@@ -115,12 +115,12 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		l := has(us, 1, nil)
-		l.Log = recovery.Verified
-		tracker.Advance(l)
+		l.OwnLogState = recovery.Verified
+		tracker.RecordCommit(l)
 		observe := func(instance string, eus uint64) {
 			for _, r := range []region.Report{report(eu, eus, nil), report(ap, 0, nil)} {
 				r.Instance = instance
-				tracker.Observe(r)
+				tracker.ObserveReport(r)
 			}
 		}
 		for _, step := range []struct {
@@ -129,19 +129,19 @@ func TestWhyNotLeading_WhileAndAfterARegionIsCutOff(t *testing.T) {
 			leads    bool
 		}{{"first", 0, true}, {"first", 3, true}, {"second", 5, false}} {
 			observe(step.instance, step.eus)
-			if why := tracker.WhyNotLeading(); (why == "") != step.leads {
+			if why := tracker.WhyCannotOwnHandles(); (why == "") != step.leads {
 				t.Errorf("%+v: %q", step, why)
 			}
 			time.Sleep(6 * time.Second)
-			if tracker.WhyNotLeading() == "" {
+			if tracker.WhyCannotOwnHandles() == "" {
 				t.Error("it leads while it is cut off")
 			}
 		}
 		observe("second", 5)
 		caught := has(us, 1, crdt.Vector{eu: 5})
-		caught.Log = recovery.Verified
-		tracker.Advance(caught)
-		if why := tracker.WhyNotLeading(); why != "" {
+		caught.OwnLogState = recovery.Verified
+		tracker.RecordCommit(caught)
+		if why := tracker.WhyCannotOwnHandles(); why != "" {
 			t.Error(why)
 		}
 	})
@@ -153,13 +153,13 @@ func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.SetMembership(world("new", "ap", "eu", "us"))
-		tracker.Advance(has(us, 0, nil))
+		tracker.RecordCommit(has(us, 0, nil))
 		observe := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)
 			if r.WorldDigest = world; !knows {
 				delete(r.Echoes, "us")
 			}
-			tracker.Observe(r)
+			tracker.ObserveReport(r)
 		}
 		for range 10 {
 			observe(eu, "old", false)

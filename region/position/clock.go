@@ -10,19 +10,19 @@ import (
 // peerClock estimates a peer's clock as NTP does, from the recent exchange with the shortest round trip (RFC 5905,
 // section 8). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
 type peerClock struct {
-	reading time.Time // the estimated reading of the peer's clock
-	at      time.Time // the local time at which the peer's clock was estimated, or zero if there is no estimate
-	rtt     time.Duration
+	estimatedTime time.Time // the estimated reading of the peer's clock
+	estimatedAt   time.Time // the local time at which the peer's clock was estimated, or zero if there is no estimate
+	rtt           time.Duration
 }
 
-// bestSampleTTL is how long the clock sample with the shortest round trip is preferred to newer samples with longer
+// bestClockSampleTTL is how long the clock sample with the shortest round trip is preferred to newer samples with longer
 // round trips.
-const bestSampleTTL = time.Minute
+const bestClockSampleTTL = time.Minute
 
-// observe updates the clock estimate from the peer's status report r. received is the report's arrival time on this
+// updateEstimate updates the clock estimate from the peer's status report r. received is the report's arrival time on this
 // region's clock. Samples with shorter round trips are preferred. But a sample that contradicts the estimate replaces
 // it, because the peer's clock must have jumped.
-func (c *peerClock) observe(r region.Report, self string, received time.Time) {
+func (c *peerClock) updateEstimate(r region.Report, self string, received time.Time) {
 	echo, ok := r.Echoes[self]
 	if !ok || echo.SentAt.IsZero() {
 		return
@@ -30,22 +30,24 @@ func (c *peerClock) observe(r region.Report, self string, received time.Time) {
 	rtt := received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
 	theirs := r.SentAt.Round(0).Add(rtt / 2)
 	stepped := c.offsetFrom(theirs, time.Now()).Abs() > (rtt+c.rtt)/2
-	if rtt < 0 || !c.at.IsZero() && rtt > c.rtt && time.Since(c.at) < bestSampleTTL && !stepped {
+	if rtt < 0 || !c.estimatedAt.IsZero() && rtt > c.rtt && time.Since(c.estimatedAt) < bestClockSampleTTL && !stepped {
 		return
 	}
-	c.reading, c.at, c.rtt = theirs, time.Now(), rtt
+	c.estimatedTime, c.estimatedAt, c.rtt = theirs, time.Now(), rtt
 }
 
 // offsetFrom returns how far the peer's clock is ahead of another clock, or 0 if there is no estimate. The parameter
 // now is a reading of the other clock, and at is the monotonic time of that reading.
 func (c *peerClock) offsetFrom(now, at time.Time) time.Duration {
-	if c.at.IsZero() {
+	if c.estimatedAt.IsZero() {
 		return 0
 	}
-	return c.reading.Add(at.Sub(c.at)).Sub(now)
+	return c.estimatedTime.Add(at.Sub(c.estimatedAt)).Sub(now)
 }
 
-func (v View) clockOffset(p *peer) time.Duration { return p.clock.offsetFrom(v.clock, v.at) }
+func (v View) clockOffset(p *peer) time.Duration {
+	return p.clock.offsetFrom(v.regionClockNow, v.monotonicNow)
+}
 
 // ClockOffset estimates how far a peer's clock is ahead of this region's; 0 if unknown.
 func (v View) ClockOffset(name string) time.Duration {
@@ -55,12 +57,12 @@ func (v View) ClockOffset(name string) time.Duration {
 	return 0
 }
 
-// ClockLead returns how far this region's clock is ahead of the median of all regions' clocks. With an even number of
+// ClockAheadOfMedian returns how far this region's clock is ahead of the median of all regions' clocks. With an even number of
 // clocks it uses the lower median. It returns 0 while no peer's clock is known.
-func (v View) ClockLead() time.Duration {
+func (v View) ClockAheadOfMedian() time.Duration {
 	clocks := []time.Duration{0}
 	for _, p := range v.peers {
-		if !p.clock.at.IsZero() {
+		if !p.clock.estimatedAt.IsZero() {
 			clocks = append(clocks, v.clockOffset(p))
 		}
 	}
@@ -68,26 +70,26 @@ func (v View) ClockLead() time.Duration {
 	return -clocks[(len(clocks)-1)/2]
 }
 
-// estimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.
-const estimateError = 50 * time.Millisecond
+// maxClockEstimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.
+const maxClockEstimateError = 50 * time.Millisecond
 
-// WorldClock returns the median of all regions' clocks, which determines when records expire.
+// MedianClockTime returns the median of all regions' clocks, which determines when records expire.
 //
-// If the local clock is within estimateError of the median, it returns the local time. This keeps measurement error
+// If the local clock is within maxClockEstimateError of the median, it returns the local time. This keeps measurement error
 // from making a record that has just expired look live to the next write.
-func (v View) WorldClock() time.Time {
-	if lead := v.ClockLead(); lead.Abs() > estimateError {
-		return v.clock.Add(-lead)
+func (v View) MedianClockTime() time.Time {
+	if lead := v.ClockAheadOfMedian(); lead.Abs() > maxClockEstimateError {
+		return v.regionClockNow.Add(-lead)
 	}
-	return v.clock
+	return v.regionClockNow
 }
 
-// EarliestClock returns a time that has already passed on the clock of every region.
-func (v View) EarliestClock() time.Time {
-	past := v.clock
+// SlowestClockTime returns a time that has already passed on the clock of every region.
+func (v View) SlowestClockTime() time.Time {
+	past := v.regionClockNow
 	for _, p := range v.peers {
-		if p.report.SentAt.Before(past) {
-			past = p.report.SentAt
+		if p.lastReport.SentAt.Before(past) {
+			past = p.lastReport.SentAt
 		}
 	}
 	return past

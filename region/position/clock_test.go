@@ -18,14 +18,14 @@ func TestOffset_AcrossAnAsymmetricPath(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				here, there := track("us", 0, "eu"), track("eu", ahead, "us")
-				here.Advance(has(us, 0, nil))
-				there.Advance(has(eu, 0, nil))
+				here.RecordCommit(has(us, 0, nil))
+				there.RecordCommit(has(eu, 0, nil))
 				connect(t, here, there, 10*time.Millisecond, 90*time.Millisecond)
 				time.Sleep(3 * time.Second)
 				if got, want := here.View().ClockOffset("eu"), ahead-40*time.Millisecond; got != want {
 					t.Errorf("us takes eu for %s ahead, want %s", got, want)
 				}
-				if off := time.Since(here.View().WorldClock()); ahead == 0 && off != 0 {
+				if off := time.Since(here.View().MedianClockTime()); ahead == 0 && off != 0 {
 					t.Errorf("records expire %s late in us, although the clocks agree", off)
 				}
 				if got, want := there.View().ClockOffset("us"), 40*time.Millisecond-ahead; got != want {
@@ -43,7 +43,7 @@ func TestOffset_KeepsTheBestExchange(t *testing.T) {
 		exchange := func(back time.Duration) time.Duration {
 			r := report(eu, 0, nil)
 			time.Sleep(back)
-			tracker.Observe(r)
+			tracker.ObserveReport(r)
 			return tracker.View().ClockOffset("eu")
 		}
 		if got := exchange(time.Second); got != -500*time.Millisecond {
@@ -69,7 +69,7 @@ func TestOffset_FollowsAStep(t *testing.T) {
 		var ours, theirs time.Duration
 		tracker := position.New("us", "us", func() time.Time { return time.Now().Add(ours) })
 		tracker.SetMembership(region.World{Regions: []string{"eu"}})
-		tracker.Observe(saying(eu, theirs, ours))
+		tracker.ObserveReport(saying(eu, theirs, ours))
 		check := func(when string) {
 			t.Helper()
 			if got, want := tracker.View().ClockOffset("eu"), theirs-ours; (got - want).Abs() > 10*time.Millisecond {
@@ -82,7 +82,7 @@ func TestOffset_FollowsAStep(t *testing.T) {
 			theirs = -step
 			r := saying(eu, theirs, ours)
 			time.Sleep(20 * time.Millisecond)
-			tracker.Observe(r)
+			tracker.ObserveReport(r)
 			check("eu has stepped")
 		}
 	})
@@ -120,9 +120,9 @@ func TestLead_IsAheadOfTheMedian(t *testing.T) {
 			names := []string{"eu", "ap", "sa"}[:len(tt.peers)]
 			tracker := track("us", tt.us, names...)
 			for i, name := range names {
-				tracker.Observe(saying(crdt.Origin{Region: name, Epoch: 1}, tt.peers[i], tt.us))
+				tracker.ObserveReport(saying(crdt.Origin{Region: name, Epoch: 1}, tt.peers[i], tt.us))
 			}
-			if got, past := tracker.View().ClockLead(), time.Until(tracker.View().EarliestClock()); got != tt.lead || past != tt.past {
+			if got, past := tracker.View().ClockAheadOfMedian(), time.Until(tracker.View().SlowestClockTime()); got != tt.lead || past != tt.past {
 				t.Errorf("us is %v ahead and its peers %v: it leads by %v, and what is %v ahead has passed", tt.us, tt.peers, got, past)
 			}
 		})

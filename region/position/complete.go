@@ -8,26 +8,26 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// writtenUntil returns a cutoff time: the log head in r, a ready peer's status report, includes all of that peer's
+// coversStampsBefore returns a cutoff time: the log head in r, a ready peer's status report, includes all of that peer's
 // writes with earlier timestamps. It returns zero if the peer has received no report from the region self.
 //
 // A write in progress got its timestamp after the last heartbeat of the peer's writer, which is at most ReportTimeout
 // old. The cutoff has passed on the clocks of both regions, so one fast clock cannot raise it.
-func writtenUntil(r region.Report, self string) time.Time {
+func coversStampsBefore(r region.Report, self string) time.Time {
 	asked := r.Echoes[self].SentAt
 	if asked.IsZero() {
 		return time.Time{}
 	}
-	return earlier(asked, r.SentAt.Add(-ReportTimeout-readinessTTL))
+	return earlierTime(asked, r.SentAt.Add(-ReportTimeout-readinessTTL))
 }
 
-// begunBefore returns a cutoff time on this region's monotonic clock: the last status report of the ready peer p
+// coversWritesBegunBefore returns a cutoff time on this region's monotonic clock: the last status report of the ready peer p
 // includes every write that the peer began earlier. It returns zero if the peer has received no report from this
 // region.
 //
 // The result is correct even if the peer's clock is set wrongly, because only intervals on that clock are used.
-func (v View) begunBefore(p *peer) time.Time {
-	r, echo := &p.report, p.report.Echoes[v.self]
+func (v View) coversWritesBegunBefore(p *peer) time.Time {
+	r, echo := &p.lastReport, p.lastReport.Echoes[v.self]
 	if p.reportMadeAfter.IsZero() || echo.SentAt.IsZero() {
 		return time.Time{}
 	}
@@ -35,11 +35,11 @@ func (v View) begunBefore(p *peer) time.Time {
 	if !r.Heartbeat.IsZero() {
 		sinceBeat = r.SentAt.Sub(r.Heartbeat)
 	}
-	sinceMade := max(0, v.at.Sub(p.reportMadeAfter)-r.SentAt.Sub(echo.ReceivedAt))
-	return v.at.Add(-sinceMade - sinceBeat)
+	sinceMade := max(0, v.monotonicNow.Sub(p.reportMadeAfter)-r.SentAt.Sub(echo.ReceivedAt))
+	return v.monotonicNow.Add(-sinceMade - sinceBeat)
 }
 
-func earlier(a, b time.Time) time.Time {
+func earlierTime(a, b time.Time) time.Time {
 	if b.Round(0).Before(a) { // Round(0) makes the comparison use the wall clock.
 		return b
 	}
@@ -51,9 +51,9 @@ func earlier(a, b time.Time) time.Time {
 func (v View) Completeness() region.WriteWatermarks {
 	c := region.WriteWatermarks{Applied: v.local.Applied, CompleteUntil: map[string]time.Time{v.self: v.ownWritesCompleteUntil()}}
 	for _, p := range v.peers {
-		c.CompleteUntil[p.name] = p.stable.settledUntil
+		c.CompleteUntil[p.name] = p.stability.stableStampsBefore
 	}
-	for name := range v.removed {
+	for name := range v.removedRegionLogs {
 		if !v.FullyRemoved(name) {
 			c.LeavingRegions = append(c.LeavingRegions, name)
 		}
@@ -65,10 +65,12 @@ func (v View) Completeness() region.WriteWatermarks {
 // this region.
 func (v View) ownWritesCompleteUntil() time.Time {
 	l := v.local
-	lacks := func(p *peer) bool { return !v.acknowledgedBy(p) || !l.Applied.Covers(v.ownEndedLogs(p.report.Stored)) }
-	if l.Log != recovery.Verified || l.Suspicion != region.NoSuspicion ||
+	lacks := func(p *peer) bool {
+		return !v.acknowledgedBy(p) || !l.Applied.Covers(v.ownEndedLogs(p.lastReport.Stored))
+	}
+	if l.OwnLogState != recovery.Verified || l.RollbackSuspicion != region.NoSuspicion ||
 		!l.Applied.Covers(v.ownEndedLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}
-	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // Write timestamps have millisecond precision.
+	return earlierTime(v.regionClockNow, v.MedianClockTime()).Add(-v.monotonicNow.Sub(v.lastWriterHeartbeat)).Truncate(time.Millisecond) // Write timestamps have millisecond precision.
 }

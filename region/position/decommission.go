@@ -9,24 +9,24 @@ import (
 // connections to it. Until then it may still commit an atomic batch, so its reservations of handles must not be aborted
 // (I15).
 
-// linkOpen stands in for the count of deliveries at which the connection to a removed region was closed, while that
+// linkStillOpenSentinel stands in for the count of deliveries at which the connection to a removed region was closed, while that
 // connection is still open.
-const linkOpen = math.MaxUint64
+const linkStillOpenSentinel = math.MaxUint64
 
-// LinkClosed records that the log of the named removed region is no longer read.
-func (t *Tracker) LinkClosed(name string) {
+// MarkLinkClosed records that the log of the named removed region is no longer read.
+func (t *Tracker) MarkLinkClosed(name string) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	if _, parts := t.decommissioning[name]; parts {
-		t.decommissioning[name] = t.deliveries.begun
+	if _, parts := t.deliveryCountAtLinkClose[name]; parts {
+		t.deliveryCountAtLinkClose[name] = t.deliveries.numBegun
 	}
 }
 
 // decommissioningRegions returns the regions that were removed from topology.yaml, but whose connection is still open
 // or whose received entries are still being stored.
 func (v View) decommissioningRegions() (names []string) {
-	for name, received := range v.decommissioning {
-		if received == linkOpen || !v.deliveries.ended(received) {
+	for name, received := range v.deliveryCountAtLinkClose {
+		if received == linkStillOpenSentinel || !v.deliveries.allEndedUpTo(received) {
 			names = append(names, name)
 		}
 	}
@@ -34,16 +34,16 @@ func (v View) decommissioningRegions() (names []string) {
 	return names
 }
 
-// stillRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
-func (v View) stillRead(name string) bool {
-	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.report.Decommissioning, name) }
+// logStillBeingRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
+func (v View) logStillBeingRead(name string) bool {
+	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.lastReport.Decommissioning, name) }
 	return slices.Contains(v.decommissioningRegions(), name) || slices.ContainsFunc(v.peers, reads)
 }
 
 // FullyRemoved reports whether no region lists the named region in its topology.yaml or reads its log, and all of its
 // entries that any region stores are applied here.
 func (v View) FullyRemoved(name string) bool {
-	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.registeredPeerMissing() {
+	if v.local == nil || name == v.self || v.peer(name) != nil || v.logStillBeingRead(name) || v.registeredPeerMissing() {
 		return false
 	}
 	stored := v.storedByPeers()
@@ -53,5 +53,5 @@ func (v View) FullyRemoved(name string) bool {
 			return false
 		}
 	}
-	return v.passedBarrier(v.peersWhere(v.isReporting))
+	return v.allAcknowledgedEachOther(v.peersWhere(v.isReporting))
 }

@@ -7,7 +7,7 @@
 // A Tracker records state under a lock. A View is an immutable copy of that state, on which all queries are evaluated.
 // A View has no access to its Tracker.
 //
-// Readiness, SnapshotNeed, MayNeedSnapshot and WhyNotLeading are methods of Tracker, because they advance a state
+// Readiness, WhySnapshotNeeded, MayNeedSnapshot and WhyCannotOwnHandles are methods of Tracker, because they advance a state
 // machine. The rules of the first three are in package recovery.
 //
 // An entry is stored when it is in a region's database, and applied when readers there see it.
@@ -19,7 +19,7 @@
 //   - I13: Ready is false until the region has applied what its reachable peers reported when
 //     it started, and again after its writer was blocked.
 //   - The stable vector, which governs the deletion of tombstones, never includes an event that a peer might lack.
-//   - I6: LastRecoverable treats an entry as lost only after all regions have reported for 10 s that
+//   - I6: LastRecoverableSeq treats an entry as lost only after all regions have reported for 10 s that
 //     they do not have it. A database copy that is restored later may still contain it.
 //
 // # Failure handling

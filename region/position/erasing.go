@@ -10,13 +10,13 @@ import (
 // rolled back. De-registered peers are included, because their disks still hold data.
 func (v View) UnavailablePeers() []string {
 	return peerNames(v.peersWhere(func(p *peer) bool {
-		return !v.reachable(p) || !v.acknowledgedBy(p) || !v.sameTopology(p) || !p.report.Ready || p.report.ReplayingOwnStream || p.report.LogUnverified
+		return !v.reachable(p) || !v.acknowledgedBy(p) || !v.sameTopology(p) || !p.lastReport.Ready || p.lastReport.ReplayingOwnStream || p.lastReport.LogUnverified
 	}))
 }
 
-// RegionsNotIn returns the regions, including this one, whose current log is not among logs.
-func (v View) RegionsNotIn(logs []crdt.Origin) []string {
-	lacking := peerNames(v.peersWhere(func(p *peer) bool { return !slices.Contains(logs, p.report.Origin) }))
+// RegionsWithCurrentLogNotIn returns the regions, including this one, whose current log is not among logs.
+func (v View) RegionsWithCurrentLogNotIn(logs []crdt.Origin) []string {
+	lacking := peerNames(v.peersWhere(func(p *peer) bool { return !slices.Contains(logs, p.lastReport.Origin) }))
 	if v.local == nil || !slices.Contains(logs, v.local.Origin) {
 		lacking = append(lacking, v.self)
 	}

@@ -13,38 +13,38 @@ import (
 func (v View) EscrowAccounts() region.EscrowAccounts {
 	t := region.EscrowAccounts{Peers: make([]region.PeerAccount, len(v.peers))}
 	if v.local != nil {
-		t.Own, t.LogVerified = v.local.EscrowAccount, v.local.Log.Permits(recovery.Sell)
+		t.Own, t.LogVerified = v.local.EscrowAccount, v.local.OwnLogState.Permits(recovery.Sell)
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerAccount{
-			Name: crdt.Origin{Region: p.name, Epoch: p.report.EscrowEpoch}, Epoch: p.report.Origin.Epoch, LogVerified: !p.report.LogUnverified,
-			Available: v.reachable(p) && p.report.Ready && p.report.EscrowEpoch > 0,
+			Name: crdt.Origin{Region: p.name, Epoch: p.lastReport.EscrowEpoch}, Epoch: p.lastReport.Origin.Epoch, LogVerified: !p.lastReport.LogUnverified,
+			Available: v.reachable(p) && p.lastReport.Ready && p.lastReport.EscrowEpoch > 0,
 		}
 	}
 	return t
 }
 
-// StockReleaser returns the only region that may put frozen stock (the units in abandoned escrow accounts) back on
+// RegionThatReleasesStock returns the only region that may put frozen stock (the units in abandoned escrow accounts) back on
 // sale. If two regions could, both might sell the same units.
-func (v View) StockReleaser() string {
+func (v View) RegionThatReleasesStock() string {
 	if len(v.peers) == 0 {
 		return v.self
 	}
 	return min(v.self, v.peers[0].name)
 }
 
-// WhyNotReleasing returns why the region must not put frozen stock back on sale now, or "" if it may. All regions must
+// WhyCannotReleaseStock returns why the region must not put frozen stock back on sale now, or "" if it may. All regions must
 // be available, because any of them may store a sale or release of those units that this region lacks.
-func (v View) WhyNotReleasing() string {
+func (v View) WhyCannotReleaseStock() string {
 	if away := v.UnavailablePeers(); len(away) > 0 {
 		return fmt.Sprintf("a release of stock waits until %s is back, or removed from topology.yaml", strings.Join(away, " and "))
 	}
-	if v.StockReleaser() != v.self {
-		return v.StockReleaser() + " releases stock"
+	if v.RegionThatReleasesStock() != v.self {
+		return v.RegionThatReleasesStock() + " releases stock"
 	}
 	for _, p := range v.peers {
-		for log, seq := range p.report.Stored {
-			if at := v.peer(log.Region); v.local.Applied[log] < seq && (at == nil || at.report.Origin != log) {
+		for log, seq := range p.lastReport.Stored {
+			if at := v.peer(log.Region); v.local.Applied[log] < seq && (at == nil || at.lastReport.Origin != log) {
 				return fmt.Sprintf("a release of stock waits for entries of %s", log)
 			}
 		}

@@ -11,10 +11,10 @@ import (
 func TestReadiness_NamesTheNewerBuild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, nil))
+		tracker.RecordCommit(has(us, 0, nil))
 		r := report(eu, 7, nil)
 		r.Format = format.Newest + 1
-		tracker.Observe(r)
+		tracker.ObserveReport(r)
 		wantUnready(t, tracker, "eu runs a newer build")
 	})
 }

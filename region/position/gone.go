@@ -17,13 +17,13 @@ func (v View) RegionExists(name string) bool {
 }
 
 func (v View) knowsRegion(name string) bool {
-	_, wasPeer := v.removed[name]
-	if name == v.self || v.peer(name) != nil || wasPeer || mentions(name, v.local.Stored, v.local.MissingDeps) {
+	_, wasPeer := v.removedRegionLogs[name]
+	if name == v.self || v.peer(name) != nil || wasPeer || mentionsRegion(name, v.local.Stored, v.local.MissingDeps) {
 		return true
 	}
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		_, received := p.report.Echoes[name]
-		return received || mentions(name, p.report.Stored, p.report.MissingDeps)
+		_, received := p.lastReport.Echoes[name]
+		return received || mentionsRegion(name, p.lastReport.Stored, p.lastReport.MissingDeps)
 	})
 }
 
@@ -37,14 +37,14 @@ func (v View) knowsRegion(name string) bool {
 // reporting peer has the same file and has never received a report from it.
 func (v View) permanentlyGone(name string) bool {
 	p := v.peer(name)
-	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registered || v.reachable(p)) {
+	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registeredForRetention || v.reachable(p)) {
 		return false
 	}
 	others := v.peersWhere(v.isReporting)
 	return (len(v.peers) == 0 || len(others) > 0) && !slices.ContainsFunc(others, func(q *peer) bool {
-		echo, ever := q.report.Echoes[name]
-		lately := ever && q.report.SentAt.Sub(echo.ReceivedAt) < ReportTimeout
-		return !q.report.Ready || lately || p == nil && (ever || !v.sameTopology(q))
+		echo, ever := q.lastReport.Echoes[name]
+		lately := ever && q.lastReport.SentAt.Sub(echo.ReceivedAt) < ReportTimeout
+		return !q.lastReport.Ready || lately || p == nil && (ever || !v.sameTopology(q))
 	})
 }
 
@@ -68,19 +68,19 @@ func (v View) currentLog(name string) crdt.Origin {
 		return v.local.Origin
 	}
 	if p := v.peer(name); p != nil {
-		return p.report.Origin
+		return p.lastReport.Origin
 	}
 	return crdt.Origin{}
 }
 
-// WithoutLost returns the version vector vec without the entries that are lost: each log that has ended is capped at
+// WithoutLostEntries returns the version vector vec without the entries that are lost: each log that has ended is capped at
 // the last entry that any region stores.
 //
 // It returns vec unchanged while such entries could still turn up: until all registered peers have exchanged fresh
 // status reports, and while a region is recovering entries from its stream.
-func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
-	peers := v.registered()
-	if v.replayPending() || v.registeredPeerMissing() || !v.passedBarrier(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.ReplayingOwnStream }) {
+func (v View) WithoutLostEntries(vec crdt.Vector) crdt.Vector {
+	peers := v.registeredPeers()
+	if v.streamReplayPending() || v.registeredPeerMissing() || !v.allAcknowledgedEachOther(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.lastReport.ReplayingOwnStream }) {
 		return vec
 	}
 	known, out := v.storedByPeers(), vec.Clone()
@@ -92,42 +92,42 @@ func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	return out
 }
 
-// lostAfter is how long every region must have reported that it lacks an entry before the entry counts as lost. Until
+// entryLossTimeout is how long every region must have reported that it lacks an entry before the entry counts as lost. Until
 // then the entry may still be in transit.
-const lostAfter = 2 * ReportTimeout
+const entryLossTimeout = 2 * ReportTimeout
 
-// LastRecoverable caps seq at the last entry of log that is not permanently lost. since is when the caller learned of
+// LastRecoverableSeq caps seq at the last entry of log that is not permanently lost. since is when the caller learned of
 // entry seq. An entry is lost if all of these hold:
 //
 //   - Its log has ended, and no region still reads that log.
-//   - All regions, including de-registered ones, have been ready for lostAfter.
+//   - All regions, including de-registered ones, have been ready for entryLossTimeout.
 //   - No region stores the entry.
-func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
-	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.allReadyLongEnough() || v.mayNameNewEpoch(crdt.Vector{log: seq}, since) {
+func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, since time.Time) uint64 {
+	if !v.LogEnded(log) || v.logStillBeingRead(log.Region) || !v.allReadyLongEnough() || v.mayReferToUnreportedEpoch(crdt.Vector{log: seq}, since) {
 		return seq
 	}
 	return min(seq, max(v.local.Stored[log], v.storedByPeers()[log]))
 }
 
-// mayNameNewEpoch reports whether the vector vec refers to an epoch that a peer may have begun after its last status
+// mayReferToUnreportedEpoch reports whether the vector vec refers to an epoch that a peer may have begun after its last status
 // report. The parameter since is when vec was received. The epoch must not be treated as lost until a newer report also
 // lacks it.
-func (v View) mayNameNewEpoch(vec crdt.Vector, since time.Time) bool {
+func (v View) mayReferToUnreportedEpoch(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		return v.isReporting(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.reportMadeAfter.Before(since)
+		return v.isReporting(p) && lastEpoch(p.name, vec) > p.lastReport.Origin.Epoch && p.reportMadeAfter.Before(since)
 	})
 }
 
-// allReadyLongEnough reports whether all regions have been reachable and ready for lostAfter.
+// allReadyLongEnough reports whether all regions have been reachable and ready for entryLossTimeout.
 func (v View) allReadyLongEnough() bool {
-	return !v.allReadySince.IsZero() && v.at.Sub(v.allReadySince) >= lostAfter && v.allReady()
+	return !v.allReadySince.IsZero() && v.monotonicNow.Sub(v.allReadySince) >= entryLossTimeout && v.allRegionsReady()
 }
 
-// allReady reports whether all regions are reachable and ready.
-func (v View) allReady() bool {
-	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.replayPending() && v.passedBarrier(v.peers)
+// allRegionsReady reports whether all regions are reachable and ready.
+func (v View) allRegionsReady() bool {
+	all := v.local != nil && !v.local.OwnLogState.RollbackDetected() && !v.streamReplayPending() && v.allAcknowledgedEachOther(v.peers)
 	for _, p := range v.peers {
-		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.report.Ready && !p.report.ReplayingOwnStream
+		all = all && v.reachable(p) && v.acknowledgedBy(p) && p.lastReport.Ready && !p.lastReport.ReplayingOwnStream
 	}
 	return all
 }

@@ -11,8 +11,8 @@ import (
 // RelayRequest names a log that must be fetched from a third region, because the region that wrote it will not deliver
 // the next entry. It lists the reachable peers that store that entry, most advanced first.
 type RelayRequest struct {
-	Origin  crdt.Origin
-	Holders []string
+	Origin      crdt.Origin
+	SourcePeers []string
 }
 
 // LogsToRelay returns the logs that must be fetched from a third region instead of the region that wrote them:
@@ -30,7 +30,7 @@ func (v View) LogsToRelay(relayAfter time.Duration) []RelayRequest {
 		if origin == v.local.Origin || !v.needsRelay(origin, next, relayAfter) {
 			continue
 		}
-		if holders := v.holders(origin, next); len(holders) > 0 {
+		if holders := v.peersRetainingEntry(origin, next); len(holders) > 0 {
 			wanted = append(wanted, RelayRequest{origin, holders})
 		}
 	}
@@ -42,7 +42,7 @@ func (v View) storedByPeers() crdt.Vector {
 	known := crdt.Vector{}
 	for _, p := range v.peers {
 		if v.reachable(p) {
-			known.Join(p.report.Stored)
+			known.Join(p.lastReport.Stored)
 		}
 	}
 	return known
@@ -55,7 +55,7 @@ func (v View) storedOnlyByPeers() (vec crdt.Vector) {
 		if !v.reachable(p) {
 			continue
 		}
-		for log, seq := range p.report.Stored {
+		for log, seq := range p.lastReport.Stored {
 			if seq <= v.local.Stored[log] {
 				continue
 			}
@@ -68,15 +68,15 @@ func (v View) storedOnlyByPeers() (vec crdt.Vector) {
 	return vec
 }
 
-// lowerToAvailable lowers target to the entries that this region can apply now: those that it or a reachable peer
+// capAtAvailableEntries lowers target to the entries that this region can apply now: those that it or a reachable peer
 // stores, together with their dependencies.
-func (v View) lowerToAvailable(target crdt.Vector) crdt.Vector {
+func (v View) capAtAvailableEntries(target crdt.Vector) crdt.Vector {
 	can := v.storedByPeers()
 	can.Join(v.local.Stored)
 	for lowered := true; lowered; {
 		lowered = false
-		for origin, w := range v.local.Waiting {
-			if w.On.Seq > can[w.On.Origin] && can[origin] > v.local.Applied[origin] {
+		for origin, w := range v.local.BlockedLogs {
+			if w.MissingDep.Seq > can[w.MissingDep.Origin] && can[origin] > v.local.Applied[origin] {
 				can[origin], lowered = v.local.Applied[origin], true
 			}
 		}
@@ -91,24 +91,24 @@ func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration)
 	switch {
 	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
-	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.relayEarly[log] >= next && v.sinceReport(p) >= FailoverTimeout):
+	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.earlyRelayTarget[log] >= next && v.sinceReport(p) >= FailoverTimeout):
 		return true
 	case p.lastSeen.IsZero():
 		return false
 	default:
-		return p.report.Origin != log || p.report.FirstRetained[log] > next
+		return p.lastReport.Origin != log || p.lastReport.FirstRetained[log] > next
 	}
 }
 
-// holders returns the reachable peers that retain entry seq of log, except the peer that is writing that log. A peer
+// peersRetainingEntry returns the reachable peers that retain entry seq of log, except the peer that is writing that log. A peer
 // may have deleted the entry since its last status report.
-func (v View) holders(log crdt.Origin, seq uint64) []string {
-	holders := v.peersWhere(func(p *peer) bool { return p.report.Origin != log && v.canServe(p, log, seq) })
-	slices.SortStableFunc(holders, func(a, b *peer) int { return cmp.Compare(b.report.Stored[log], a.report.Stored[log]) })
+func (v View) peersRetainingEntry(log crdt.Origin, seq uint64) []string {
+	holders := v.peersWhere(func(p *peer) bool { return p.lastReport.Origin != log && v.canServeEntry(p, log, seq) })
+	slices.SortStableFunc(holders, func(a, b *peer) int { return cmp.Compare(b.lastReport.Stored[log], a.lastReport.Stored[log]) })
 	return peerNames(holders)
 }
 
-// canServe reports whether p is reachable and retains entry seq of log.
-func (v View) canServe(p *peer, log crdt.Origin, seq uint64) bool {
-	return v.reachable(p) && p.report.Stored[log] >= seq && p.report.FirstRetained[log] <= seq
+// canServeEntry reports whether p is reachable and retains entry seq of log.
+func (v View) canServeEntry(p *peer, log crdt.Origin, seq uint64) bool {
+	return v.reachable(p) && p.lastReport.Stored[log] >= seq && p.lastReport.FirstRetained[log] <= seq
 }

@@ -28,7 +28,7 @@ func hold(tracker *position.Tracker, d time.Duration, says map[crdt.Origin]crdt.
 	for range d / time.Second {
 		time.Sleep(time.Second)
 		for from, stored := range says {
-			tracker.Observe(report(from, stored[from], stored))
+			tracker.ObserveReport(report(from, stored[from], stored))
 		}
 	}
 }
@@ -39,19 +39,19 @@ func TestWanted_ASilentOriginsLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		wantWanted(t, tracker, relayAfter) // the database is not open
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 4}))
-		tracker.Observe(report(eu, 7, nil))
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 4}))
+		tracker.ObserveReport(report(eu, 7, nil))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 5}))
 		wantWanted(t, tracker, relayAfter)
 		hold(tracker, relayAfter-time.Second, map[crdt.Origin]crdt.Vector{ap: {eu: 5}})
 		wantWanted(t, tracker, relayAfter)
 		hold(tracker, time.Second, map[crdt.Origin]crdt.Vector{ap: {eu: 5}})
-		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, SourcePeers: []string{"ap"}})
 		wantWanted(t, tracker, 0)
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 5})) // there is no more of it
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 5})) // there is no more of it
 		wantWanted(t, tracker, relayAfter)
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 4}))
-		tracker.Observe(report(eu, 7, nil))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 4}))
+		tracker.ObserveReport(report(eu, 7, nil))
 		wantWanted(t, tracker, relayAfter)
 	})
 }
@@ -60,24 +60,24 @@ func TestWanted_ASilentOriginsLog(t *testing.T) {
 // new log may still hold entries of its previous one.
 func TestWanted_FormerEpochs(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
-	tracker.Advance(has(us2, 3, crdt.Vector{us: 2, eu: 4}))
-	tracker.Observe(report(eu2, 9, crdt.Vector{us2: 7, eu: 6}))
-	tracker.Observe(report(ap, 0, crdt.Vector{us: 5}))
+	tracker.RecordCommit(has(us2, 3, crdt.Vector{us: 2, eu: 4}))
+	tracker.ObserveReport(report(eu2, 9, crdt.Vector{us2: 7, eu: 6}))
+	tracker.ObserveReport(report(ap, 0, crdt.Vector{us: 5}))
 	for _, after := range []time.Duration{0, relayAfter} {
-		wantWanted(t, tracker, after, position.RelayRequest{Origin: eu, Holders: []string{"eu"}}, position.RelayRequest{Origin: us, Holders: []string{"ap"}})
+		wantWanted(t, tracker, after, position.RelayRequest{Origin: eu, SourcePeers: []string{"eu"}}, position.RelayRequest{Origin: us, SourcePeers: []string{"ap"}})
 	}
 }
 
 // What its origin no longer keeps is read from who does, until the stream has the rest.
 func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
-	tracker.Advance(has(us, 3, crdt.Vector{eu: 4}))
+	tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 4}))
 	dropped := report(eu, 9, nil)
 	dropped.FirstRetained = crdt.Vector{eu: 6}
-	tracker.Observe(dropped)
-	tracker.Observe(report(ap, 0, crdt.Vector{eu: 9}))
-	wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
-	tracker.Advance(has(us, 3, crdt.Vector{eu: 5}))
+	tracker.ObserveReport(dropped)
+	tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 9}))
+	wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, SourcePeers: []string{"ap"}})
+	tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 5}))
 	wantWanted(t, tracker, 0)
 }
 
@@ -86,11 +86,11 @@ func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 func TestLogsToRelay_APeerThatNeverReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 3, nil))
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5, eu2: 2}))
+		tracker.RecordCommit(has(us, 3, nil))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 5, eu2: 2}))
 		wantWanted(t, tracker, relayAfter)
 		hold(tracker, relayAfter, map[crdt.Origin]crdt.Vector{ap: {eu: 5, eu2: 2}})
-		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}}, position.RelayRequest{Origin: eu2, Holders: []string{"ap"}})
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, SourcePeers: []string{"ap"}}, position.RelayRequest{Origin: eu2, SourcePeers: []string{"ap"}})
 		wantWanted(t, tracker, 0)
 	})
 }
@@ -99,19 +99,19 @@ func TestLogsToRelay_APeerThatNeverReported(t *testing.T) {
 func TestWanted_TheHolders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap", "af", "sa")
-		tracker.Observe(report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 99}))
+		tracker.ObserveReport(report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 99}))
 		time.Sleep(position.ReportTimeout) // sa is unreachable
-		tracker.Observe(report(eu2, 0, nil))
-		tracker.Observe(report(af, 0, crdt.Vector{eu: 3}))
+		tracker.ObserveReport(report(eu2, 0, nil))
+		tracker.ObserveReport(report(af, 0, crdt.Vector{eu: 3}))
 		trimmed := report(ap, 0, crdt.Vector{eu: 5})
 		trimmed.FirstRetained = crdt.Vector{eu: 3}
-		tracker.Observe(trimmed)
+		tracker.ObserveReport(trimmed)
 		for stored, want := range []string{"af", "af", "ap af", "ap", "ap", ""} {
-			tracker.Advance(has(us, 3, crdt.Vector{eu: uint64(stored)}))
+			tracker.RecordCommit(has(us, 3, crdt.Vector{eu: uint64(stored)}))
 			if want == "" {
 				wantWanted(t, tracker, 0)
 			} else {
-				wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, Holders: strings.Fields(want)})
+				wantWanted(t, tracker, 0, position.RelayRequest{Origin: eu, SourcePeers: strings.Fields(want)})
 			}
 		}
 	})
@@ -122,11 +122,11 @@ func TestWanted_TheHolders(t *testing.T) {
 func TestWanted_AnOriginDoesNotRelayItsOwnLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 3, nil))
-		tracker.Observe(report(eu, 7, nil))
+		tracker.RecordCommit(has(us, 3, nil))
+		tracker.ObserveReport(report(eu, 7, nil))
 		time.Sleep(relayAfter) // within ReportTimeout: it still counts as reachable
 		wantWanted(t, tracker, relayAfter)
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
-		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, Holders: []string{"ap"}})
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 2}))
+		wantWanted(t, tracker, relayAfter, position.RelayRequest{Origin: eu, SourcePeers: []string{"ap"}})
 	})
 }

@@ -27,12 +27,12 @@ func track(self string, ahead time.Duration, peers ...string) *position.Tracker 
 
 // has is what a writer publishes whose own log ends at seq and that has applied, and
 // so stored, others. Every entry has 10 events.
-func has(own crdt.Origin, seq uint64, others crdt.Vector) *position.Local {
+func has(own crdt.Origin, seq uint64, others crdt.Vector) *position.LocalState {
 	applied := others.Clone()
 	applied[own] = seq
-	return &position.Local{
-		Log:    recovery.Verifying,
-		Origin: own, Head: region.LogHead{Seq: seq, Ordinal: 10 * seq}, Stored: applied, Applied: applied, Ordinals: tenfold(applied),
+	return &position.LocalState{
+		OwnLogState: recovery.Verifying,
+		Origin:      own, Head: region.LogHead{Seq: seq, Ordinal: 10 * seq}, Stored: applied, Applied: applied, AppliedEventCounts: tenfold(applied),
 	}
 }
 
@@ -44,7 +44,7 @@ func report(from crdt.Origin, seq uint64, others crdt.Vector) region.Report {
 		echoes[name] = region.ReportEcho{Instance: instance, FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}
 	}
 	return region.Report{
-		Origin: from, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.Ordinals,
+		Origin: from, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.AppliedEventCounts,
 		Ready: true, SentAt: now, Echoes: echoes,
 	}
 }
@@ -72,7 +72,7 @@ type wire struct {
 
 func (w *wire) PublishReport(r region.Report) error {
 	w.sent.Add(1)
-	time.AfterFunc(w.delay, func() { w.to.Observe(r) })
+	time.AfterFunc(w.delay, func() { w.to.ObserveReport(r) })
 	return nil
 }
 
@@ -80,12 +80,12 @@ func (w *wire) PublishReport(r region.Report) error {
 // back.
 func connect(t *testing.T, a, b *position.Tracker, there, back time.Duration) (ab, ba *wire) {
 	ab, ba = &wire{to: b, delay: there}, &wire{to: a, delay: back}
-	go func() { _ = a.Report(t.Context(), ab) }()
-	go func() { _ = b.Report(t.Context(), ba) }()
+	go func() { _ = a.PublishReports(t.Context(), ab) }()
+	go func() { _ = b.PublishReports(t.Context(), ba) }()
 	return ab, ba
 }
 
 func survey(t *position.Tracker) (records []recovery.PeerRecord, complete, finished bool) {
-	s := t.View().Survey()
+	s := t.View().PeerSurveyOfOwnLog()
 	return s.Records, s.Complete, s.Finished
 }

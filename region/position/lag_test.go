@@ -15,11 +15,11 @@ func TestLag_AgeWhateverTheClocks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				here, there := track("us", 0, "eu"), track("eu", ahead, "us")
-				here.Advance(has(us, 0, nil))
-				there.Advance(has(eu, 0, nil))
+				here.RecordCommit(has(us, 0, nil))
+				there.RecordCommit(has(eu, 0, nil))
 				connect(t, here, there, 50*time.Millisecond, 50*time.Millisecond)
 				time.Sleep(3 * time.Second)
-				there.Advance(has(eu, 7, nil))
+				there.RecordCommit(has(eu, 7, nil))
 				time.Sleep(10 * time.Second)
 				lag := here.View().Lag()[eu]
 				if lag.Entries != 7 || lag.Writes != 70 {
@@ -39,10 +39,10 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		for seq := range uint64(10) { // one a second
 			time.Sleep(time.Second)
-			tracker.Observe(report(eu, seq+1, nil))
+			tracker.ObserveReport(report(eu, seq+1, nil))
 		}
 		for applied := uint64(0); applied <= 10; applied++ {
-			tracker.Advance(has(us, 0, crdt.Vector{eu: applied}))
+			tracker.RecordCommit(has(us, 0, crdt.Vector{eu: applied}))
 			lag, want := tracker.View().Lag()[eu], region.Lag{}
 			if applied < 10 {
 				want = region.Lag{Entries: 10 - applied, Writes: 10 * (10 - applied), Age: time.Duration(9-applied) * time.Second, TimeToCatchUp: -time.Second}
@@ -58,15 +58,15 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
-		tracker.Observe(report(eu, 2, nil))
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 2}))
+		tracker.ObserveReport(report(eu, 2, nil))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 5}))
 		if lag := tracker.View().Lag()[eu]; lag.Entries != 3 || lag.Writes != 30 {
 			t.Errorf("ap has applied 5: %+v", lag)
 		}
 		stored := report(ap, 0, crdt.Vector{eu: 2})
 		stored.Stored = crdt.Vector{eu: 6}
-		tracker.Observe(stored)
+		tracker.ObserveReport(stored)
 		if lag := tracker.View().Lag()[eu]; lag.Entries != 4 || lag.Writes != 4 {
 			t.Errorf("ap stores 6, nobody says how many events: %+v, want one for each entry", lag)
 		}
@@ -77,8 +77,8 @@ func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 func TestLag_SilenceCountsAsAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
-		tracker.Observe(report(eu, 2, nil))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 2}))
+		tracker.ObserveReport(report(eu, 2, nil))
 		time.Sleep(2 * time.Second)
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{}) {
 			t.Errorf("after 2 s of silence: %+v", lag)
@@ -95,11 +95,11 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 func TestLag_AgeInANewEpoch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 5}))
-		tracker.Observe(report(eu, 6, nil)) // the last is lost
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 5}))
+		tracker.ObserveReport(report(eu, 6, nil)) // the last is lost
 		time.Sleep(time.Second)
 		again := crdt.Origin{Region: "eu", Epoch: 2}
-		tracker.Observe(report(again, 1, nil))
+		tracker.ObserveReport(report(again, 1, nil))
 		time.Sleep(time.Second)
 		if lag := tracker.View().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("an entry of a second ago: %+v", lag)
@@ -108,7 +108,7 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 			t.Errorf("of the previous log, which nobody has more of: %+v", lag)
 		}
 		former := crdt.Origin{Region: "us", Epoch: 9}
-		tracker.Observe(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
+		tracker.ObserveReport(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
 		time.Sleep(time.Second)
 		lags := tracker.View().Lag()
 		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, TimeToCatchUp: -time.Second}) {
@@ -128,19 +128,19 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, nil))
-		tracker.Observe(report(eu, 0, nil))
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.ObserveReport(report(eu, 0, nil))
 		for seq := range uint64(30) { // eu writes an entry a second, and ap says so
 			time.Sleep(time.Second)
-			tracker.Observe(report(ap, 0, crdt.Vector{eu: seq + 1}))
+			tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: seq + 1}))
 		}
 		for applied, want := range []time.Duration{29 * time.Second, 28 * time.Second} {
-			tracker.Advance(has(us, 0, crdt.Vector{eu: uint64(applied)}))
+			tracker.RecordCommit(has(us, 0, crdt.Vector{eu: uint64(applied)}))
 			if lag := tracker.View().Lag()[eu]; lag.Age != want || lag.RelayPeer != "ap" || lag.OriginUnreachable {
 				t.Errorf("%d of 30 applied: %+v, want %s by way of ap", applied, lag, want)
 			}
 		}
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 30}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 30}))
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{RelayPeer: "ap"}) {
 			t.Errorf("all is relayed: %+v", lag)
 		}
@@ -149,7 +149,7 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 		time.Sleep(7 * time.Second)
 		deaf := report(ap, 0, crdt.Vector{eu: 30})
 		deaf.Echoes["eu"] = last
-		tracker.Observe(deaf)
+		tracker.ObserveReport(deaf)
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, OriginUnreachable: true}) {
 			t.Errorf("ap has had no report from eu for 7 s: %+v", lag)
 		}
@@ -160,12 +160,12 @@ func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
 func TestLag_BehindAPeerThatNeverReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 2}))
 		time.Sleep(time.Minute)
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{Age: time.Minute, OriginUnreachable: true}) {
 			t.Errorf("after a minute alone: %+v", lag)
 		}
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 2}))
 		if lag := tracker.View().Lag()[eu]; lag != (region.Lag{RelayPeer: "ap"}) {
 			t.Errorf("when ap reaches eu: %+v", lag)
 		}

@@ -22,9 +22,9 @@ func TestLeave_HandsEverythingOver(t *testing.T) {
 		want   bool
 	}{
 		"both have all":                          {eu: crdt.Vector{us: 5, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}, want: true},
-		"one lacks the end of the previous log":    {eu: crdt.Vector{us: 4, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}},
+		"one lacks the end of the previous log":  {eu: crdt.Vector{us: 4, ap: 3}, ap: crdt.Vector{us: 5, ap: 3}},
 		"one lacks what another region wrote":    {eu: crdt.Vector{us: 5, ap: 2}, ap: crdt.Vector{us: 5, ap: 3}},
-		"one has never reported":                    {eu: crdt.Vector{us: 5, ap: 3}},
+		"one has never reported":                 {eu: crdt.Vector{us: 5, ap: 3}},
 		"that one leaves too":                    {eu: crdt.Vector{us: 5, ap: 3}, stay: []string{"eu"}, want: true},
 		"that one is de-registered":              {eu: crdt.Vector{us: 5, ap: 3}, before: deregister("ap"), want: true},
 		"nobody is registered who could have it": {eu: crdt.Vector{us: 5, ap: 3}, before: deregister("ap", "eu")},
@@ -35,16 +35,16 @@ func TestLeave_HandsEverythingOver(t *testing.T) {
 				if c.before != nil {
 					c.before(tracker)
 				}
-				tracker.Leave(region.World{})
+				tracker.BeginLeaving(region.World{})
 				time.Sleep(time.Second)
 				for from, stored := range map[crdt.Origin]crdt.Vector{eu: c.eu, ap: c.ap} {
 					if stored != nil {
-						tracker.Observe(report(from, stored[from], stored))
+						tracker.ObserveReport(report(from, stored[from], stored))
 					}
 				}
 				local := has(us2, 0, crdt.Vector{us: 5, ap: 3})
-				local.Log = recovery.Verified
-				tracker.Advance(local)
+				local.OwnLogState = recovery.Verified
+				tracker.RecordCommit(local)
 				if c.stay == nil {
 					c.stay = []string{"eu", "ap"}
 				}
@@ -62,15 +62,15 @@ func TestLeave_IsConfirmedByARegionThatHasJustStarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		leaver, fresh := track("us", 0, "eu"), track("eu", 0)
 		connect(t, leaver, fresh, time.Millisecond, time.Millisecond)
-		leaver.Leave(region.World{})
+		leaver.BeginLeaving(region.World{})
 		time.Sleep(time.Second)
 		ours := has(us, 5, crdt.Vector{})
-		ours.Log, ours.Head.Checksum = recovery.Verified, region.Checksum{7}
-		leaver.Advance(ours)
+		ours.OwnLogState, ours.Head.Checksum = recovery.Verified, region.Checksum{7}
+		leaver.RecordCommit(ours)
 		theirs := has(eu, 0, crdt.Vector{us: 5})
 		theirs.Checksums = map[crdt.Origin]region.Checksum{us: {7}}
 		fresh.SetMembership(region.World{Digest: "without us", Regions: []string{"eu"}})
-		fresh.Advance(theirs)
+		fresh.RecordCommit(theirs)
 		if err := waitLeft(t, leaver, []string{"eu"}); err != nil {
 			t.Errorf("it cannot leave: %v", err)
 		}
@@ -84,14 +84,14 @@ func waitLeft(t *testing.T, tracker *position.Tracker, stay []string) error {
 	defer cancel()
 	go func() {
 		for ctx.Err() == nil {
-			tracker.Heartbeat()
+			tracker.RecordWriterHeartbeat()
 			select {
 			case <-ctx.Done():
 			case <-time.After(100 * time.Millisecond):
 			}
 		}
 	}()
-	return tracker.WaitLeft(ctx, stay)
+	return tracker.WaitLogsHandedOver(ctx, stay)
 }
 
 // Entries that the region was storing when it began to leave count too: its writer reports them afterwards.
@@ -99,21 +99,21 @@ func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		local := has(us, 5, crdt.Vector{ap: 3})
-		local.Log = recovery.Verified
-		tracker.Advance(local)
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 5, ap: 3}))
-		tracker.Leave(region.World{})
+		local.OwnLogState = recovery.Verified
+		tracker.RecordCommit(local)
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 5, ap: 3}))
+		tracker.BeginLeaving(region.World{})
 		time.AfterFunc(50*time.Millisecond, func() {
-			if !tracker.View().Sealed() {
+			if !tracker.View().StoppedStoringEntries() {
 				t.Error("the writer is not asked to store nothing more")
 			}
 			more := has(us, 5, crdt.Vector{ap: 4})
-			more.Log = recovery.Verified
-			tracker.Advance(more)
+			more.OwnLogState = recovery.Verified
+			tracker.RecordCommit(more)
 		})
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		defer cancel()
-		if tracker.WaitLeft(ctx, []string{"eu"}) == nil {
+		if tracker.WaitLogsHandedOver(ctx, []string{"eu"}) == nil {
 			t.Error("it has left, and eu lacks an entry of ap")
 		}
 	})
@@ -125,12 +125,12 @@ func TestLeave_IsRecordedInTheDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		local := has(us, 5, crdt.Vector{})
-		local.Log, local.World.Digest = recovery.Verified, "both"
-		tracker.Advance(local)
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 5}))
+		local.OwnLogState, local.World.Digest = recovery.Verified, "both"
+		tracker.RecordCommit(local)
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 5}))
 		without := region.World{Digest: "eu alone", Regions: []string{"eu"}}
-		tracker.Leave(without)
-		if w := tracker.View().SettledWorld(); w.Digest != without.Digest {
+		tracker.BeginLeaving(without)
+		if w := tracker.View().MembershipToStore(); w.Digest != without.Digest {
 			t.Errorf("the database is to record the world %q, want %q", w.Digest, without.Digest)
 		}
 		if waitLeft(t, tracker, without.Regions) == nil {
@@ -138,7 +138,7 @@ func TestLeave_IsRecordedInTheDatabase(t *testing.T) {
 		}
 		left := *local
 		left.World = without
-		tracker.Advance(&left)
+		tracker.RecordCommit(&left)
 		if err := waitLeft(t, tracker, without.Regions); err != nil {
 			t.Errorf("it cannot leave: %v", err)
 		}
@@ -148,7 +148,7 @@ func TestLeave_IsRecordedInTheDatabase(t *testing.T) {
 func deregister(names ...string) func(*position.Tracker) {
 	return func(t *position.Tracker) {
 		for _, name := range names {
-			t.SetRegistered(name, false)
+			t.SetPeerRegistered(name, false)
 		}
 	}
 }
@@ -157,15 +157,15 @@ func deregister(names ...string) func(*position.Tracker) {
 func TestStable_PeersAreAskedAgainWhenOneIsRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 1, ap: 0}))
-		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 1, ap: 0}))
+		tracker.ObserveReport(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
 		tracker.SetMembership(region.World{Regions: []string{"eu", "us"}})
-		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
-		if v := tracker.View().Stable(); v[us] > 0 {
+		tracker.ObserveReport(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
+		if v := tracker.View().StableVector(); v[us] > 0 {
 			t.Errorf("%s is stable, though eu has not reported yet", v)
 		}
-		tracker.Observe(report(eu, 1, crdt.Vector{us: 1, ap: 0}))
-		if v := tracker.View().Stable(); v[us] != 1 {
+		tracker.ObserveReport(report(eu, 1, crdt.Vector{us: 1, ap: 0}))
+		if v := tracker.View().StableVector(); v[us] != 1 {
 			t.Errorf("%s is stable, want us=1", v)
 		}
 	})

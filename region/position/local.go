@@ -9,39 +9,39 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Local is the state of this region's database after the writer's last commit. It is immutable.
+// LocalState is the state of this region's database after the writer's last commit. It is immutable.
 //
 // Invariant: every applied entry is stored, and the region's current log is both stored and applied up to Head.Seq.
-type Local struct {
-	Origin        crdt.Origin // the log to which the region appends
-	EscrowAccount crdt.Origin // the escrow account from which the region sells stock (I18)
-	Head          region.LogHead
-	Stored        crdt.Vector // the last entry of each log that is in the database
-	Applied       crdt.Vector
-	Ordinals      crdt.Vector                     // the number of events applied from each log; an entry may contain many events
-	Checksums     map[crdt.Origin]region.Checksum // for each log but the region's current one, the running checksum at its last stored entry
-	Waiting       map[crdt.Origin]Waiting
-	MissingDeps   crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
-	Causes        map[string]Cause // for each region, one applied entry and its dependencies; used to shorten version vectors
+type LocalState struct {
+	Origin             crdt.Origin // the log to which the region appends
+	EscrowAccount      crdt.Origin // the escrow account from which the region sells stock (I18)
+	Head               region.LogHead
+	Stored             crdt.Vector // the last entry of each log that is in the database
+	Applied            crdt.Vector
+	AppliedEventCounts crdt.Vector                     // the number of events applied from each log; an entry may contain many events
+	Checksums          map[crdt.Origin]region.Checksum // for each log but the region's current one, the running checksum at its last stored entry
+	BlockedLogs        map[crdt.Origin]BlockedEntry
+	MissingDeps        crdt.Vector          // the entries on which waiting entries depend, and which are not stored here
+	EntryDepsByRegion  map[string]EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
 
-	Quiet     bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
-	Awaited   region.Position          // the last entry written here for which a client waits for a peer's acknowledgement
-	World     region.World             // the membership last stored in the database, used to detect a change of topology.yaml
-	Format    format.Version           // the newest encoding version among the applied events; 0 if older than format.Deletion
-	DiskFull  bool                     // whether the database refuses writes because its disk is full
-	Log       recovery.State           // how far this region's own log has been checked for a rollback (I14)
-	Synced    bool                     // whether the database has caught up once, and has shown no sign of a restore since
-	Suspicion region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
+	MayDelayReport      bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
+	LastEntryNeedingAck region.Position          // the last entry written here for which a client waits for a peer's acknowledgement
+	World               region.World             // the membership last stored in the database, used to detect a change of topology.yaml
+	NewestAppliedFormat format.Version           // the newest encoding version among the applied events; 0 if older than format.Deletion
+	DiskFull            bool                     // whether the database refuses writes because its disk is full
+	OwnLogState         recovery.State           // how far this region's own log has been checked for a rollback (I14)
+	InitialSyncDone     bool                     // whether the database has caught up once, and has shown no sign of a restore since
+	RollbackSuspicion   region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
 }
 
-// Waiting describes the oldest entry of a log that is stored but not applied.
-type Waiting struct {
-	On    region.Position // the missing dependency (I6)
-	Since time.Time
+// BlockedEntry describes the oldest entry of a log that is stored but not applied.
+type BlockedEntry struct {
+	MissingDep region.Position // the missing dependency (I6)
+	Since      time.Time
 }
 
-// Cause is the position of an applied entry, and those of its dependencies that are applied here.
-type Cause struct {
-	At   region.Position
-	Deps crdt.Vector
+// EntryDeps is the position of an applied entry, and those of its dependencies that are applied here.
+type EntryDeps struct {
+	Position region.Position
+	Deps     crdt.Vector
 }

@@ -32,13 +32,13 @@ func TestLastRecoverable(t *testing.T) {
 		"eu is away":              {seconds: 20, want: 7, eu: func(r *region.Report) { r.Origin.Region = "xx" }},
 		"eu is away, and de-registered": {
 			seconds: 20, want: 7, eu: func(r *region.Report) { r.Origin.Region = "xx" },
-			before: func(t *position.Tracker) { t.SetRegistered("eu", false) },
+			before: func(t *position.Tracker) { t.SetPeerRegistered("eu", false) },
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
-				tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
+				tracker.RecordCommit(has(us, 1, crdt.Vector{ap: 5}))
 				if c.before != nil {
 					c.before(tracker)
 				}
@@ -49,13 +49,13 @@ func TestLastRecoverable(t *testing.T) {
 						if change != nil {
 							change(r)
 						}
-						tracker.Observe(*r)
+						tracker.ObserveReport(*r)
 					}
 					if second < c.seconds {
 						time.Sleep(time.Second)
 					}
 				}
-				if got := tracker.View().LastRecoverable(ap, 7, time.Now()); got != c.want {
+				if got := tracker.View().LastRecoverableSeq(ap, 7, time.Now()); got != c.want {
 					t.Errorf("of 7 entries of ap %d remain, want %d", got, c.want)
 				}
 			})
@@ -67,15 +67,15 @@ func TestLastRecoverable(t *testing.T) {
 func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
-		tracker.Observe(report(eu2, 1, nil))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5}))
+		tracker.ObserveReport(report(eu2, 1, nil))
 		time.Sleep(position.ReportTimeout)
-		tracker.Observe(report(eu2, 1, nil))
+		tracker.ObserveReport(report(eu2, 1, nil))
 		for range 5 {
 			time.Sleep(time.Second)
-			tracker.Observe(report(eu2, 1, nil))
+			tracker.ObserveReport(report(eu2, 1, nil))
 		}
-		if got := tracker.View().LastRecoverable(eu, 7, time.Now()); got != 7 {
+		if got := tracker.View().LastRecoverableSeq(eu, 7, time.Now()); got != 7 {
 			t.Errorf("of 7 entries of eu %d remain", got)
 		}
 	})
@@ -85,9 +85,9 @@ func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 func TestLost_IsNoLogThatMayHaveJustBegun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 1, crdt.Vector{}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{}))
 		for range 12 {
-			tracker.Observe(report(eu, 0, nil))
+			tracker.ObserveReport(report(eu, 0, nil))
 			time.Sleep(time.Second)
 		}
 		delayed := report(eu, 0, nil)
@@ -96,9 +96,9 @@ func TestLost_IsNoLogThatMayHaveJustBegun(t *testing.T) {
 		go func() { served <- tracker.WaitApplied(t.Context(), crdt.Vector{eu2: 1}) }()
 		time.Sleep(time.Second)
 		for lost, r := range []region.Report{delayed, report(eu, 0, nil)} {
-			tracker.Observe(r)
+			tracker.ObserveReport(r)
 			synctest.Wait()
-			if left := tracker.View().LastRecoverable(eu2, 1, since); int(left) != 1-lost || len(served) != lost {
+			if left := tracker.View().LastRecoverableSeq(eu2, 1, since); int(left) != 1-lost || len(served) != lost {
 				t.Errorf("after report %d: %d entries are recoverable, %d clients are served", lost+1, left, len(served))
 			}
 		}

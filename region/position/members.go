@@ -31,35 +31,35 @@ func (t *Tracker) SetMembership(w region.World) {
 	}
 	former := region.World{}
 	if t.local != nil {
-		former = t.lockedView().reportedWorld()
+		former = t.lockedView().membershipToReport()
 	}
-	t.membership = membership{world: w, changedAt: time.Now(), previous: former, mayLackDecisions: t.local != nil && w.Digest != t.membership.world.Digest}
-	t.setPins(t.pins.known)
-	t.updateDerived()
-	t.broadcastStatus()
+	t.membership = membershipState{world: w, changedAt: time.Now(), previousWorld: former, mayLackHandleDecisions: t.local != nil && w.Digest != t.membership.world.Digest}
+	t.setPins(t.pins.honouredPins)
+	t.updateDerivedState()
+	t.broadcastStatusChange()
 }
 
 // addPeer adds a registered peer. From now on, log entries are retained until that peer has applied them.
 func (t *Tracker) addPeer(name string) {
 	now := time.Now()
-	last := t.removed[name].Clone() // A region that is added again must not reuse its last epoch.
+	last := t.removedRegionLogs[name].Clone() // A region that is added again must not reuse its last epoch.
 	t.peers = append(t.peers, &peer{
-		name: name, registered: true, addedAt: now, lastReported: now, epochBeforeRestart: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
+		name: name, registeredForRetention: true, addedAt: now, lastReported: now, epochBeforeRestart: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
 	})
 	slices.SortFunc(t.peers, func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
-	delete(t.removed, name)
-	delete(t.decommissioning, name)
+	delete(t.removedRegionLogs, name)
+	delete(t.deliveryCountAtLinkClose, name)
 }
 
 // removePeer discards all state of a peer except its highest epoch, to which version vectors may still refer. It asks
 // the remaining peers for fresh status reports, because they may have stored more of the removed peer's entries since
 // they last reported.
 func (t *Tracker) removePeer(name string) {
-	t.removed[name], t.decommissioning[name] = lastLog(name, t.peer(name).stored), linkOpen
+	t.removedRegionLogs[name], t.deliveryCountAtLinkClose[name] = lastEpochAsVector(name, t.peer(name).stored), linkStillOpenSentinel
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
 	t.stepRecovery(recovery.DataInput{Event: recovery.PeerRemoved})
 	for _, p := range t.peers {
-		p.stable = stability{}
+		p.stability = causalStability{}
 	}
 }
 
@@ -70,91 +70,91 @@ func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, 
 	defer t.mu.Unlock()
 	p := t.peer(name)
 	if p == nil {
-		t.removed[name] = lastLog(name, stored)
+		t.removedRegionLogs[name] = lastEpochAsVector(name, stored)
 		return
 	}
-	p.registered = registered || t.registrationOutdated
-	p.stored = vectorMax(p.stored, lastLog(name, stored))
+	p.registeredForRetention = registered || t.savedPeerListOutdated
+	p.stored = vectorMax(p.stored, lastEpochAsVector(name, stored))
 	p.epochBeforeRestart = max(p.epochBeforeRestart, lastEpoch(name, stored))
 	if p.lastSeen.IsZero() { // Use the saved progress only if the peer has not reported yet, because a report is newer.
 		p.lastReported = reported
 		p.stored, p.applied = vectorMax(p.stored, stored), vectorMax(p.applied, applied)
 	}
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// RegisterAll makes the region retain log entries for every peer, even for those that the database lists as
+// RegisterAllPeers makes the region retain log entries for every peer, even for those that the database lists as
 // de-registered. It is called after a rollback, because the restored list may be outdated (I10).
-func (t *Tracker) RegisterAll() {
+func (t *Tracker) RegisterAllPeers() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.registrationOutdated = true
+	t.savedPeerListOutdated = true
 	for _, p := range t.peers {
-		p.registered = true
+		p.registeredForRetention = true
 	}
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// SetRegistered sets whether log entries are retained for the named peer (I4), and restarts the timeout after which it
+// SetPeerRegistered sets whether log entries are retained for the named peer (I4), and restarts the timeout after which it
 // is de-registered.
-func (t *Tracker) SetRegistered(name string, registered bool) {
+func (t *Tracker) SetPeerRegistered(name string, registered bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	if p := t.peer(name); p != nil {
-		p.registered, p.lastReported = registered, time.Now()
+		p.registeredForRetention, p.lastReported = registered, time.Now()
 	}
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// WhyNotLeading returns why this region must not grant or release the handles (unique names) that topology.yaml assigns
+// WhyCannotOwnHandles returns why this region must not grant or release the handles (unique names) that topology.yaml assigns
 // to it, or "" if it may. It applies only when leaders are not elected.
-func (t *Tracker) WhyNotLeading() string {
+func (t *Tracker) WhyCannotOwnHandles() string {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
-	t.updateHandover(v) // A peer may have timed out since the last update.
-	return v.whyNotLeading()
+	t.updateHandleHandover(v) // A peer may have timed out since the last update.
+	return v.whyCannotOwnHandles()
 }
 
-// Leave makes the region refuse writes, because topology.yaml no longer lists it. remaining is the membership without
+// BeginLeaving makes the region refuse writes, because topology.yaml no longer lists it. remaining is the membership without
 // this region. The writer stores that membership, so that a region that is added again later knows that other regions
 // have owned its handles meanwhile.
-func (t *Tracker) Leave(remaining region.World) {
+func (t *Tracker) BeginLeaving(remaining region.World) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.leavingSince, t.remainingWorld = time.Now(), remaining
-	t.broadcast()
+	t.leavingSince, t.membershipAfterLeaving = time.Now(), remaining
+	t.wakeWaiters()
 }
 
-// WaitLeft waits until a decommissioned region can exit without losing data. The region stops storing new entries, and
+// WaitLogsHandedOver waits until a decommissioned region can exit without losing data. The region stops storing new entries, and
 // waits until the registered peers named in stay have every entry that it has.
 //
-// If ctx ends first, WaitLeft returns ctx's error and the region resumes storing entries, because another membership
+// If ctx ends first, WaitLogsHandedOver returns ctx's error and the region resumes storing entries, because another membership
 // change may depend on that.
-func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
-	err := t.waitProbing(ctx, func() bool {
-		t.sharedFacts.Store(nil) // This callback modifies the tracker's state, so discard the copy cached for Views.
+func (t *Tracker) WaitLogsHandedOver(ctx context.Context, stay []string) error {
+	err := t.probePeersUntil(ctx, func() bool {
+		t.sharedState.Store(nil) // This callback modifies the tracker's state, so discard the copy cached for Views.
 		switch {
 		case t.local == nil:
 			return false
-		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.lockedView().replayPending(): // The region may have writes that its database lacks.
-			t.sealedAt = time.Time{}
+		case t.local.OwnLogState.StreamUnchecked() || t.local.OwnLogState.RollbackDetected() || t.lockedView().streamReplayPending(): // The region may have writes that its database lacks.
+			t.stoppedStoringAt = time.Time{}
 			return false
-		case t.sealedAt.IsZero():
-			t.sealedAt = time.Now()
+		case t.stoppedStoringAt.IsZero():
+			t.stoppedStoringAt = time.Now()
 		}
 		// Wait until the writer has noticed that it must store no more entries, and has saved the new membership.
-		if !t.heartbeat.After(t.sealedAt) || t.local.World.Digest != t.remainingWorld.Digest {
+		if !t.lastWriterHeartbeat.After(t.stoppedStoringAt) || t.local.World.Digest != t.membershipAfterLeaving.Digest {
 			return false
 		}
-		successors := t.peersWhere(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
+		successors := t.peersWhere(func(p *peer) bool { return p.registeredForRetention && slices.Contains(stay, p.name) })
 		return len(successors) > 0 && !slices.ContainsFunc(successors, func(p *peer) bool { return p.lastSeen.IsZero() || !t.lockedView().peerStores(p, t.local.Stored) })
 	})
 	if err != nil {
 		t.lockForUpdate()
 		defer t.mu.Unlock()
-		t.sealedAt = time.Time{}
-		t.broadcast()
+		t.stoppedStoringAt = time.Time{}
+		t.wakeWaiters()
 	}
 	return err
 }

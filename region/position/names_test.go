@@ -25,9 +25,9 @@ func TestExists(t *testing.T) {
 			}
 		}
 		want("af", true)
-		tracker.Advance(has(us, 1, crdt.Vector{ap: 2}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{ap: 2}))
 		want("af", true)
-		tracker.Observe(report(eu, 1, nil))
+		tracker.ObserveReport(report(eu, 1, nil))
 		want("af", false)
 		for _, name := range []string{"us", "eu", "ap", "sa"} {
 			want(name, true)
@@ -39,9 +39,9 @@ func TestExists(t *testing.T) {
 		} {
 			r := report(eu, 1, nil)
 			received(&r)
-			tracker.Observe(r)
+			tracker.ObserveReport(r)
 			want("af", true)
-			tracker.Observe(report(eu, 1, nil))
+			tracker.ObserveReport(report(eu, 1, nil))
 		}
 		want("af", false)
 		time.Sleep(position.ReportTimeout)
@@ -59,7 +59,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 	deregister := func(names ...string) func(*position.Tracker) {
 		return func(t *position.Tracker) {
 			for _, name := range names {
-				t.SetRegistered(name, false)
+				t.SetPeerRegistered(name, false)
 			}
 		}
 	}
@@ -88,17 +88,17 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, c.peers...)
-				tracker.Observe(report(ap, 6, nil)) // it is lost with that
+				tracker.ObserveReport(report(ap, 6, nil)) // it is lost with that
 				last := report(af, 1, nil)
 				receives("ap", 0)(&last)
-				tracker.Observe(last)
+				tracker.ObserveReport(last)
 				time.Sleep(position.ReportTimeout)
-				tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
+				tracker.RecordCommit(has(us, 1, crdt.Vector{ap: 5}))
 				c.before(tracker)
 				if c.eu != nil {
 					r := report(eu, 1, crdt.Vector{ap: 5})
 					c.eu(&r)
-					tracker.Observe(r)
+					tracker.ObserveReport(r)
 				}
 				waitFor(func() error { return tracker.WaitApplied(t.Context(), c.seen) }).want(t, c.want)
 				for log := range c.seen {
@@ -116,13 +116,13 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5}))
 		ahead := report(eu2, 1, crdt.Vector{eu: 5})
 		ahead.WorldDigest = "with one more region"
-		tracker.Observe(ahead)
+		tracker.ObserveReport(ahead)
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu: 6}) })
 		w.want(t, errWaiting)
-		tracker.Observe(report(eu2, 1, crdt.Vector{eu: 5}))
+		tracker.ObserveReport(report(eu2, 1, crdt.Vector{eu: 5}))
 		w.want(t, nil)
 	})
 }
@@ -132,15 +132,15 @@ func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
 	for want, decommissioning := range map[uint64][]string{6: nil, 7: {"ap"}} {
 		synctest.Test(t, func(t *testing.T) {
 			tracker := track("us", 0, "eu")
-			tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
+			tracker.RecordCommit(has(us, 1, crdt.Vector{ap: 5}))
 			for range 11 {
 				r := report(eu, 1, crdt.Vector{ap: 6})
 				delete(r.Echoes, "ap")
 				r.Decommissioning = decommissioning
-				tracker.Observe(r)
+				tracker.ObserveReport(r)
 				time.Sleep(time.Second)
 			}
-			if got := tracker.View().LastRecoverable(ap, 7, time.Now()); got != want {
+			if got := tracker.View().LastRecoverableSeq(ap, 7, time.Now()); got != want {
 				t.Errorf("eu still reads %v: of 7 entries of ap %d remain, want %d", decommissioning, got, want)
 			}
 		})
@@ -151,9 +151,9 @@ func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
 // nothing is stable before that is applied (I7).
 func TestStable_WaitsForTheLogsOfARemovedRegion(t *testing.T) {
 	tracker := track("us", 0, "eu")
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 1}))
-	tracker.Observe(report(eu, 3, crdt.Vector{us: 5, ap: 2}))
-	wantVector(t, "stable is", tracker.View().Stable(), nil)
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 2}))
-	wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3, ap: 2})
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3, ap: 1}))
+	tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 5, ap: 2}))
+	wantVector(t, "stable is", tracker.View().StableVector(), nil)
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3, ap: 2}))
+	wantVector(t, "stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3, ap: 2})
 }

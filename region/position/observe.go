@@ -8,53 +8,53 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Observe records a peer's report. It ignores reports from unknown regions.
-func (t *Tracker) Observe(r region.Report) {
+// ObserveReport records a peer's report. It ignores reports from unknown regions.
+func (t *Tracker) ObserveReport(r region.Report) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
 	if t.witness != nil && r.Origin.Region == region.Witness {
-		t.witness.observe(r)
-		t.broadcastStatus()
+		t.witness.recordReport(r)
+		t.broadcastStatusChange()
 		return
 	}
 	p := t.peer(r.Origin.Region)
 	if p == nil {
 		return
 	}
-	restarted := r.Instance != p.report.Instance
+	restarted := r.Instance != p.lastReport.Instance
 	if restarted || !v.reachable(p) {
 		t.allReadySince = time.Time{}
 	}
-	if restarted && !p.lastSeen.IsZero() && v.mayBeReplaced() {
-		t.membership.mayLackDecisions = true // The peers may have used another topology.yaml during the partition.
+	if restarted && !p.lastSeen.IsZero() && v.peersMayHaveTakenOver() {
+		t.membership.mayLackHandleDecisions = true // The peers may have used another topology.yaml during the partition.
 	}
-	if t.statusDiffers(&p.report, &r) {
-		defer t.broadcastStatus()
+	if t.statusDiffers(&p.lastReport, &r) {
+		defer t.broadcastStatusChange()
 	}
-	if roundOf(r) != roundOf(p.report) || p.lastSeen.IsZero() {
-		p.deliveriesBefore = t.deliveries.begun
+	if reportRoundOf(r) != reportRoundOf(p.lastReport) || p.lastSeen.IsZero() {
+		p.numDeliveriesBeforeRound = t.deliveries.numBegun
 	}
 	if restarted {
 		p.epochBeforeRestart = lastEpoch(p.name, p.stored)
 	}
-	if restarted || r.FreshnessRound > p.report.FreshnessRound && !r.Stored.Covers(p.report.Stored) { // The peer's database may have lost entries.
-		p.stored, p.applied, p.acknowledgedSeq, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
+	if restarted || r.FreshnessRound > p.lastReport.FreshnessRound && !r.Stored.Covers(p.lastReport.Stored) { // The peer's database may have lost entries.
+		p.stored, p.applied, p.acknowledgedSeq, p.stability = lastEpochAsVector(p.name, p.stored), crdt.Vector{}, 0, causalStability{}
 	}
-	p.observe(r)
+	p.recordReport(r)
 	t.learnPins(r.Pins, p.name)
-	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // A send time in the future means that this region's clock was set back.
-		p.reportMadeAfter = v.at.Add(sent.Sub(v.clock))
+	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.regionClockNow) { // A send time in the future means that this region's clock was set back.
+		p.reportMadeAfter = v.monotonicNow.Add(sent.Sub(v.regionClockNow))
 	}
 	if t.local != nil {
 		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
-		p.heads = p.heads.after(r.Origin, t.local.Applied[r.Origin])
+		p.headHistory = p.headHistory.samplesAfter(r.Origin, t.local.Applied[r.Origin])
 	}
-	p.clock.observe(r, t.self, t.now())
+	p.clock.updateEstimate(r, t.self, t.now())
 	if v.sameTopology(p) {
-		p.stable.observe(r, v.begunBefore(p), writtenUntil(r, t.self))
+		p.stability.recordReport(r, v.coversWritesBegunBefore(p), coversStampsBefore(r, t.self))
 	}
-	t.updateDerived()
+	t.updateDerivedState()
 }
 
 // statusDiffers reports whether two reports of a peer differ in more than their positions.
@@ -86,12 +86,12 @@ func (t *Tracker) acknowledgedSeq(r region.Report) uint64 {
 	if !said && r.WorldDigest == "" {
 		return seq
 	}
-	entry := t.recent.entries[seq%recentLength]
+	entry := t.recentChecksums.entries[seq%checksumCacheSize]
 	same := entry.Checksum == sum
 	// The entry is too old for the checksum cache. Assume that the peer's copy matches, unless this database was rolled
 	// back.
 	if entry.Seq != seq {
-		same = seq < t.local.Head.Seq && !t.local.Log.RollbackDetected()
+		same = seq < t.local.Head.Seq && !t.local.OwnLogState.RollbackDetected()
 	}
 	if said && same {
 		return seq

@@ -6,20 +6,20 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Survey returns what the peers have reported about this region's own logs, for rollback detection (I14). The local
+// PeerSurveyOfOwnLog returns what the peers have reported about this region's own logs, for rollback detection (I14). The local
 // database can reveal a rollback too, if it stores an entry that depends on a missing entry of this region. The result
 // then includes this region as if it were a peer.
-func (v View) Survey() (s recovery.Survey) {
+func (v View) PeerSurveyOfOwnLog() (s recovery.Survey) {
 	if v.local == nil {
 		return s
 	}
-	s.Complete, s.Finished = true, v.surveyFinished()
+	s.Complete, s.Finished = true, v.doneWaitingForPeers()
 	for _, p := range v.peers {
-		r := v.peerRecord(p)
+		r := v.peerRecordOfOwnLog(p)
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.report.ReplayingOwnStream && (r.HasChecksum || r.Stored == 0)
+		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.lastReport.ReplayingOwnStream && (r.HasChecksum || r.Stored == 0)
 	}
 	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
@@ -31,16 +31,16 @@ func (v View) Survey() (s recovery.Survey) {
 // process started. If so, a lost database of this region may have written entries under that epoch. Clients may have
 // seen their sequence numbers, so the numbers must not be used again.
 func (v View) epochMayBeReused(p *peer) bool {
-	return v.local.Suspicion == region.SuspectEmptyDatabase && v.local.Head.Seq == 0 && p.report.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
+	return v.local.RollbackSuspicion == region.SuspectEmptyDatabase && v.local.Head.Seq == 0 && p.lastReport.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
 }
 
-func (v View) peerRecord(p *peer) recovery.PeerRecord {
+func (v View) peerRecordOfOwnLog(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
 	c := recovery.PeerRecord{
-		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.MissingDeps), p.report.Echoes[v.self].Epoch),
-		Stored: p.report.Stored[own], Referenced: p.report.MissingDeps[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
+		Peer: p.name, Epoch: max(lastEpoch(v.self, p.lastReport.Stored), lastEpoch(v.self, p.lastReport.MissingDeps), p.lastReport.Echoes[v.self].Epoch),
+		Stored: p.lastReport.Stored[own], Referenced: p.lastReport.MissingDeps[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
 	}
-	c.Checksum, c.HasChecksum = p.report.Checksums[own]
+	c.Checksum, c.HasChecksum = p.lastReport.Checksums[own]
 	return c
 }
 
@@ -59,7 +59,7 @@ func (v View) ownEndedLogs(vec crdt.Vector) crdt.Vector {
 // databaseEmpty reports whether the database is new: it stores no entries of other logs, and its current log is empty
 // or known not to come from a backup.
 func (v View) databaseEmpty() bool {
-	if v.local.Head.Seq > 0 && v.local.Log != recovery.Verified {
+	if v.local.Head.Seq > 0 && v.local.OwnLogState != recovery.Verified {
 		return false // The database may be a restored copy.
 	}
 	for log, seq := range v.local.Stored {
@@ -70,37 +70,39 @@ func (v View) databaseEmpty() bool {
 	return true
 }
 
-// replayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
+// streamReplayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
 // stream.
-func (v View) replayPending() bool { return v.data.ReplayPending(v.local.Origin, v.local.Suspicion) }
-
-// HasOwnDecisions reports whether the database contains every claim and release of a handle that this region has made.
-// A region that lacks one could give the same handle to a second claimant (I10).
-func (v View) HasOwnDecisions() bool {
-	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Suspicion == region.NoSuspicion || v.HasOwnWrites())
+func (v View) streamReplayPending() bool {
+	return v.dataRecovery.ReplayPending(v.local.Origin, v.local.RollbackSuspicion)
 }
 
-// HasOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs, whether
+// HasAllOwnHandleWrites reports whether the database contains every claim and release of a handle that this region has made.
+// A region that lacks one could give the same handle to a second claimant (I10).
+func (v View) HasAllOwnHandleWrites() bool {
+	return v.local != nil && v.local.OwnLogState.Permits(recovery.Lead) && (v.local.OwnLogState == recovery.Verified && v.local.RollbackSuspicion == region.NoSuspicion || v.HasAllOwnWrites())
+}
+
+// HasAllOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs, whether
 // they survive in its stream or at a peer.
 //
 // If the database is new or was rolled back, that takes a fresh status report from every registered peer. After an
 // ordinary restart one peer's report is enough, because the region detects any restore itself, except a restore of the
 // whole machine.
-func (v View) HasOwnWrites() bool {
-	if v.local == nil || v.replayPending() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
+func (v View) HasAllOwnWrites() bool {
+	if v.local == nil || v.streamReplayPending() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
 		return false
 	}
 	some, all := false, true
 	for _, p := range v.peers {
 		switch {
-		case !p.registered && !v.reachable(p):
-		case !v.local.Applied.Covers(v.ownEndedLogs(p.report.Stored)):
+		case !p.registeredForRetention && !v.reachable(p):
+		case !v.local.Applied.Covers(v.ownEndedLogs(p.lastReport.Stored)):
 			return false
 		case v.acknowledgedBy(p):
 			some = true
-		case p.registered:
+		case p.registeredForRetention:
 			all = false
 		}
 	}
-	return all || some && v.local.Suspicion <= region.SuspectUnconfirmedLogs && !v.databaseEmpty()
+	return all || some && v.local.RollbackSuspicion <= region.SuspectUnconfirmedLogs && !v.databaseEmpty()
 }

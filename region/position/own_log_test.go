@@ -31,11 +31,11 @@ func TestClaims(t *testing.T) {
 			}
 		}
 		want(0, false, false)
-		tracker.Advance(has(us, 3, nil))
+		tracker.RecordCommit(has(us, 3, nil))
 		want(0, false, false)
 		r := report(eu, 1, crdt.Vector{us: 2, us2: 5})
 		r.Checksums = map[crdt.Origin]region.Checksum{us: sum}
-		tracker.Observe(r)
+		tracker.ObserveReport(r)
 		want(1, false, false)
 		if claims, _, _ := survey(tracker); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
 			!claims[0].HasChecksum || claims[0].Checksum != sum {
@@ -43,11 +43,11 @@ func TestClaims(t *testing.T) {
 		}
 		other := report(ap, 1, nil) // ap has reports from another process of this name
 		other.Echoes["us"] = region.ReportEcho{Instance: "another us", FreshnessRound: 1}
-		tracker.Observe(other)
+		tracker.ObserveReport(other)
 		want(1, false, false)
 		beat(tracker, 5*time.Second)
 		want(1, false, true)
-		tracker.Observe(report(ap, 1, nil))
+		tracker.ObserveReport(report(ap, 1, nil))
 		want(2, true, true)
 	})
 }
@@ -56,14 +56,14 @@ func TestClaims(t *testing.T) {
 // than anybody stores: until then nobody can say that our database is the newest copy (I14).
 func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 	tracker := track("us", 0, "eu")
-	tracker.Advance(has(us, 3, nil))
+	tracker.RecordCommit(has(us, 3, nil))
 	restored := report(eu2, 0, nil)
 	restored.ReplayingOwnStream = true
-	tracker.Observe(restored)
+	tracker.ObserveReport(restored)
 	if _, all, settled := survey(tracker); all || !settled {
 		t.Errorf("all %t, settled %t, want false, true", all, settled)
 	}
-	tracker.Observe(report(eu2, 0, nil))
+	tracker.ObserveReport(report(eu2, 0, nil))
 	if _, all, _ := survey(tracker); !all {
 		t.Error("eu has read it back, and does not count")
 	}
@@ -73,16 +73,16 @@ func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 func TestObserve_ANewProcessMayKnowLess(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 9, nil))
-		tracker.Observe(report(eu, 3, crdt.Vector{us: 9}))
-		tracker.Observe(report(eu, 3, crdt.Vector{us: 8})) // late
+		tracker.RecordCommit(has(us, 9, nil))
+		tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 9}))
+		tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 8})) // late
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 9})
 		restored := report(eu, 2, crdt.Vector{us: 4})
 		restored.Instance = "the next"
-		tracker.Observe(restored)
+		tracker.ObserveReport(restored)
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 4})
 		wantFetched(t, tracker, 4)
-		wantVector(t, "stable is", tracker.View().Stable(), nil)
+		wantVector(t, "stable is", tracker.View().StableVector(), nil)
 	})
 }
 
@@ -91,12 +91,12 @@ func TestObserve_ANewProcessMayKnowLess(t *testing.T) {
 func TestReadiness_WaitsForItsFormerLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us2, 0, crdt.Vector{us: 5, eu: 1}))
+		tracker.RecordCommit(has(us2, 0, crdt.Vector{us: 5, eu: 1}))
 		r := report(eu, 1, crdt.Vector{us: 5})
 		r.Stored = crdt.Vector{us: 8, eu: 1}
-		tracker.Observe(r)
+		tracker.ObserveReport(r)
 		wantUnready(t, tracker, "3 entries of us to apply")
-		tracker.Advance(has(us2, 0, crdt.Vector{us: 8, eu: 1}))
+		tracker.RecordCommit(has(us2, 0, crdt.Vector{us: 8, eu: 1}))
 		wantReady(t, tracker)
 	})
 }
@@ -106,39 +106,39 @@ func TestReadiness_WaitsForItsFormerLogs(t *testing.T) {
 func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		local := func(stored, applied uint64) *position.Local {
+		local := func(stored, applied uint64) *position.LocalState {
 			l := has(us2, 0, crdt.Vector{us: applied, eu: 1})
 			l.Stored = crdt.Vector{us: stored, eu: 1}
-			l.Log, l.Suspicion = recovery.Verified, region.SuspectRollback
+			l.OwnLogState, l.RollbackSuspicion = recovery.Verified, region.SuspectRollback
 			return l
 		}
-		tracker.Advance(local(5, 5))
-		tracker.Observe(report(eu, 1, crdt.Vector{us: 5}))
+		tracker.RecordCommit(local(5, 5))
+		tracker.ObserveReport(report(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
-		tracker.SetReplayed(us, true)
+		tracker.MarkStreamReplayed(us, true)
 		wantUnready(t, tracker, "its own stream")
-		tracker.Advance(local(8, 5))
-		tracker.SetReplayed(us2, true)
-		if tracker.View().HasOwnWrites() {
+		tracker.RecordCommit(local(8, 5))
+		tracker.MarkStreamReplayed(us2, true)
+		if tracker.View().HasAllOwnWrites() {
 			t.Error("what the stream had is not applied")
 		}
 		wantUnready(t, tracker, "3 entries of us to apply")
-		tracker.Advance(local(8, 8))
+		tracker.RecordCommit(local(8, 8))
 		wantReady(t, tracker)
-		if !tracker.View().HasOwnWrites() {
+		if !tracker.View().HasAllOwnWrites() {
 			t.Error("the stream is read back, and eu knows no more")
 		}
-		next := func(epoch uint32) *position.Local {
+		next := func(epoch uint32) *position.LocalState {
 			l := has(crdt.Origin{Region: "us", Epoch: epoch}, 0, crdt.Vector{us: 8, eu: 1})
-			l.Log, l.Suspicion = recovery.Verified, region.SuspectRollback
+			l.OwnLogState, l.RollbackSuspicion = recovery.Verified, region.SuspectRollback
 			return l
 		}
-		tracker.Advance(next(3)) // begun by a write
+		tracker.RecordCommit(next(3)) // begun by a write
 		wantReady(t, tracker)
 		found := next(3)
-		found.Log = recovery.RolledBack
-		tracker.Advance(found)
-		tracker.Advance(next(4))
+		found.OwnLogState = recovery.RolledBack
+		tracker.RecordCommit(found)
+		tracker.RecordCommit(next(4))
 		wantUnready(t, tracker, "its own stream")
 	})
 }
@@ -150,22 +150,22 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		tracker, peer := track("us", 0, "eu"), track("eu", 0, "us")
 		connect(t, tracker, peer, 0, 0)
 		older := has(us2, 0, crdt.Vector{us: 5, eu: 1})
-		older.Log, older.Suspicion = recovery.Verified, region.SuspectRollback
-		tracker.Advance(older)
-		peer.Advance(has(eu, 1, crdt.Vector{us: 5}))
+		older.OwnLogState, older.RollbackSuspicion = recovery.Verified, region.SuspectRollback
+		tracker.RecordCommit(older)
+		peer.RecordCommit(has(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
-		tracker.SetReplayed(us2, false)
+		tracker.MarkStreamReplayed(us2, false)
 		time.Sleep(3 * time.Second)
-		tracker.Heartbeat()
+		tracker.RecordWriterHeartbeat()
 		wantReady(t, tracker)
-		if tracker.WhyNotLeading() == "" || tracker.View().HasOwnWrites() {
+		if tracker.WhyCannotOwnHandles() == "" || tracker.View().HasAllOwnWrites() {
 			t.Error("us leads handles")
 		}
-		wantVector(t, "at eu, stable is", peer.View().Stable(), nil)
-		tracker.SetReplayed(us2, true)
+		wantVector(t, "at eu, stable is", peer.View().StableVector(), nil)
+		tracker.MarkStreamReplayed(us2, true)
 		time.Sleep(3 * time.Second)
-		wantVector(t, "at eu, stable is", peer.View().Stable(), crdt.Vector{us: 5, eu: 1})
-		if tracker.WhyNotLeading() != "" || !tracker.View().HasOwnWrites() {
+		wantVector(t, "at eu, stable is", peer.View().StableVector(), crdt.Vector{us: 5, eu: 1})
+		if tracker.WhyCannotOwnHandles() != "" || !tracker.View().HasAllOwnWrites() {
 			t.Error("us leads no handle")
 		}
 	})
@@ -177,28 +177,28 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		l := has(us2, 0, crdt.Vector{us: 5, eu: 1})
 		l.Stored = crdt.Vector{us: 8, eu: 1}
-		l.Waiting = map[crdt.Origin]position.Waiting{us: {On: region.Position{Origin: ap, Seq: 4}}}
-		tracker.Advance(l)
-		tracker.Observe(report(eu, 1, crdt.Vector{us: 5}))
+		l.BlockedLogs = map[crdt.Origin]position.BlockedEntry{us: {MissingDep: region.Position{Origin: ap, Seq: 4}}}
+		tracker.RecordCommit(l)
+		tracker.ObserveReport(report(eu, 1, crdt.Vector{us: 5}))
 		beat(tracker, position.ReportTimeout)
 		wantReady(t, tracker)
 		tracker = track("us", 0, "eu", "ap")
-		tracker.Advance(l)
-		tracker.Observe(report(eu, 1, crdt.Vector{us: 5}))
-		l.Waiting[us] = position.Waiting{On: region.Position{Origin: eu, Seq: 2}} // which waits too
-		l.Waiting[eu] = position.Waiting{On: region.Position{Origin: ap, Seq: 4}}
+		tracker.RecordCommit(l)
+		tracker.ObserveReport(report(eu, 1, crdt.Vector{us: 5}))
+		l.BlockedLogs[us] = position.BlockedEntry{MissingDep: region.Position{Origin: eu, Seq: 2}} // which waits too
+		l.BlockedLogs[eu] = position.BlockedEntry{MissingDep: region.Position{Origin: ap, Seq: 4}}
 		l.Stored[eu] = 2
 		tracker = track("us", 0, "eu", "ap")
-		tracker.Advance(l)
-		tracker.Observe(report(eu, 2, crdt.Vector{us: 5}))
+		tracker.RecordCommit(l)
+		tracker.ObserveReport(report(eu, 2, crdt.Vector{us: 5}))
 		beat(tracker, position.ReportTimeout)
 		wantReady(t, tracker)
 		tracker = track("us", 0, "eu", "ap")
-		tracker.Advance(l)
-		tracker.Observe(report(eu, 2, crdt.Vector{us: 5}))
+		tracker.RecordCommit(l)
+		tracker.ObserveReport(report(eu, 2, crdt.Vector{us: 5}))
 		holder := report(ap, 0, crdt.Vector{us: 5})
 		holder.Stored = crdt.Vector{us: 5, ap: 4}
-		tracker.Observe(holder)
+		tracker.ObserveReport(holder)
 		wantUnready(t, tracker, "1 entries of eu to apply")
 	})
 }
@@ -206,18 +206,18 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 // An owner that continues from a rolled-back or empty database does not lead until every registered peer has reported
 // which of its decisions it stores (I10). After an ordinary restart, one peer's report is enough.
 func TestSound(t *testing.T) {
-	suspected := func(known crdt.Vector, d region.RollbackSuspicion) *position.Local {
+	suspected := func(known crdt.Vector, d region.RollbackSuspicion) *position.LocalState {
 		l := has(us2, 1, known)
-		l.Log, l.Suspicion = recovery.Verified, d
+		l.OwnLogState, l.RollbackSuspicion = recovery.Verified, d
 		return l
 	}
-	older := func(known crdt.Vector) *position.Local { return suspected(known, region.SuspectRollback) }
+	older := func(known crdt.Vector) *position.LocalState { return suspected(known, region.SuspectRollback) }
 	one, more := report(eu, 0, crdt.Vector{us: 5}), report(ap, 0, crdt.Vector{us: 7})
 	verified := has(us, 5, nil)
-	verified.Log = recovery.Verified
+	verified.OwnLogState = recovery.Verified
 	whole, part := true, false // of what its stream has
 	for name, c := range map[string]struct {
-		local   *position.Local
+		local   *position.LocalState
 		reports []region.Report
 		stream  bool
 		sound   bool
@@ -241,15 +241,15 @@ func TestSound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
-				if tracker.WhyNotLeading() == "" {
+				if tracker.WhyCannotOwnHandles() == "" {
 					t.Error("sound without a database")
 				}
-				tracker.Advance(c.local)
+				tracker.RecordCommit(c.local)
 				for _, r := range c.reports {
-					tracker.Observe(r)
+					tracker.ObserveReport(r)
 				}
-				tracker.SetReplayed(us2, c.stream)
-				if (tracker.WhyNotLeading() == "") != c.sound {
+				tracker.MarkStreamReplayed(us2, c.stream)
+				if (tracker.WhyCannotOwnHandles() == "") != c.sound {
 					t.Errorf("sound is %t", !c.sound)
 				}
 			})
@@ -268,17 +268,17 @@ func deaf(r region.Report) region.Report {
 func TestReadiness_APeerThatDoesNotAcknowledgeCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 4, nil))
+		tracker.RecordCommit(has(us, 4, nil))
 		deaf := deaf(report(eu, 3, crdt.Vector{us: 4}))
 		for range 6 {
-			tracker.Observe(deaf)
+			tracker.ObserveReport(deaf)
 			beat(tracker, time.Second)
 		}
 		wantUnready(t, tracker, "3 entries of eu")
-		tracker.Advance(has(us, 4, crdt.Vector{eu: 3}))
+		tracker.RecordCommit(has(us, 4, crdt.Vector{eu: 3}))
 		wantReady(t, tracker)
 		deaf.Stored = crdt.Vector{us: 6}
-		tracker.Observe(deaf)
+		tracker.ObserveReport(deaf)
 		wantUnready(t, tracker, "eu stores our log up to 6 but this database ends at 4")
 		if claims, all, _ := survey(tracker); all || len(claims) != 1 || claims[0].Stored != 6 {
 			t.Errorf("claims %+v, all %t", claims, all)
@@ -291,21 +291,21 @@ func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		verified := has(us, 4, nil)
-		verified.Log = recovery.Verified
-		tracker.Advance(verified)
-		tracker.Observe(early(report(eu, 0, nil)))
+		verified.OwnLogState = recovery.Verified
+		tracker.RecordCommit(verified)
+		tracker.ObserveReport(early(report(eu, 0, nil)))
 		if _, all, _ := survey(tracker); !all {
 			t.Error("eu does not acknowledge")
 		}
-		tracker.Advance(has(us, 4, nil))
+		tracker.RecordCommit(has(us, 4, nil))
 		if _, all, _ := survey(tracker); all {
 			t.Error("what eu said before counts")
 		}
-		tracker.Observe(report(eu, 0, nil))
+		tracker.ObserveReport(report(eu, 0, nil))
 		if _, all, _ := survey(tracker); !all {
 			t.Error("eu does not acknowledge")
 		}
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 4})) // without a checksum
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 4})) // without a checksum
 		if _, all, _ := survey(tracker); all {
 			t.Error("eu stores the log and does not say which")
 		}
@@ -316,21 +316,21 @@ func TestSurvey_RestartsWhenVerificationIsLost(t *testing.T) {
 func TestWaitApplied_DoesNotWaitForWhatIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
-		tracker.Observe(report(eu, 9, nil))
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 6}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5}))
+		tracker.ObserveReport(report(eu, 9, nil))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 6}))
 		token := crdt.Vector{us: 1, eu: 9}
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), token) })
 		w.want(t, errWaiting)
 		again := report(eu2, 0, nil) // eu lost 7 to 9
 		again.Instance = "the next"
-		tracker.Observe(again)
+		tracker.ObserveReport(again)
 		w.want(t, errWaiting)
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 6}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 6}))
 		w.want(t, errWaiting) // ap may be storing more
 		acknowledged := report(ap, 0, crdt.Vector{eu: 6})
 		acknowledged.Echoes["eu"] = region.ReportEcho{Instance: "the next"}
-		tracker.Observe(acknowledged)
+		tracker.ObserveReport(acknowledged)
 		w.want(t, nil)
 
 		future := crdt.Vector{{Region: "eu", Epoch: 3}: 1}
@@ -346,11 +346,11 @@ func TestWaitApplied_DoesNotWaitForWhatIsLost(t *testing.T) {
 func TestWaitApplied_WaitsForAnEpochThatHasJustBegun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Observe(report(eu, 5, nil))
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5, eu2: 2}))
+		tracker.ObserveReport(report(eu, 5, nil))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5, eu2: 2}))
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu2: 3}) })
 		w.want(t, errWaiting)
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5, eu2: 3}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5, eu2: 3}))
 		w.want(t, nil)
 	})
 }
@@ -359,22 +359,22 @@ func TestWaitApplied_WaitsForAnEpochThatHasJustBegun(t *testing.T) {
 func TestWaitApplied_WaitsWhileAStreamIsReadBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
+		tracker.RecordCommit(has(us, 1, crdt.Vector{eu: 5}))
 		restored := report(eu2, 0, crdt.Vector{eu: 5})
 		restored.ReplayingOwnStream = true
-		tracker.Observe(restored)
+		tracker.ObserveReport(restored)
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu: 9}) })
 		w.want(t, errWaiting)
 		restored.ReplayingOwnStream = false
-		tracker.Observe(restored)
+		tracker.ObserveReport(restored)
 		w.want(t, nil)
 
 		older := has(us2, 0, crdt.Vector{us: 1, eu: 5})
-		older.Suspicion = region.SuspectRollback
-		tracker.Advance(older)
+		older.RollbackSuspicion = region.SuspectRollback
+		tracker.RecordCommit(older)
 		w = waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{us: 2}) })
 		w.want(t, errWaiting)
-		tracker.SetReplayed(us2, true)
+		tracker.MarkStreamReplayed(us2, true)
 		w.want(t, nil)
 	})
 }
@@ -385,13 +385,13 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 	for former, want := range map[uint32]bool{0: false, 1: true} {
 		tracker := track("us", 0, "eu")
 		empty := has(us, 0, nil)
-		empty.Suspicion = region.SuspectEmptyDatabase
-		tracker.Advance(empty)
+		empty.RollbackSuspicion = region.SuspectEmptyDatabase
+		tracker.RecordCommit(empty)
 		r := report(eu, 1, nil)
 		echo := r.Echoes["us"]
 		echo.PreviousEpoch = former
 		r.Echoes["us"] = echo
-		tracker.Observe(r)
+		tracker.ObserveReport(r)
 		if claims, _, _ := survey(tracker); claims[0].EpochReused != want {
 			t.Errorf("previous epoch %d: %+v", former, claims[0])
 		}

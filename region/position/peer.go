@@ -11,22 +11,22 @@ import (
 // peer is this region's knowledge of one other region.
 type peer struct {
 	name string
-	// registered is true if log entries are retained until the peer has applied them (I4).
-	registered bool
+	// registeredForRetention is true if log entries are retained until the peer has applied them (I4).
+	registeredForRetention bool
 	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. This
 	// region sends it back to the peer, so that a peer that has lost its database does not reuse an epoch.
 	epochBeforeRestart uint32
-	// deliveriesBefore is the number of batches of entries that this region had received when the peer last asked for
+	// numDeliveriesBeforeRound is the number of batches of entries that this region had received when the peer last asked for
 	// fresh status reports. The request is acknowledged only after all of those batches are stored or refused.
-	deliveriesBefore uint64
+	numDeliveriesBeforeRound uint64
 	// acknowledgedRound identifies the peer's last request for fresh status reports that this region has acknowledged.
-	acknowledgedRound roundID
+	acknowledgedRound reportRoundID
 	// echoedProbe is the number of the peer's last probe (ping) to which this region has responded.
 	echoedProbe uint64
-	// promised is the highest Paxos ballot that the peer has ever reported as promised. If the peer later reports a
+	// highestPromisedBallot is the highest Paxos ballot that the peer has ever reported as promised. If the peer later reports a
 	// lower promise or none, as after a database restore, this region sends the ballot back so that the peer can keep
 	// its promise.
-	promised region.Ballot
+	highestPromisedBallot region.Ballot
 	// acknowledgedSeq is the last entry of this region's current log that the peer stores with a matching checksum.
 	acknowledgedSeq uint64
 	addedAt         time.Time
@@ -35,33 +35,33 @@ type peer struct {
 	// lastReported is when the peer's last status report arrived. It is saved in the database, so it survives a restart
 	// of this region.
 	lastReported time.Time
-	// report is the peer's last report.
-	report region.Report
+	// lastReport is the peer's last report.
+	lastReport region.Report
 	// reportMadeAfter is a lower bound, on the local clock, of when the peer created its last status report. It is the
 	// send time of this region's latest report that the peer had received by then.
 	reportMadeAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
 	// no harm. They are reset when the peer restarts or loses entries.
-	stored  crdt.Vector
-	applied crdt.Vector
-	stable  stability
-	clock   peerClock
-	heads   headHistory // when the peer's own log reached each position, by the peer's clock
+	stored      crdt.Vector
+	applied     crdt.Vector
+	stability   causalStability
+	clock       peerClock
+	headHistory logHeadHistory // when the peer's own log reached each position, by the peer's clock
 }
 
-// observe records the positions and the vote in the peer's report r.
-func (p *peer) observe(r region.Report) {
+// recordReport records the positions and the vote in the peer's report r.
+func (p *peer) recordReport(r region.Report) {
 	now := time.Now()
-	p.lastSeen, p.lastReported, p.report = now, now, r
+	p.lastSeen, p.lastReported, p.lastReport = now, now, r
 	p.stored, p.applied = vectorMax(p.stored, r.Stored), vectorMax(p.applied, r.Applied)
-	p.heads.add(r.Origin, r.Head.Seq, r.SentAt)
-	if r.Vote != nil && r.Vote.Promised.Compare(p.promised) > 0 {
-		p.promised = r.Vote.Promised
+	p.headHistory.add(r.Origin, r.Head.Seq, r.SentAt)
+	if r.Vote != nil && r.Vote.Promised.Compare(p.highestPromisedBallot) > 0 {
+		p.highestPromisedBallot = r.Vote.Promised
 	}
 }
 
 // peer returns the named peer, or nil if topology.yaml does not list it.
-func (f *facts) peer(name string) *peer {
+func (f *trackerState) peer(name string) *peer {
 	for _, p := range f.peers {
 		if p.name == name {
 			return p
@@ -71,7 +71,7 @@ func (f *facts) peer(name string) *peer {
 }
 
 // peersWhere returns the peers for which match is true, sorted by name.
-func (f *facts) peersWhere(match func(*peer) bool) (peers []*peer) {
+func (f *trackerState) peersWhere(match func(*peer) bool) (peers []*peer) {
 	for _, p := range f.peers {
 		if match(p) {
 			peers = append(peers, p)
@@ -80,10 +80,12 @@ func (f *facts) peersWhere(match func(*peer) bool) (peers []*peer) {
 	return peers
 }
 
-func (f *facts) registered() []*peer { return f.peersWhere(func(p *peer) bool { return p.registered }) }
+func (f *trackerState) registeredPeers() []*peer {
+	return f.peersWhere(func(p *peer) bool { return p.registeredForRetention })
+}
 
 // voters returns the peers, and the witness if there is one.
-func (f *facts) voters() []*peer {
+func (f *trackerState) voters() []*peer {
 	if f.witness == nil {
 		return f.peers
 	}
@@ -99,16 +101,16 @@ func peerNames(peers []*peer) (names []string) {
 
 // PeerState is a copy of the tracker's knowledge of a peer.
 type PeerState struct {
-	Region      string
-	Registered  bool
-	Reachable   bool
-	Ready       bool
-	HasReported bool          // whether the peer has reported since this process started
-	SinceReport time.Duration // the time since the peer's last report
-	Reported    time.Time
-	Head        region.Position
-	Stored      crdt.Vector
-	Applied     crdt.Vector
+	Region       string
+	Registered   bool
+	Reachable    bool
+	Ready        bool
+	HasReported  bool          // whether the peer has reported since this process started
+	SinceReport  time.Duration // the time since the peer's last report
+	LastReportAt time.Time
+	Head         region.Position
+	Stored       crdt.Vector
+	Applied      crdt.Vector
 }
 
 // Peers returns the states of all peers, sorted by name.
@@ -116,18 +118,18 @@ func (v View) Peers() []PeerState {
 	var states []PeerState
 	for _, p := range v.peers {
 		states = append(states, PeerState{
-			Region: p.name, Registered: p.registered, Reachable: v.reachable(p), Ready: p.report.Ready,
-			HasReported: !p.lastSeen.IsZero(), SinceReport: v.sinceReport(p), Reported: p.lastReported,
-			Head:   region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq},
+			Region: p.name, Registered: p.registeredForRetention, Reachable: v.reachable(p), Ready: p.lastReport.Ready,
+			HasReported: !p.lastSeen.IsZero(), SinceReport: v.sinceReport(p), LastReportAt: p.lastReported,
+			Head:   region.Position{Origin: p.lastReport.Origin, Seq: p.lastReport.Head.Seq},
 			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
 		})
 	}
 	return states
 }
 
-// NumRegistered returns the number of peers for which log entries are retained.
-func (v View) NumRegistered() int {
-	return len(v.registered())
+// NumRegisteredPeers returns the number of peers for which log entries are retained.
+func (v View) NumRegisteredPeers() int {
+	return len(v.registeredPeers())
 }
 
 // PeerHead returns the end of the named peer's current log according to its last status report, or zero if it has never
@@ -137,21 +139,21 @@ func (v View) PeerHead(name string) region.Position {
 	if p == nil {
 		return region.Position{}
 	}
-	return region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq}
+	return region.Position{Origin: p.lastReport.Origin, Seq: p.lastReport.Head.Seq}
 }
 
 // VoterReport is the last report of a peer or of the witness.
 type VoterReport struct {
 	region.Report
-	SinceReport  time.Duration // the time since the report arrived or, if none has, since this process started
-	Acknowledged bool          // whether the sender had received this process's latest request for status reports
+	SinceReport             time.Duration // the time since the report arrived or, if none has, since this process started
+	AcknowledgesThisProcess bool          // whether the sender had received this process's latest request for status reports
 }
 
-// Voters returns the last report of each peer and of the witness.
-func (v View) Voters() map[string]VoterReport {
+// VoterReports returns the last report of each peer and of the witness.
+func (v View) VoterReports() map[string]VoterReport {
 	received := make(map[string]VoterReport, len(v.peers))
 	for _, p := range v.voters() {
-		received[p.name] = VoterReport{Report: p.report, SinceReport: v.sinceReport(p), Acknowledged: !p.lastSeen.IsZero() && v.acknowledgedBy(p)}
+		received[p.name] = VoterReport{Report: p.lastReport, SinceReport: v.sinceReport(p), AcknowledgesThisProcess: !p.lastSeen.IsZero() && v.acknowledgedBy(p)}
 	}
 	return received
 }

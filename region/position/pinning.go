@@ -14,10 +14,10 @@ import (
 //
 // Views share the maps, so the maps are replaced and never modified.
 type pinState struct {
-	known    region.Pins // all key-prefix pins that the region enforces; of two conflicting pins, the earlier wins
-	unlisted region.Pins // the key-prefix pins that are still enforced although topology.yaml does not list them
-	own      region.Pins // the key prefixes pinned to this region, under which its database may have records
-	unpin    region.Pins // the key-prefix pins that the unpin section of topology.yaml asks to remove
+	honouredPins      region.Pins // all key-prefix pins that the region enforces; of two conflicting pins, the earlier wins
+	pinsNotInTopology region.Pins // the key-prefix pins that are still enforced although topology.yaml does not list them
+	pinnedHere        region.Pins // the key prefixes pinned to this region, under which its database may have records
+	pinsToRemove      region.Pins // the key-prefix pins that the unpin section of topology.yaml asks to remove
 }
 
 // maxReportedPins limits the pinned key prefixes in one status report. If there are more, each report carries a random
@@ -25,22 +25,22 @@ type pinState struct {
 const maxReportedPins = 1000
 
 // Pins returns all pins (key prefixes confined to one region) that this region enforces.
-func (v View) Pins() region.Pins { return v.pins.known }
+func (v View) Pins() region.Pins { return v.pins.honouredPins }
 
-// UnlistedPins returns the pins (key prefixes confined to one region) that this region enforces although its
+// PinsNotInTopology returns the pins (key prefixes confined to one region) that this region enforces although its
 // topology.yaml does not list them.
-func (v View) UnlistedPins() region.Pins { return v.pins.unlisted }
+func (v View) PinsNotInTopology() region.Pins { return v.pins.pinsNotInTopology }
 
-// Unpins reports whether the unpin section of topology.yaml asks to stop confining the keys with prefix to the region
+// IsUnpinRequested reports whether the unpin section of topology.yaml asks to stop confining the keys with prefix to the region
 // home.
-func (v View) Unpins(prefix, home string) bool { return v.pins.unpin[prefix] == home }
+func (v View) IsUnpinRequested(prefix, home string) bool { return v.pins.pinsToRemove[prefix] == home }
 
-// SetUnpin records the key-prefix pins that the unpin section of topology.yaml asks to remove. It takes effect with the
+// SetPinsToRemove records the key-prefix pins that the unpin section of topology.yaml asks to remove. It takes effect with the
 // next SetMembership.
-func (t *Tracker) SetUnpin(pins region.Pins) {
+func (t *Tracker) SetPinsToRemove(pins region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.pins.unpin = pins
+	t.pins.pinsToRemove = pins
 }
 
 // RestorePins loads the key-prefix pins saved in the database. own holds the prefixes pinned to this region. remembered
@@ -48,8 +48,8 @@ func (t *Tracker) SetUnpin(pins region.Pins) {
 func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.pins.own = own
-	t.setPins(remembered.MergeKeepingHomes(t.pins.known).With(own))
+	t.pins.pinnedHere = own
+	t.setPins(remembered.MergeKeepingHomes(t.pins.honouredPins).With(own))
 }
 
 // learnPins adds the key-prefix pins that a peer has reported, and drops the pins that have ended. from is the peer's
@@ -57,15 +57,15 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 func (t *Tracker) learnPins(reported region.Pins, from string) {
 	v, added, ends := t.lockedView(), region.Pins{}, false
 	for prefix, home := range reported {
-		if t.pins.known[prefix] == "" && (!v.Unpins(prefix, home) || home == from) {
+		if t.pins.honouredPins[prefix] == "" && (!v.IsUnpinRequested(prefix, home) || home == from) {
 			added[prefix] = home
 		}
 	}
-	for prefix, home := range t.pins.unpin {
-		ends = ends || t.pins.known[prefix] == home && v.pinEnded(prefix, home)
+	for prefix, home := range t.pins.pinsToRemove {
+		ends = ends || t.pins.honouredPins[prefix] == home && v.pinEnded(prefix, home)
 	}
 	if len(added) > 0 || ends {
-		t.setPins(t.pins.known.MergeKeepingHomes(added))
+		t.setPins(t.pins.honouredPins.MergeKeepingHomes(added))
 	}
 }
 
@@ -75,30 +75,30 @@ func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.membership.world.Pins
 	pins = maps.Clone(pins)
 	maps.DeleteFunc(pins, t.lockedView().pinEnded)
-	t.pins.known = pins.MergeKeepingHomes(listed)
+	t.pins.honouredPins = pins.MergeKeepingHomes(listed)
 	maps.DeleteFunc(pins, func(prefix, home string) bool { _, at := listed.Find(prefix); return at == home })
-	t.pins.unlisted = pins
+	t.pins.pinsNotInTopology = pins
 }
 
 // pinEnded reports whether the keys with prefix are no longer confined to the region home. The unpin section of
 // topology.yaml must list the pin, and that region must have dropped the pin or been removed.
 func (v View) pinEnded(prefix, home string) bool {
 	switch p := v.peer(home); {
-	case !v.Unpins(prefix, home):
+	case !v.IsUnpinRequested(prefix, home):
 		return false
 	case p == nil:
-		return v.pins.own[prefix] != home
+		return v.pins.pinnedHere[prefix] != home
 	default:
-		return v.isReporting(p) && p.report.WorldDigest == v.World().Digest && len(p.report.Pins) < maxReportedPins && p.report.Pins[prefix] != home
+		return v.isReporting(p) && p.lastReport.WorldDigest == v.World().Digest && len(p.lastReport.Pins) < maxReportedPins && p.lastReport.Pins[prefix] != home
 	}
 }
 
-// reportedPins returns the key-prefix pins to announce in a status report. Pins listed in topology.yaml are omitted
+// pinsToReport returns the key-prefix pins to announce in a status report. Pins listed in topology.yaml are omitted
 // while all reachable peers have the same file, because the peers know them already.
-func (v View) reportedPins() region.Pins {
-	pins, some := v.pins.unlisted, region.Pins{}
-	if v.reportedWorld().Digest != v.World().Digest || v.TopologyMismatch() != "" {
-		pins = v.pins.known
+func (v View) pinsToReport() region.Pins {
+	pins, some := v.pins.pinsNotInTopology, region.Pins{}
+	if v.membershipToReport().Digest != v.World().Digest || v.TopologyMismatch() != "" {
+		pins = v.pins.honouredPins
 	}
 	for prefix, home := range pins {
 		if some[prefix] = home; len(some) == maxReportedPins {
@@ -108,20 +108,20 @@ func (v View) reportedPins() region.Pins {
 	return some
 }
 
-// WhyUnpinnable returns why no key prefix can be pinned to this region yet, or "" if one can. Every peer must have the
+// WhyCannotPinYet returns why no key prefix can be pinned to this region yet, or "" if one can. Every peer must have the
 // same topology.yaml, so that the peer refuses new keys with the prefix. The peers' earlier writes must also be applied
 // here.
-func (v View) WhyUnpinnable() string {
-	if v.local == nil || v.reportedWorld().Digest != v.membership.world.Digest {
+func (v View) WhyCannotPinYet() string {
+	if v.local == nil || v.membershipToReport().Digest != v.membership.world.Digest {
 		return "topology.yaml is being applied"
 	}
 	for _, p := range v.peers {
 		switch {
 		case p.lastSeen.IsZero() || !v.acknowledgedBy(p):
 			return fmt.Sprintf("%s has not been reachable since this region started", p.name)
-		case p.report.WorldDigest != v.membership.world.Digest:
+		case p.lastReport.WorldDigest != v.membership.world.Digest:
 			return fmt.Sprintf("%s has another topology.yaml", p.name)
-		case !v.local.Applied.Covers(p.report.Stored):
+		case !v.local.Applied.Covers(p.lastReport.Stored):
 			return fmt.Sprintf("the entries that %s stores are still being applied", p.name)
 		}
 	}

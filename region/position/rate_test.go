@@ -22,10 +22,10 @@ func (c *encounter) run(d time.Duration) {
 		for range 10 {
 			time.Sleep(100 * time.Millisecond)
 			c.applied = min(c.applied+c.merging/10, c.head)
-			c.tracker.Advance(has(us, 0, crdt.Vector{eu: c.applied}))
+			c.tracker.RecordCommit(has(us, 0, crdt.Vector{eu: c.applied}))
 		}
 		c.head += c.writing
-		c.tracker.Observe(report(eu, c.head, nil))
+		c.tracker.ObserveReport(report(eu, c.head, nil))
 	}
 }
 
@@ -50,8 +50,8 @@ func (c *encounter) wantUnknown(t *testing.T, when string) {
 func TestLeft_AfterAStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &encounter{tracker: track("us", 0, "eu"), head: 100_000, writing: 300, merging: 2300}
-		c.tracker.Advance(has(us, 0, nil))
-		c.tracker.Observe(report(eu, c.head, nil))
+		c.tracker.RecordCommit(has(us, 0, nil))
+		c.tracker.ObserveReport(report(eu, c.head, nil))
 		c.wantUnknown(t, "at first")
 		wantUnready(t, c.tracker, "catching up: 100000 entries of eu to apply")
 		c.run(2 * time.Second)
@@ -63,7 +63,7 @@ func TestLeft_AfterAStart(t *testing.T) {
 		c.want(t, "at the end", 5*time.Second)
 		c.run(6 * time.Second)
 		c.head = c.applied
-		c.tracker.Observe(report(eu, c.head, nil))
+		c.tracker.ObserveReport(report(eu, c.head, nil))
 		if got := c.left(); got != 0 {
 			t.Errorf("%s left of nothing", got)
 		}
@@ -78,7 +78,7 @@ func TestLeft_AfterACut(t *testing.T) {
 		c.run(20 * time.Second)
 		time.Sleep(time.Hour)
 		c.head += 3600 * 1500
-		c.tracker.Observe(report(eu, c.head, nil))
+		c.tracker.ObserveReport(report(eu, c.head, nil))
 		c.wantUnknown(t, "when the link is back")
 		c.run(2 * time.Second)
 		c.want(t, "soon", 5_400_000/1100*time.Second)
@@ -125,7 +125,7 @@ func TestLeft_IgnoresASnapshot(t *testing.T) {
 		c.run(2 * time.Second)
 		c.applied = 900_000
 		c.run(time.Second)
-		c.tracker.SnapshotInstalled()
+		c.tracker.MarkSnapshotInstalled()
 		c.wantUnknown(t, "after a snapshot")
 		c.merging = 1300
 		c.run(2 * time.Second)

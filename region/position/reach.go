@@ -28,48 +28,50 @@ func (v View) reachable(p *peer) bool { return v.sinceReport(p) < ReportTimeout 
 // one.
 func (v View) sinceReport(p *peer) time.Duration {
 	if p.lastSeen.IsZero() {
-		return max(0, min(v.at.Sub(v.data.RoundBegan), v.at.Sub(p.addedAt)))
+		return max(0, min(v.monotonicNow.Sub(v.dataRecovery.RoundBegan), v.monotonicNow.Sub(p.addedAt)))
 	}
-	return max(0, v.at.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
+	return max(0, v.monotonicNow.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
 }
 
 // isReporting reports whether peer p has sent a status report within ReportTimeout. Unlike View.reachable, it is false
 // for a peer that has not reported yet just after this process started.
 func (v View) isReporting(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
 
-// AllRegisteredAcknowledge reports whether every registered peer is reachable and has acknowledged this process.
-func (v View) AllRegisteredAcknowledge() bool {
-	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.acknowledgedBy(p) })
+// AcknowledgedByAllRegisteredPeers reports whether every registered peer is reachable and has acknowledged this process.
+func (v View) AcknowledgedByAllRegisteredPeers() bool {
+	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registeredPeers(), func(p *peer) bool { return !v.acknowledgedBy(p) })
 }
 
 // registeredPeerMissing reports whether a registered peer is unreachable, or has not reported yet.
 func (v View) registeredPeerMissing() bool {
-	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.isReporting(p) })
+	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registeredForRetention && !v.isReporting(p) })
 }
 
 // acknowledgedBy reports whether the last status report of peer p responds to this process's latest request for
 // reports. Only such a report is known to be fresh. Any other may have been queued while this process was paused, or
 // may respond to another process that uses this region's name.
 func (v View) acknowledgedBy(p *peer) bool {
-	echo := p.report.Echoes[v.self]
-	return echo.Instance == v.instance && echo.FreshnessRound >= v.data.Round
+	echo := p.lastReport.Echoes[v.self]
+	return echo.Instance == v.instanceID && echo.FreshnessRound >= v.dataRecovery.Round
 }
 
-// unacknowledgedPeers returns the registered peers that have not responded to this region's latest request for status
+// peersYetToAcknowledge returns the registered peers that have not responded to this region's latest request for status
 // reports. If all peers are de-registered, it considers them all, because this region was probably the isolated one.
-func (v View) unacknowledgedPeers() []string {
-	none := len(v.registered()) == 0
-	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registered || none) && !v.acknowledgedBy(p) }))
+func (v View) peersYetToAcknowledge() []string {
+	none := len(v.registeredPeers()) == 0
+	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registeredForRetention || none) && !v.acknowledgedBy(p) }))
 }
 
-// surveyFinished reports whether every registered peer has responded to this region's latest request for status
+// doneWaitingForPeers reports whether every registered peer has responded to this region's latest request for status
 // reports, or the request has timed out.
-func (v View) surveyFinished() bool { return !v.data.AwaitsPeers(v.unacknowledgedPeers(), v.at) }
+func (v View) doneWaitingForPeers() bool {
+	return !v.dataRecovery.AwaitsPeers(v.peersYetToAcknowledge(), v.monotonicNow)
+}
 
 // RoutesTo returns the regions through which a request can reach the named region, best first: that region itself
 // unless it is unreachable, and the peers that receive its reports.
 func (v View) RoutesTo(name string) []string {
-	p, ways := v.peer(name), v.intermediaries(name)
+	p, ways := v.peer(name), v.peersThatReach(name)
 	switch {
 	case p == nil: // The region is not in topology.yaml, so its address is unknown.
 	case v.sinceReport(p) < FailoverTimeout:
@@ -80,11 +82,11 @@ func (v View) RoutesTo(name string) []string {
 	return ways
 }
 
-// intermediaries returns the peers that have recently received a report from the named region, nearest first.
-func (v View) intermediaries(name string) []string {
+// peersThatReach returns the peers that have recently received a report from the named region, nearest first.
+func (v View) peersThatReach(name string) []string {
 	near := v.peersWhere(func(p *peer) bool {
-		echo, received := p.report.Echoes[name]
-		return p.name != name && v.isReporting(p) && v.sinceReport(p) < FailoverTimeout && received && p.report.SentAt.Sub(echo.ReceivedAt) < FailoverTimeout
+		echo, received := p.lastReport.Echoes[name]
+		return p.name != name && v.isReporting(p) && v.sinceReport(p) < FailoverTimeout && received && p.lastReport.SentAt.Sub(echo.ReceivedAt) < FailoverTimeout
 	})
 	slices.SortStableFunc(near, func(a, b *peer) int { return cmp.Compare(a.clock.rtt, b.clock.rtt) })
 	return peerNames(near)

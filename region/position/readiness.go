@@ -10,21 +10,21 @@ import (
 
 // Readiness describes whether the region serves clients and, if not, why.
 type Readiness struct {
-	Ready       bool
-	Log, Data   recovery.State
-	Reason      string   // why the region is not ready
-	Isolated    bool     // whether all peers are unreachable
-	Unreachable []string // unreachable peers, which the region does not wait for
+	Ready                  bool
+	OwnLogState, DataState recovery.State
+	Reason                 string   // why the region is not ready
+	Isolated               bool     // whether all peers are unreachable
+	UnreachablePeers       []string // unreachable peers, which the region does not wait for
 
-	at time.Time
+	checkedAt time.Time
 }
 
-// AllowStale lets the region serve clients before it has caught up with its peers, so reads may be stale (I13 no longer
+// AllowServingStaleData lets the region serve clients before it has caught up with its peers, so reads may be stale (I13 no longer
 // holds). The region still does not serve a database that was rolled back (I14).
-func (t *Tracker) AllowStale() {
+func (t *Tracker) AllowServingStaleData() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.data.AllowStale = true
+	t.dataRecovery.AllowStale = true
 }
 
 // Readiness evaluates whether the region may serve clients now (I13).
@@ -37,19 +37,19 @@ func (t *Tracker) Readiness() Readiness {
 // checkReadiness runs the recovery state machine on the view v to determine whether the region may serve. It caches the
 // result for Tracker.Ready.
 func (t *Tracker) checkReadiness(v View) Readiness {
-	stalled := t.updateWithdrawal(v) // This may mark the region as stale, so it must run before the input is collected.
-	in := v.dataInput(recovery.CheckReadiness)
-	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.backlog
-	t.data = t.data.Step(in)
+	stalled := t.stopServingIfStalled(v) // This may mark the region as stale, so it must run before the input is collected.
+	in := v.recoveryDataInput(recovery.CheckReadiness)
+	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.describeBacklog
+	t.dataRecovery = t.dataRecovery.Step(in)
 	r := &Readiness{
-		Ready: t.data.State.Permits(recovery.Serve), Log: in.Log, Data: t.data.State, Reason: t.data.Reason,
-		at: v.at, Unreachable: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
+		Ready: t.dataRecovery.State.Permits(recovery.Serve), OwnLogState: in.Log, DataState: t.dataRecovery.State, Reason: t.dataRecovery.Reason,
+		checkedAt: v.monotonicNow, UnreachablePeers: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
 	}
-	if why := v.WhyStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
+	if why := v.WhyMergeStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
 		r.Reason += "; " + why
 	}
-	r.Isolated = len(t.peers) > 0 && len(r.Unreachable) == len(t.peers)
-	t.ready.Store(r)
+	r.Isolated = len(t.peers) > 0 && len(r.UnreachablePeers) == len(t.peers)
+	t.cachedReadiness.Store(r)
 	return *r
 }
 
@@ -57,7 +57,7 @@ func (t *Tracker) checkReadiness(v View) Readiness {
 // the database or the peers.
 func (t *Tracker) stepRecovery(in recovery.DataInput) {
 	in.Now = time.Now()
-	t.data = t.data.Step(in)
+	t.dataRecovery = t.dataRecovery.Step(in)
 }
 
 // markStale makes the region ask its peers for their positions and catch up before it serves again.
@@ -68,10 +68,10 @@ func (t *Tracker) markStale(reason string) {
 // recordHeartbeat records that the writer is alive. If the writer was blocked, the region may have missed any number
 // of entries, and becomes stale.
 func (t *Tracker) recordHeartbeat() {
-	if blocked := time.Since(t.heartbeat); blocked > ReportTimeout && !t.heartbeat.IsZero() {
+	if blocked := time.Since(t.lastWriterHeartbeat); blocked > ReportTimeout && !t.lastWriterHeartbeat.IsZero() {
 		t.markStale(fmt.Sprintf("the writer was blocked for %s", blocked.Round(time.Second)))
 	}
-	t.heartbeat, t.writerError = time.Now(), ""
+	t.lastWriterHeartbeat, t.writerError = time.Now(), ""
 }
 
 // readinessTTL is how long Ready may return a cached result. Any recorded change clears the cache, so only timeouts are
@@ -80,7 +80,7 @@ const readinessTTL = 10 * time.Millisecond
 
 // Ready returns the cached result of Readiness. It is cheap enough to call for each request.
 func (t *Tracker) Ready() (ok bool, reason string) {
-	if r := t.ready.Load(); r != nil && time.Since(r.at) < readinessTTL {
+	if r := t.cachedReadiness.Load(); r != nil && time.Since(r.checkedAt) < readinessTTL {
 		return r.Ready, r.Reason
 	}
 	r := t.Readiness()

@@ -33,7 +33,7 @@ func wantReady(t *testing.T, tracker *position.Tracker) {
 func beat(tracker *position.Tracker, d time.Duration) {
 	for range d / time.Second {
 		time.Sleep(time.Second)
-		tracker.Heartbeat()
+		tracker.RecordWriterHeartbeat()
 	}
 }
 
@@ -42,16 +42,16 @@ func TestReadiness_AwaitsEveryPeerAndCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		wantUnready(t, tracker, "the database is not open")
-		tracker.Advance(has(us, 3, nil))
+		tracker.RecordCommit(has(us, 3, nil))
 		wantUnready(t, tracker, "waiting for a report from ap, eu")
-		tracker.Observe(report(eu, 7, crdt.Vector{us: 3}))
+		tracker.ObserveReport(report(eu, 7, crdt.Vector{us: 3}))
 		wantUnready(t, tracker, "waiting for a report from ap")
-		tracker.Observe(report(ap, 0, crdt.Vector{us: 3, eu: 5}))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{us: 3, eu: 5}))
 		wantUnready(t, tracker, "7 entries of eu")
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 6}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 6}))
 		wantUnready(t, tracker, "1 entries of eu")
-		tracker.Observe(report(eu, 9, crdt.Vector{us: 3})) // written since the region began to wait
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 7}))
+		tracker.ObserveReport(report(eu, 9, crdt.Vector{us: 3})) // written since the region began to wait
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 7}))
 		wantReady(t, tracker)
 	})
 }
@@ -64,12 +64,12 @@ func TestReadiness_AnOldReportDoesNotCount(t *testing.T) {
 		before.Echoes["us"] = region.ReportEcho{Instance: "the last us", FreshnessRound: 7}
 		never.Echoes = nil
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 1}))
-		tracker.Observe(before)
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 1}))
+		tracker.ObserveReport(before)
 		wantUnready(t, tracker, "waiting for a report from eu")
-		tracker.Observe(never)
+		tracker.ObserveReport(never)
 		wantUnready(t, tracker, "waiting for a report from eu")
-		tracker.Observe(report(eu, 1, nil))
+		tracker.ObserveReport(report(eu, 1, nil))
 		wantReady(t, tracker)
 	})
 }
@@ -79,8 +79,8 @@ func TestReadiness_AnOldReportDoesNotCount(t *testing.T) {
 func TestReport_AsksOftenOnlyWhileTheRegionWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("us", 0, "eu"), track("eu", -time.Hour, "us")
-		here.Advance(has(us, 0, nil))
-		there.Advance(has(eu, 0, nil))
+		here.RecordCommit(has(us, 0, nil))
+		there.RecordCommit(has(eu, 0, nil))
 		out, _ := connect(t, here, there, 50*time.Millisecond, 50*time.Millisecond)
 		time.Sleep(500 * time.Millisecond)
 		wantReady(t, here)
@@ -89,8 +89,8 @@ func TestReport_AsksOftenOnlyWhileTheRegionWaits(t *testing.T) {
 		before := out.sent.Load()
 		for range 20 {
 			time.Sleep(time.Second)
-			here.Heartbeat()
-			there.Heartbeat()
+			here.RecordWriterHeartbeat()
+			there.RecordWriterHeartbeat()
 		}
 		if sent := out.sent.Load() - before; sent < 19 || sent > 21 {
 			t.Errorf("%d reports in 20 s", sent)
@@ -105,13 +105,13 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		ahead.Store(int64(time.Hour))
 		here, there := position.New("us", "us", func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }), track("eu", 0, "us")
 		here.SetMembership(region.World{Regions: []string{"eu"}})
-		here.Advance(has(us, 0, nil))
-		there.Advance(has(eu, 0, nil))
+		here.RecordCommit(has(us, 0, nil))
+		there.RecordCommit(has(eu, 0, nil))
 		ahead.Store(0)
 		connect(t, here, there, 50*time.Millisecond, 50*time.Millisecond)
 		time.Sleep(500 * time.Millisecond)
 		wantReady(t, here)
-		if here.WhyNotLeading() != "" {
+		if here.WhyCannotOwnHandles() != "" {
 			t.Error("us leads no handle")
 		}
 	})
@@ -123,19 +123,19 @@ func TestReadiness_LeavesSilentPeersOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
-				tracker.Advance(has(us, 0, nil))
+				tracker.RecordCommit(has(us, 0, nil))
 				want := []string{"ap", "eu"}
 				beat(tracker, 4*time.Second)
 				if received {
-					tracker.Observe(report(eu, 0, nil))
+					tracker.ObserveReport(report(eu, 0, nil))
 					want = []string{"ap"}
 				}
 				wantUnready(t, tracker, "waiting for a report from ap")
 				beat(tracker, time.Second)
-				if r := tracker.Readiness(); !r.Ready || r.Isolated == received || !slices.Equal(r.Unreachable, want) {
+				if r := tracker.Readiness(); !r.Ready || r.Isolated == received || !slices.Equal(r.UnreachablePeers, want) {
 					t.Errorf("after 5 s: %+v, want it to be ready without %v", r, want)
 				}
-				tracker.Observe(report(eu, 9, nil))
+				tracker.ObserveReport(report(eu, 9, nil))
 				if r := tracker.Readiness(); !r.Ready || r.Isolated {
 					t.Errorf("once it has a report from eu: %+v", r)
 				}
@@ -148,15 +148,15 @@ func TestReadiness_LeavesSilentPeersOut(t *testing.T) {
 func TestReadiness_WaitsForNothingThatIsOutOfReach(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, nil))
-		tracker.Observe(report(eu, 9, nil))
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 4}))
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.ObserveReport(report(eu, 9, nil))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 4}))
 		wantUnready(t, tracker, "9 entries of eu")
 		beat(tracker, 4*time.Second)
-		tracker.Observe(report(ap, 0, crdt.Vector{eu: 4}))
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{eu: 4}))
 		beat(tracker, time.Second) // eu has been unreachable for 5 s
 		wantUnready(t, tracker, "4 entries of eu")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 4}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 4}))
 		wantReady(t, tracker)
 	})
 }
@@ -166,20 +166,20 @@ func TestReadiness_WaitsForNothingThatIsOutOfReach(t *testing.T) {
 func TestReadiness_AWriterThatStoodStillStartsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, nil))
-		tracker.Observe(report(eu, 0, nil))
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.ObserveReport(report(eu, 0, nil))
 		wantReady(t, tracker)
 		time.Sleep(position.ReportTimeout)
 		wantReady(t, tracker)
 		piledUp := early(report(eu, 0, nil))
 		time.Sleep(time.Second)
 		wantUnready(t, tracker, "the writer has been blocked for 6s")
-		tracker.Observe(piledUp)
-		tracker.Heartbeat()
+		tracker.ObserveReport(piledUp)
+		tracker.RecordWriterHeartbeat()
 		wantUnready(t, tracker, "the writer was blocked for 6s: waiting for a report from eu")
-		tracker.Observe(report(eu, 2, nil))
+		tracker.ObserveReport(report(eu, 2, nil))
 		wantUnready(t, tracker, "2 entries of eu")
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 2}))
 		wantReady(t, tracker)
 	})
 }
@@ -189,10 +189,10 @@ func TestReadiness_AWriterThatStoodStillStartsOver(t *testing.T) {
 func TestReadiness_RollbackOfTheOwnLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 5, nil))
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 5}))
+		tracker.RecordCommit(has(us, 5, nil))
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 5}))
 		wantReady(t, tracker)
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 6}))
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 6}))
 		wantUnready(t, tracker, "eu stores our log up to 6 but this database ends at 5")
 	})
 }
@@ -201,12 +201,12 @@ func TestReadiness_RollbackOfTheOwnLog(t *testing.T) {
 func TestReadiness_NamesWhatTheWriterFailedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0)
-		tracker.SetFailure(errors.New("no such\n\tdatabase"))
+		tracker.SetWriterError(errors.New("no such\n\tdatabase"))
 		wantUnready(t, tracker, "the database is not open: no such database")
-		tracker.Advance(has(us, 0, nil))
+		tracker.RecordCommit(has(us, 0, nil))
 		wantReady(t, tracker)
 		time.Sleep(position.ReportTimeout + time.Second)
-		tracker.SetFailure(errors.New("it went away"))
+		tracker.SetWriterError(errors.New("it went away"))
 		wantUnready(t, tracker, "the writer has been blocked for 6s: it went away")
 	})
 }
@@ -215,14 +215,14 @@ func TestReadiness_NamesWhatTheWriterFailedOf(t *testing.T) {
 func TestReadiness_DoesNotWaitForUnregisteredPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, nil))
-		tracker.Observe(report(ap, 0, nil))
-		tracker.SetRegistered("eu", false)
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.ObserveReport(report(ap, 0, nil))
+		tracker.SetPeerRegistered("eu", false)
 		wantReady(t, tracker)
 		tracker = track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 0, nil))
-		tracker.SetRegistered("eu", false)
-		tracker.SetRegistered("ap", false)
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.SetPeerRegistered("eu", false)
+		tracker.SetPeerRegistered("ap", false)
 		wantUnready(t, tracker, "waiting for a report from ap")
 		time.Sleep(position.ReportTimeout)
 		wantReady(t, tracker)
@@ -234,18 +234,18 @@ func TestReadiness_DoesNotWaitForUnregisteredPeers(t *testing.T) {
 func TestReadiness_WithoutTheGuardStaleIsReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.AllowStale()
+		tracker.AllowServingStaleData()
 		wantUnready(t, tracker, "the database is not open")
-		tracker.Advance(has(us, 3, nil))
+		tracker.RecordCommit(has(us, 3, nil))
 		wantReady(t, tracker)
-		tracker.Observe(report(eu, 7, crdt.Vector{us: 3}))
+		tracker.ObserveReport(report(eu, 7, crdt.Vector{us: 3}))
 		wantReady(t, tracker)
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 2})) // of which entry 3 is not kept any more
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 2})) // of which entry 3 is not kept any more
 		beat(tracker, position.ReportTimeout)
-		tracker.Observe(keeps(report(eu, 7, crdt.Vector{us: 3}), crdt.Vector{eu: 5}))
+		tracker.ObserveReport(keeps(report(eu, 7, crdt.Vector{us: 3}), crdt.Vector{eu: 5}))
 		wantNeed(t, tracker, "no reachable region keeps entry 3 of eu")
 		wantReady(t, tracker)
-		tracker.Observe(report(ap, 7, crdt.Vector{us: 4}))
+		tracker.ObserveReport(report(ap, 7, crdt.Vector{us: 4}))
 		wantUnready(t, tracker, "it is not the newest copy")
 	})
 }

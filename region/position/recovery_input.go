@@ -8,21 +8,21 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// dataInput returns the facts from which the recovery state machine derives the state of the region's data.
-func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
+// recoveryDataInput returns the facts from which the recovery state machine derives the state of the region's data.
+func (v View) recoveryDataInput(event recovery.DataEvent) recovery.DataInput {
 	l := v.local
 	if l == nil {
 		return recovery.DataInput{Event: event, Log: recovery.Unchecked, Closed: "the database is not open" + v.writerError}
 	}
 	in := recovery.DataInput{
-		Event: event, Now: v.at, Log: l.Log, Origin: l.Origin, Suspicion: l.Suspicion, Empty: v.databaseEmpty(), Gap: v.findGap(),
-		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.unacknowledgedPeers(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlisted(),
+		Event: event, Now: v.monotonicNow, Log: l.OwnLogState, Origin: l.Origin, Suspicion: l.RollbackSuspicion, Empty: v.databaseEmpty(), Gap: v.findLogGap(),
+		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.peersYetToAcknowledge(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlistedByPeers(),
 	}
-	if blocked := v.at.Sub(v.heartbeat); blocked > ReportTimeout {
+	if blocked := v.monotonicNow.Sub(v.lastWriterHeartbeat); blocked > ReportTimeout {
 		in.Blocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
 	}
 	for _, p := range v.peers {
-		if seq := p.report.Stored[l.Origin]; seq > l.Head.Seq {
+		if seq := p.lastReport.Stored[l.Origin]; seq > l.Head.Seq {
 			in.Outdated = fmt.Sprintf("%s stores our log up to %d but this database ends at %d: it is not the newest copy", p.name, seq, l.Head.Seq)
 		}
 	}
@@ -35,19 +35,19 @@ func (v View) dataInput(event recovery.DataEvent) recovery.DataInput {
 func (v View) catchUpTarget() crdt.Vector {
 	target := v.ownEndedLogs(v.local.Stored)
 	for _, p := range v.peersWhere(v.reachable) {
-		target.Join(p.report.Applied)
-		target.Join(v.ownEndedLogs(p.report.Stored))
+		target.Join(p.lastReport.Applied)
+		target.Join(v.ownEndedLogs(p.lastReport.Stored))
 	}
 	return target
 }
 
-// backlog describes the first log that is not applied up to target, or returns "" if there is none. It ignores entries
+// describeBacklog describes the first log that is not applied up to target, or returns "" if there is none. It ignores entries
 // that no reachable region stores, because the loss of a peer must not keep this region from serving.
-func (v View) backlog(target crdt.Vector) string {
-	target = v.lowerToAvailable(target)
+func (v View) describeBacklog(target crdt.Vector) string {
+	target = v.capAtAvailableEntries(target)
 	for _, origin := range target.Origins() {
 		if seq, have := target[origin], v.local.Applied[origin]; have < seq {
-			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.timeLeft(origin, seq-have), v.newerBuildHint(origin.Region))
+			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.describeTimeToApply(origin, seq-have), v.newerBuildHint(origin.Region))
 		}
 	}
 	return ""

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Publisher sends a report to every peer that listens.
-type Publisher interface {
+// ReportPublisher sends a report to every peer that listens.
+type ReportPublisher interface {
 	PublishReport(r region.Report) error
 }
 
@@ -27,12 +27,12 @@ const (
 	minReportInterval = 10 * time.Millisecond
 )
 
-// Report publishes this region's report every second until ctx is cancelled. It publishes at once if a peer waits for
+// PublishReports publishes this region's report every second until ctx is cancelled. It publishes at once if a peer waits for
 // an acknowledgement, and reportDelay after any other change of positions. A report that cannot be sent is not retried,
 // because the next one replaces it.
-func (t *Tracker) Report(ctx context.Context, to Publisher) error {
-	var last, latest *Local // the state that was last reported, and the newest state
-	var since time.Time     // when the newest state was first seen
+func (t *Tracker) PublishReports(ctx context.Context, to ReportPublisher) error {
+	var last, latest *LocalState // the state that was last reported, and the newest state
+	var since time.Time          // when the newest state was first seen
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
@@ -46,8 +46,8 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 		case local == nil:
 			wait = reportInterval
 		case last == nil, owes:
-			wait, changed = minInterval(local)-time.Since(sent), nil
-		case progressed(last, local):
+			wait, changed = minReportIntervalFor(local)-time.Since(sent), nil
+		case remoteLogsAdvanced(last, local):
 			wait = min(wait, reportDelay-time.Since(since))
 		}
 		if wait > 0 {
@@ -68,14 +68,14 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 	return nil
 }
 
-// minInterval returns the minimum time between two reports, which grows with the size of their vectors.
-func minInterval(l *Local) time.Duration {
-	return minReportInterval * time.Duration(1+len(l.Applied)/maxVectorLogs)
+// minReportIntervalFor returns the minimum time between two reports, which grows with the size of their vectors.
+func minReportIntervalFor(l *LocalState) time.Duration {
+	return minReportInterval * time.Duration(1+len(l.Applied)/maxLogsPerVector)
 }
 
-// progressed reports whether replication from other regions has advanced between two local states: entries were stored
+// remoteLogsAdvanced reports whether replication from other regions has advanced between two local states: entries were stored
 // or applied, or the missing dependencies have changed.
-func progressed(from, to *Local) bool {
+func remoteLogsAdvanced(from, to *LocalState) bool {
 	if !maps.Equal(from.MissingDeps, to.MissingDeps) {
 		return true
 	}
@@ -93,24 +93,24 @@ func (t *Tracker) buildReport() region.Report {
 	v, l := t.lockedView(), t.local
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
-		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.Ordinals, MissingDeps: l.MissingDeps, FirstRetained: t.floors,
+		Origin: l.Origin, Instance: t.instanceID, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.AppliedEventCounts, MissingDeps: l.MissingDeps, FirstRetained: t.firstRetained,
 		Ready: ready, NeedsSnapshot: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
-		LogUnverified: l.Log != recovery.Verified, ReplayingOwnStream: v.replayPending(), MayLackHandleWrites: !v.HasOwnDecisions(),
-		FreshnessRound: t.data.Round, SentAt: t.now(), Echoes: map[string]region.ReportEcho{}, Checksums: map[crdt.Origin]region.Checksum{},
-		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.reportedWorld().Digest,
-		Vote: t.electionState.Vote, Proposal: t.electionState.Proposes, EligibleToLead: t.electionState.Eligible, ResignedTerms: t.electionState.Resigned, NormalizesHandleNames: true, LeadershipProbe: t.lastProbe.N,
-		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, MayLackDeletions: !v.CaughtUp(), Decommissioning: v.decommissioningRegions(),
-		ApplyStalled: v.MergeFails(), Pins: v.reportedPins(),
+		LogUnverified: l.OwnLogState != recovery.Verified, ReplayingOwnStream: v.streamReplayPending(), MayLackHandleWrites: !v.HasAllOwnHandleWrites(),
+		FreshnessRound: t.dataRecovery.Round, SentAt: t.now(), Echoes: map[string]region.ReportEcho{}, Checksums: map[crdt.Origin]region.Checksum{},
+		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.membershipToReport().Digest,
+		Vote: t.electionState.Vote, Proposal: t.electionState.Proposal, EligibleToLead: t.electionState.EligibleToLead, ResignedTerms: t.electionState.ResignedTerms, NormalizesHandleNames: true, LeadershipProbe: t.lastProbe.ID,
+		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, MayLackDeletions: !v.CaughtUpSinceOpen(), Decommissioning: v.decommissioningRegions(),
+		ApplyStalled: v.MergeIsFailing(), Pins: v.pinsToReport(),
 	}
-	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.heartbeat)), false
+	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.lastWriterHeartbeat)), false
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
-			r.Echoes[p.name] = t.echo(p, r.SentAt)
+			r.Echoes[p.name] = t.buildReportEcho(p, r.SentAt)
 		}
 	}
 	for log, sum := range l.Checksums {
 		p := t.peer(log.Region)
-		if p != nil && log.Epoch >= p.report.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
+		if p != nil && log.Epoch >= p.lastReport.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
 			// Logs of regions that are not peers are included too. A region that is being decommissioned exits only
 			// after it has seen this checksum, even if this process started after its removal.
 			r.Checksums[log] = sum
@@ -119,17 +119,17 @@ func (t *Tracker) buildReport() region.Report {
 	return r
 }
 
-// echo builds the part of this region's status report that confirms receipt of the last report from peer p. The peer's
+// buildReportEcho builds the part of this region's status report that confirms receipt of the last report from peer p. The peer's
 // process ID and round number serve as an acknowledgement, so they are left out while earlier received entries are
 // still being stored.
-func (t *Tracker) echo(p *peer, now time.Time) region.ReportEcho {
-	e := region.ReportEcho{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.report.LeadershipProbe}
+func (t *Tracker) buildReportEcho(p *peer, now time.Time) region.ReportEcho {
+	e := region.ReportEcho{SentAt: p.lastReport.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.lastReport.LeadershipProbe}
 	p.echoedProbe = e.LeadershipProbe
-	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
-		e.Promised = p.promised
+	if v := p.lastReport.Vote; v == nil || p.highestPromisedBallot.Compare(v.Promised) > 0 {
+		e.Promised = p.highestPromisedBallot
 	}
-	if t.lockedView().mayAcknowledge(p) {
-		p.acknowledgedRound = roundOf(p.report)
+	if t.lockedView().mayAcknowledgeRound(p) {
+		p.acknowledgedRound = reportRoundOf(p.lastReport)
 		e.Instance, e.FreshnessRound = p.acknowledgedRound.instance, p.acknowledgedRound.round
 	}
 	return e

@@ -35,8 +35,8 @@ func (d *diary) read() (reports int, applied uint64) {
 // store has a region store as many entries of us and of eu.
 func store(t *position.Tracker, own crdt.Origin, n uint64, quiet bool) {
 	l := has(own, 0, crdt.Vector{us: n, eu: n})
-	l.Quiet = quiet
-	t.Advance(l)
+	l.MayDelayReport = quiet
+	t.RecordCommit(l)
 }
 
 // What nobody waits for is reported each second while more of it comes, and soon when no more does.
@@ -44,11 +44,11 @@ func TestReport_WaitsForTheEndOfWhatNobodyWaitsFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, d := track("us", 0, "eu"), &diary{}
 		apply := func(n uint64, quiet bool) {
-			tracker.Observe(report(eu, n, nil))
+			tracker.ObserveReport(report(eu, n, nil))
 			store(tracker, us, n, quiet)
 		}
 		apply(0, true)
-		go func() { _ = tracker.Report(t.Context(), d) }()
+		go func() { _ = tracker.PublishReports(t.Context(), d) }()
 		time.Sleep(time.Second)
 		before, _ := d.read()
 		for n := range uint64(250) {
@@ -75,13 +75,13 @@ func TestReport_WaitsForTheEndOfWhatNobodyWaitsFor(t *testing.T) {
 func TestWaitStored_AsksForWhatWasNotReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := track("us", 0, "ap"), track("ap", 0, "us")
-		here.Advance(has(us, 0, nil))
+		here.RecordCommit(has(us, 0, nil))
 		store(there, ap, 0, true)
 		connect(t, here, there, 40*time.Millisecond, 40*time.Millisecond)
 		time.Sleep(3 * time.Second)
 		var waiting sync.WaitGroup
 		defer waiting.Wait()
-		here.Advance(has(us, 1000, nil))
+		here.RecordCommit(has(us, 1000, nil))
 		for n := uint64(1); n <= 200; n++ {
 			store(there, ap, n, true)
 			if n%20 == 10 {
@@ -102,11 +102,11 @@ func TestWaitStored_AsksForWhatWasNotReported(t *testing.T) {
 func TestWaitStored_DoesNotAskForWhatIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, d := track("us", 0, "eu"), &diary{}
-		tracker.Observe(report(eu, 0, nil))
+		tracker.ObserveReport(report(eu, 0, nil))
 		l := has(us, 7, nil)
-		l.Awaited = region.Position{Origin: us, Seq: 7}
-		tracker.Advance(l)
-		go func() { _ = tracker.Report(t.Context(), d) }()
+		l.LastEntryNeedingAck = region.Position{Origin: us, Seq: 7}
+		tracker.RecordCommit(l)
+		go func() { _ = tracker.PublishReports(t.Context(), d) }()
 		time.Sleep(1500 * time.Millisecond)
 		for _, c := range []struct {
 			seq  uint64

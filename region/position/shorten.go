@@ -6,23 +6,23 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxVectorLogs is the number of logs above which a version vector is shortened for HTTP headers. A hundred logs fit in
+// maxLogsPerVector is the number of logs above which a version vector is shortened for HTTP headers. A hundred logs fit in
 // 2 KiB, and most servers accept 8 KiB of headers.
-const maxVectorLogs = 100
+const maxLogsPerVector = 100
 
-// Shorten returns a version vector that is equivalent to vec and fits in an HTTP header. Vectors grow because each
+// ShortenVector returns a version vector that is equivalent to vec and fits in an HTTP header. Vectors grow because each
 // restart during a partition may add a log.
 //
-// If vec has more than maxVectorLogs logs, a log of an earlier epoch is omitted when another entry in vec depends on
+// If vec has more than maxLogsPerVector logs, a log of an earlier epoch is omitted when another entry in vec depends on
 // it. A region that has applied that entry has also applied the omitted log (I6).
-func (v View) Shorten(vec crdt.Vector) crdt.Vector {
+func (v View) ShortenVector(vec crdt.Vector) crdt.Vector {
 	local := v.local
-	if len(vec) <= maxVectorLogs || local == nil {
+	if len(vec) <= maxLogsPerVector || local == nil {
 		return vec
 	}
-	var causes []Cause
-	for _, c := range local.Causes {
-		if vec[c.At.Origin] >= c.At.Seq {
+	var causes []EntryDeps
+	for _, c := range local.EntryDepsByRegion {
+		if vec[c.Position.Origin] >= c.Position.Seq {
 			causes = append(causes, c)
 		}
 	}
@@ -34,7 +34,7 @@ func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	}
 	brief := crdt.Vector{}
 	for log, seq := range vec {
-		implied := func(c Cause) bool { return c.Deps[log] >= seq }
+		implied := func(c EntryDeps) bool { return c.Deps[log] >= seq }
 		if log.Epoch >= last[log.Region] || !slices.ContainsFunc(causes, implied) {
 			brief[log] = seq
 		}
@@ -42,16 +42,16 @@ func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	return brief
 }
 
-// Lengthen returns a copy of the version vector vec with the logs restored that were omitted to shorten it, as far as
+// ExpandVector returns a copy of the version vector vec with the logs restored that were omitted to shorten it, as far as
 // this region knows them.
-func (v View) Lengthen(vec crdt.Vector) crdt.Vector {
+func (v View) ExpandVector(vec crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return vec
 	}
 	whole := vec.Clone()
-	for _, c := range v.local.Causes {
+	for _, c := range v.local.EntryDepsByRegion {
 		for log, seq := range c.Deps {
-			if _, named := vec[log]; !named && vec[c.At.Origin] >= c.At.Seq && log.Epoch < lastEpoch(log.Region, vec) {
+			if _, named := vec[log]; !named && vec[c.Position.Origin] >= c.Position.Seq && log.Epoch < lastEpoch(log.Region, vec) {
 				whole[log] = max(whole[log], seq)
 			}
 		}

@@ -4,18 +4,18 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// SnapshotNeed returns why the region needs a snapshot, or "" if it does not. donors lists the peers that can provide
+// WhySnapshotNeeded returns why the region needs a snapshot, or "" if it does not. donors lists the peers that can provide
 // one, best first. Installing a snapshot interrupts service, so a region that is serving clients gets no donors until
 // it may stop serving.
-func (t *Tracker) SnapshotNeed() (why string, donors []string) {
+func (t *Tracker) WhySnapshotNeeded() (why string, donors []string) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
 	why = t.snapshotReason(v)
-	if why == "" || !t.sealedAt.IsZero() || t.data.ServesDespiteGap(v.databaseEmpty()) && !v.mayStopServing() {
+	if why == "" || !t.stoppedStoringAt.IsZero() || t.dataRecovery.ServesDespiteGap(v.databaseEmpty()) && !v.mayStopServing() {
 		return why, nil
 	}
-	return why, v.donors()
+	return why, v.snapshotDonors()
 }
 
 // MayNeedSnapshot reports whether the database is empty and may have to be bootstrapped from a peer's snapshot. While
@@ -24,13 +24,13 @@ func (t *Tracker) MayNeedSnapshot() bool {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
-	return t.local != nil && v.databaseEmpty() && (!v.surveyFinished() || t.snapshotReason(v) != "")
+	return t.local != nil && v.databaseEmpty() && (!v.doneWaitingForPeers() || t.snapshotReason(v) != "")
 }
 
 // snapshotReason returns why the region needs a snapshot, or "" if it does not.
 func (t *Tracker) snapshotReason(v View) string {
-	t.data = t.data.Step(v.dataInput(recovery.CheckSnapshot))
-	return t.data.Gap.Reason
+	t.dataRecovery = t.dataRecovery.Step(v.recoveryDataInput(recovery.CheckSnapshot))
+	return t.dataRecovery.Gap.Reason
 }
 
 // PostponeSnapshot records that no donor could give a snapshot.
@@ -38,12 +38,12 @@ func (t *Tracker) PostponeSnapshot() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.stepRecovery(recovery.DataInput{Event: recovery.InstallPostponed})
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// SetDonor records that the region is installing the snapshot of donor. An empty donor records that the installation
+// SetSnapshotDonor records that the region is installing the snapshot of donor. An empty donor records that the installation
 // has failed.
-func (t *Tracker) SetDonor(donor string) {
+func (t *Tracker) SetSnapshotDonor(donor string) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	event := recovery.InstallBegun
@@ -51,15 +51,15 @@ func (t *Tracker) SetDonor(donor string) {
 		event = recovery.InstallFailed
 	}
 	t.stepRecovery(recovery.DataInput{Event: event, Donor: donor})
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// SnapshotInstalled records that a snapshot was committed. The region must still catch up with later writes (I13).
-func (t *Tracker) SnapshotInstalled() {
+// MarkSnapshotInstalled records that a snapshot was committed. The region must still catch up with later writes (I13).
+func (t *Tracker) MarkSnapshotInstalled() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	clear(t.rates) // The jump in positions would distort the measured rates.
 	t.updateRates(t.lockedView())
 	t.stepRecovery(recovery.DataInput{Event: recovery.Installed})
-	t.broadcast()
+	t.wakeWaiters()
 }

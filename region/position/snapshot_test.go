@@ -16,7 +16,7 @@ import (
 // wantNeed checks why a snapshot is needed, "" for not at all, and who can give one.
 func wantNeed(t *testing.T, tracker *position.Tracker, why string, donors ...string) {
 	t.Helper()
-	got, from := tracker.SnapshotNeed()
+	got, from := tracker.WhySnapshotNeeded()
 	if (got == "") != (why == "") || !strings.Contains(got, why) || !slices.Equal(from, donors) {
 		t.Errorf("needs %q from %v; want %q from %v", got, from, why, donors)
 	}
@@ -32,13 +32,13 @@ func keeps(r region.Report, floors crdt.Vector) region.Report {
 func TestNeed_ALostDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us2, 0, nil))
+		tracker.RecordCommit(has(us2, 0, nil))
 		wantNeed(t, tracker, "")
 		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it knows")
 		}
-		tracker.Observe(report(eu, 4, crdt.Vector{us: 5}))
-		tracker.Observe(early(report(ap, 0, nil)))
+		tracker.ObserveReport(report(eu, 4, crdt.Vector{us: 5}))
+		tracker.ObserveReport(early(report(ap, 0, nil)))
 		wantNeed(t, tracker, "this database is empty, and the region had written us=5", "eu")
 		wantUnready(t, tracker, "needs a peer's snapshot")
 		if !tracker.MayNeedSnapshot() {
@@ -48,15 +48,15 @@ func TestNeed_ALostDatabase(t *testing.T) {
 		wantNeed(t, tracker, "this database is empty")
 		wantUnready(t, tracker, "needs a peer's snapshot")
 
-		tracker.Observe(early(report(eu, 4, crdt.Vector{us: 5})))
-		tracker.SetDonor("eu")
+		tracker.ObserveReport(early(report(eu, 4, crdt.Vector{us: 5})))
+		tracker.SetSnapshotDonor("eu")
 		wantUnready(t, tracker, "installing the snapshot of eu")
-		tracker.Advance(has(us2, 0, crdt.Vector{us: 5, eu: 4}))
-		tracker.SnapshotInstalled()
+		tracker.RecordCommit(has(us2, 0, crdt.Vector{us: 5, eu: 4}))
+		tracker.MarkSnapshotInstalled()
 		wantNeed(t, tracker, "")
 		wantUnready(t, tracker, "installed a snapshot: waiting for a report from ap, eu")
-		tracker.Observe(report(eu, 6, crdt.Vector{us: 5}))
-		tracker.Observe(report(ap, 0, nil))
+		tracker.ObserveReport(report(eu, 6, crdt.Vector{us: 5}))
+		tracker.ObserveReport(report(ap, 0, nil))
 		wantUnready(t, tracker, "2 entries of eu")
 		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge after it has joined")
@@ -69,14 +69,14 @@ func TestNeed_TheLostDoNotWaitForTheDeregistered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		lost := has(us2, 0, nil)
-		lost.Suspicion = region.SuspectRollback
-		tracker.Advance(lost)
+		lost.RollbackSuspicion = region.SuspectRollback
+		tracker.RecordCommit(lost)
 		beat(tracker, 6*time.Second)
 		wantNeed(t, tracker, "this database is empty")
 		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it has joined")
 		}
-		tracker.SetRegistered("eu", false)
+		tracker.SetPeerRegistered("eu", false)
 		wantNeed(t, tracker, "")
 		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge what its stream has")
@@ -88,8 +88,8 @@ func TestNeed_TheLostDoNotWaitForTheDeregistered(t *testing.T) {
 func TestNeed_ANewRegionReadsLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 0, nil))
-		tracker.Observe(keeps(report(eu, 4, nil), crdt.Vector{eu: 1}))
+		tracker.RecordCommit(has(us, 0, nil))
+		tracker.ObserveReport(keeps(report(eu, 4, nil), crdt.Vector{eu: 1}))
 		wantNeed(t, tracker, "")
 		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge")
@@ -101,13 +101,13 @@ func TestNeed_ANewRegionReadsLogs(t *testing.T) {
 func TestNeed_BelowRetention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 5, ap: 1}))
-		tracker.Observe(keeps(report(eu, 9, crdt.Vector{us: 3, ap: 1}), crdt.Vector{eu: 7, ap: 1}))
-		tracker.Observe(keeps(report(ap, 1, crdt.Vector{us: 3, eu: 9}), crdt.Vector{eu: 6, ap: 1}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 5, ap: 1}))
+		tracker.ObserveReport(keeps(report(eu, 9, crdt.Vector{us: 3, ap: 1}), crdt.Vector{eu: 7, ap: 1}))
+		tracker.ObserveReport(keeps(report(ap, 1, crdt.Vector{us: 3, eu: 9}), crdt.Vector{eu: 6, ap: 1}))
 		wantNeed(t, tracker, "") // ap has entry 6
-		tracker.Observe(keeps(report(ap, 1, crdt.Vector{us: 3, eu: 9}), crdt.Vector{eu: 8, ap: 1}))
+		tracker.ObserveReport(keeps(report(ap, 1, crdt.Vector{us: 3, eu: 9}), crdt.Vector{eu: 8, ap: 1}))
 		wantNeed(t, tracker, "no reachable region keeps entry 6 of eu", "ap", "eu")
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 7, ap: 1}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 7, ap: 1}))
 		wantNeed(t, tracker, "")
 	})
 }
@@ -117,13 +117,13 @@ func TestNeed_Donors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := position.New("us", "us", time.Now)
 		tracker.SetMembership(region.World{Regions: []string{"eu", "ap", "af", "sa"}})
-		tracker.Advance(has(us, 0, crdt.Vector{eu: 1}))
+		tracker.RecordCommit(has(us, 0, crdt.Vector{eu: 1}))
 		far, near, unready, behind := report(eu, 9, nil), report(ap, 0, crdt.Vector{eu: 9}),
 			report(crdt.Origin{Region: "af", Epoch: 1}, 0, crdt.Vector{eu: 9}), report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 1})
 		unready.Ready = false
 		for r, rtt := range map[*region.Report]time.Duration{&far: 200 * time.Millisecond, &near: 50 * time.Millisecond, &unready: 0, &behind: 0} {
 			r.FirstRetained = crdt.Vector{eu: 5}
-			time.AfterFunc(rtt, func() { tracker.Observe(*r) })
+			time.AfterFunc(rtt, func() { tracker.ObserveReport(*r) })
 		}
 		time.Sleep(time.Second)
 		wantNeed(t, tracker, "no reachable region keeps entry 2 of eu", "ap", "eu", "af")
@@ -135,17 +135,17 @@ func TestNeed_Donors(t *testing.T) {
 func TestNeed_OneAfterTheOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 4, ap: 1}))
-		tracker.Observe(report(eu, 4, crdt.Vector{us: 3, ap: 1}))
-		tracker.Observe(report(ap, 1, crdt.Vector{us: 3, eu: 4}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 4, ap: 1}))
+		tracker.ObserveReport(report(eu, 4, crdt.Vector{us: 3, ap: 1}))
+		tracker.ObserveReport(report(ap, 1, crdt.Vector{us: 3, eu: 4}))
 		wantReady(t, tracker)
 
 		observe := func(apReady, apNeeds, euReady bool) {
 			a, e := keeps(report(ap, 1, crdt.Vector{us: 3, eu: 4}), crdt.Vector{ap: 1}), keeps(report(eu, 9, crdt.Vector{us: 3, ap: 1}), crdt.Vector{eu: 7})
 			a.Ready, a.NeedsSnapshot, e.Ready = apReady, apNeeds, euReady
-			tracker.Observe(a)
-			tracker.Observe(e)
-			tracker.Heartbeat()
+			tracker.ObserveReport(a)
+			tracker.ObserveReport(e)
+			tracker.RecordWriterHeartbeat()
 		}
 		for name, c := range map[string]struct {
 			apReady, apNeeds, euReady bool
@@ -160,10 +160,10 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 		} {
 			for range 6 {
 				observe(c.apReady, c.apNeeds, c.euReady)
-				tracker.SnapshotNeed() // as the bootstrapper asks, all the time
+				tracker.WhySnapshotNeeded() // as the bootstrapper asks, all the time
 				time.Sleep(time.Second)
 			}
-			if _, donors := tracker.SnapshotNeed(); !slices.Equal(donors, c.donors) {
+			if _, donors := tracker.WhySnapshotNeeded(); !slices.Equal(donors, c.donors) {
 				t.Errorf("%s: it asks %v, want %v", name, donors, c.donors)
 			}
 			wantReady(t, tracker)
@@ -181,17 +181,17 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 			for range seconds {
 				z, e := report(za, 3, crdt.Vector{eu: 4}), keeps(report(eu, 9, crdt.Vector{za: 3}), crdt.Vector{eu: 7})
 				z.NeedsSnapshot = zaNeeds
-				tracker.Observe(z)
-				tracker.Observe(e)
-				tracker.SnapshotNeed()
+				tracker.ObserveReport(z)
+				tracker.ObserveReport(e)
+				tracker.WhySnapshotNeeded()
 				beat(tracker, time.Second)
 			}
 		}
 		said := &announced{}
-		go func() { _ = tracker.Report(t.Context(), said) }()
-		tracker.Advance(has(us, 1, crdt.Vector{za: 3, eu: 4}))
-		tracker.Observe(report(za, 3, crdt.Vector{eu: 4}))
-		tracker.Observe(report(eu, 4, crdt.Vector{za: 3}))
+		go func() { _ = tracker.PublishReports(t.Context(), said) }()
+		tracker.RecordCommit(has(us, 1, crdt.Vector{za: 3, eu: 4}))
+		tracker.ObserveReport(report(za, 3, crdt.Vector{eu: 4}))
+		tracker.ObserveReport(report(eu, 4, crdt.Vector{za: 3}))
 		wantReady(t, tracker)
 		want := func(needs bool, donors ...string) {
 			t.Helper()
@@ -226,19 +226,19 @@ func (a *announced) PublishReport(r region.Report) error {
 func TestNeed_IsAnnouncedFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 3, crdt.Vector{eu: 4}))
-		tracker.Observe(report(eu, 4, crdt.Vector{us: 3}))
+		tracker.RecordCommit(has(us, 3, crdt.Vector{eu: 4}))
+		tracker.ObserveReport(report(eu, 4, crdt.Vector{us: 3}))
 		wantReady(t, tracker)
 		for range 4 {
-			tracker.Observe(keeps(report(eu, 9, crdt.Vector{us: 3}), crdt.Vector{eu: 7}))
+			tracker.ObserveReport(keeps(report(eu, 9, crdt.Vector{us: 3}), crdt.Vector{eu: 7}))
 			wantNeed(t, tracker, "no reachable region keeps entry 5 of eu")
 			beat(tracker, time.Second)
 		}
 		beat(tracker, time.Second)
-		tracker.Observe(keeps(report(eu, 9, crdt.Vector{us: 3}), crdt.Vector{eu: 7}))
+		tracker.ObserveReport(keeps(report(eu, 9, crdt.Vector{us: 3}), crdt.Vector{eu: 7}))
 		wantNeed(t, tracker, "no reachable region keeps entry 5 of eu", "eu")
 		wantReady(t, tracker)
-		tracker.SetDonor("eu")
+		tracker.SetSnapshotDonor("eu")
 		wantUnready(t, tracker, "installing the snapshot of eu")
 	})
 }

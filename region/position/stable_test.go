@@ -22,19 +22,19 @@ func wantVector(t *testing.T, what string, got, want crdt.Vector) {
 // time it said what it had applied: that may be concurrent.
 func TestStable_NeedsThePeersLogUpToItsClaim(t *testing.T) {
 	tracker := track("us", 0, "eu")
-	wantVector(t, "with no database, stable is", tracker.View().Stable(), nil)
-	tracker.Advance(has(us, 5, nil))
-	wantVector(t, "without reports, stable is", tracker.View().Stable(), nil)
-	tracker.Observe(report(eu, 7, crdt.Vector{us: 4}))
-	wantVector(t, "with eu's entries under way, stable is", tracker.View().Stable(), nil)
-	tracker.Observe(report(eu, 9, crdt.Vector{us: 5})) // later claims do not hold the first one up
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 6}))
-	wantVector(t, "with one entry under way, stable is", tracker.View().Stable(), nil)
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 7}))
-	wantVector(t, "with eu at 7, stable is", tracker.View().Stable(), crdt.Vector{us: 4, eu: 7})
-	tracker.Observe(report(eu, 9, crdt.Vector{us: 5}))
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 9}))
-	wantVector(t, "with eu at 9, stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 9})
+	wantVector(t, "with no database, stable is", tracker.View().StableVector(), nil)
+	tracker.RecordCommit(has(us, 5, nil))
+	wantVector(t, "without reports, stable is", tracker.View().StableVector(), nil)
+	tracker.ObserveReport(report(eu, 7, crdt.Vector{us: 4}))
+	wantVector(t, "with eu's entries under way, stable is", tracker.View().StableVector(), nil)
+	tracker.ObserveReport(report(eu, 9, crdt.Vector{us: 5})) // later claims do not hold the first one up
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 6}))
+	wantVector(t, "with one entry under way, stable is", tracker.View().StableVector(), nil)
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 7}))
+	wantVector(t, "with eu at 7, stable is", tracker.View().StableVector(), crdt.Vector{us: 4, eu: 7})
+	tracker.ObserveReport(report(eu, 9, crdt.Vector{us: 5}))
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 9}))
+	wantVector(t, "with eu at 9, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 9})
 }
 
 // Stable counts every peer, for one that is lost may come back with what it wrote;
@@ -42,19 +42,19 @@ func TestStable_NeedsThePeersLogUpToItsClaim(t *testing.T) {
 func TestStable_CountsEveryPeerKeptTheRegistered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 5, crdt.Vector{eu: 3}))
-		tracker.Observe(report(eu, 3, crdt.Vector{us: 4}))
-		wantVector(t, "without a report from ap, stable is", tracker.View().Stable(), nil)
+		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
+		tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 4}))
+		wantVector(t, "without a report from ap, stable is", tracker.View().StableVector(), nil)
 		wantVector(t, "without a report from ap, kept is", tracker.View().AppliedByAll(), nil)
 		wantFetched(t, tracker, 0)
 		behind := report(ap, 0, crdt.Vector{us: 1, eu: 2})
 		behind.Stored = crdt.Vector{us: 3, eu: 3}
-		tracker.Observe(behind)
-		wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 1, eu: 2})
+		tracker.ObserveReport(behind)
+		wantVector(t, "stable is", tracker.View().StableVector(), crdt.Vector{us: 1, eu: 2})
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 1, eu: 2})
 		wantFetched(t, tracker, 3)
-		tracker.SetRegistered("ap", false)
-		wantVector(t, "without ap, stable is", tracker.View().Stable(), crdt.Vector{us: 1, eu: 2})
+		tracker.SetPeerRegistered("ap", false)
+		wantVector(t, "without ap, stable is", tracker.View().StableVector(), crdt.Vector{us: 1, eu: 2})
 		wantVector(t, "without ap, kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 4, eu: 3})
 		wantFetched(t, tracker, 4)
 	})
@@ -71,13 +71,13 @@ func wantFetched(t *testing.T, tracker *position.Tracker, want uint64) {
 // nobody else knows of.
 func TestStable_WaitsForThePeerToBeReady(t *testing.T) {
 	tracker := track("us", 0, "eu")
-	tracker.Advance(has(us, 5, crdt.Vector{eu: 3}))
+	tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
 	restored := report(eu2, 0, crdt.Vector{us: 5, eu: 3})
 	restored.Ready = false
-	tracker.Observe(restored)
-	wantVector(t, "stable is", tracker.View().Stable(), nil)
-	tracker.Observe(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
-	wantVector(t, "once eu is ready, stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3})
+	tracker.ObserveReport(restored)
+	wantVector(t, "stable is", tracker.View().StableVector(), nil)
+	tracker.ObserveReport(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
+	wantVector(t, "once eu is ready, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
 }
 
 // A peer was lost and has come back under a new epoch. What it wrote before, and another
@@ -85,13 +85,13 @@ func TestStable_WaitsForThePeerToBeReady(t *testing.T) {
 func TestStable_WaitsForFormerLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Advance(has(us, 5, crdt.Vector{eu: 3}))
-		tracker.Observe(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
+		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
+		tracker.ObserveReport(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
 		holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
 		holder.Stored = crdt.Vector{us: 5, eu: 4}
-		tracker.Observe(holder)
-		wantVector(t, "stable is", tracker.View().Stable(), nil)
-		tracker.Advance(has(us, 5, crdt.Vector{eu: 4}))
-		wantVector(t, "stable is", tracker.View().Stable(), crdt.Vector{us: 5, eu: 3})
+		tracker.ObserveReport(holder)
+		wantVector(t, "stable is", tracker.View().StableVector(), nil)
+		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 4}))
+		wantVector(t, "stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
 	})
 }

@@ -7,70 +7,70 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxRetryInterval is the longest expected time between two attempts at a failing merge. After that long without
+// maxMergeRetryInterval is the longest expected time between two attempts at a failing merge. After that long without
 // another failure the stall counts as over, because no peer is sending those entries any more.
-const maxRetryInterval = time.Minute
+const maxMergeRetryInterval = time.Minute
 
 // mergeStall describes a period in which merging peers' log entries keeps failing. The stall ends when the entries that
 // failed first are stored and applied. Other successful merges do not end it, because they may concern other logs.
 type mergeStall struct {
-	first, last     time.Time // the times of the first and the last failure
-	err             string    // the error of the last failure
-	stored, applied crdt.Vector
-	withdrawn       bool // whether the region has stopped serving because of the stall
+	firstFailureAt, lastFailureAt time.Time // the times of the first and the last failure
+	err                           string    // the error of the last failure
+	failedToStore, failedToApply  crdt.Vector
+	stoppedServing                bool // whether the region has stopped serving because of the stall
 }
 
 func (s *mergeStall) resolvedBy(stored, applied crdt.Vector) bool {
-	return stored.Covers(s.stored) && applied.Covers(s.applied)
+	return stored.Covers(s.failedToStore) && applied.Covers(s.failedToApply)
 }
 
-// MergeFailed records that the writer could not store and apply the logs up to these positions.
-func (t *Tracker) MergeFailed(stored, applied crdt.Vector, err error) {
+// RecordMergeFailure records that the writer could not store and apply the logs up to these positions.
+func (t *Tracker) RecordMergeFailure(stored, applied crdt.Vector, err error) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
-	if !v.MergeFails() {
-		t.stall = mergeStall{first: v.at, stored: stored, applied: applied, withdrawn: t.stall.withdrawn}
+	if !v.MergeIsFailing() {
+		t.stall = mergeStall{firstFailureAt: v.monotonicNow, failedToStore: stored, failedToApply: applied, stoppedServing: t.stall.stoppedServing}
 	}
-	t.stall.last, t.stall.err = v.at, oneLine(err)
-	t.broadcastStatus()
+	t.stall.lastFailureAt, t.stall.err = v.monotonicNow, errorOnOneLine(err)
+	t.broadcastStatusChange()
 }
 
-// MergeFails reports whether a merge has failed, and has not succeeded since.
-func (v View) MergeFails() bool {
-	return v.at.Sub(v.stall.last) < maxRetryInterval && !v.stall.resolvedBy(v.local.Stored, v.local.Applied)
+// MergeIsFailing reports whether a merge has failed, and has not succeeded since.
+func (v View) MergeIsFailing() bool {
+	return v.monotonicNow.Sub(v.stall.lastFailureAt) < maxMergeRetryInterval && !v.stall.resolvedBy(v.local.Stored, v.local.Applied)
 }
 
-// WhyStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
-func (v View) WhyStalled() string {
-	if !v.MergeFails() || v.stall.last.Sub(v.stall.first) < ReportTimeout {
+// WhyMergeStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
+func (v View) WhyMergeStalled() string {
+	if !v.MergeIsFailing() || v.stall.lastFailureAt.Sub(v.stall.firstFailureAt) < ReportTimeout {
 		return ""
 	}
-	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.at.Sub(v.stall.first).Round(time.Second), v.stall.err)
+	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.monotonicNow.Sub(v.stall.firstFailureAt).Round(time.Second), v.stall.err)
 }
 
-// healthyPeersSuffice reports whether a majority of the reporting peers could take over this region's clients: they are
+// mostPeersHealthy reports whether a majority of the reporting peers could take over this region's clients: they are
 // ready, are not stalled, and have merged the entries that fail here.
 //
 // One such peer is not enough. An entry that fails everywhere is still present in the region that wrote it, and all
 // clients would move to that one region.
-func (v View) healthyPeersSuffice() bool {
+func (v View) mostPeersHealthy() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
-		return v.isReporting(p) && p.report.Ready && !p.report.ApplyStalled && v.stall.resolvedBy(p.report.Stored, p.report.Applied)
+		return v.isReporting(p) && p.lastReport.Ready && !p.lastReport.ApplyStalled && v.stall.resolvedBy(p.lastReport.Stored, p.lastReport.Applied)
 	})
 	return 2*len(healthy) > len(v.peersWhere(v.isReporting))
 }
 
-// updateWithdrawal takes the region out of service while its merges keep failing and most peers are healthy. It returns
+// stopServingIfStalled takes the region out of service while its merges keep failing and most peers are healthy. It returns
 // the reason, or "" if the region may serve. When merges succeed again, the region must catch up before it serves. A
 // full disk does not take the region out of service, because reads still work.
-func (t *Tracker) updateWithdrawal(v View) string {
-	why := v.WhyStalled()
-	if why == "" && t.stall.withdrawn {
+func (t *Tracker) stopServingIfStalled(v View) string {
+	why := v.WhyMergeStalled()
+	if why == "" && t.stall.stoppedServing {
 		t.markStale("merging has resumed")
 	}
-	t.stall.withdrawn = why != "" && !t.data.AllowStale && !t.local.DiskFull && v.healthyPeersSuffice()
-	if !t.stall.withdrawn {
+	t.stall.stoppedServing = why != "" && !t.dataRecovery.AllowStale && !t.local.DiskFull && v.mostPeersHealthy()
+	if !t.stall.stoppedServing {
 		return ""
 	}
 	return why

@@ -32,26 +32,26 @@ func TestStall_WhoGoesOnServing(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			tracker, local := track("us", 0, "eu", "ap"), has(us, 1, nil)
 			local.DiskFull = c.full
-			tracker.Advance(local)
-			tracker.Observe(report(eu, 0, nil))
-			tracker.Observe(lacking)
+			tracker.RecordCommit(local)
+			tracker.ObserveReport(report(eu, 0, nil))
+			tracker.ObserveReport(lacking)
 			for second := range 6 {
 				if r := tracker.Readiness(); !r.Ready {
 					t.Fatalf("%s: after %d s: %s", name, second, r.Reason)
 				}
 				time.Sleep(time.Second) // of the simulated clock
-				tracker.Advance(local)
-				tracker.MergeFailed(entry, entry, errors.New("refused"))
+				tracker.RecordCommit(local)
+				tracker.RecordMergeFailure(entry, entry, errors.New("refused"))
 				for _, r := range c.peers {
-					tracker.Observe(r)
+					tracker.ObserveReport(r)
 				}
 			}
-			if r := tracker.Readiness(); r.Ready != c.serves || !strings.HasSuffix(tracker.View().WhyStalled(), "refused") {
-				t.Errorf("%s: %+v, stalled by %q", name, r, tracker.View().WhyStalled())
+			if r := tracker.Readiness(); r.Ready != c.serves || !strings.HasSuffix(tracker.View().WhyMergeStalled(), "refused") {
+				t.Errorf("%s: %+v, stalled by %q", name, r, tracker.View().WhyMergeStalled())
 			}
-			tracker.Observe(report(eu, 2, nil))
-			tracker.Advance(has(us, 1, entry))
-			if r := tracker.Readiness(); r.Ready != c.serves || tracker.View().MergeFails() {
+			tracker.ObserveReport(report(eu, 2, nil))
+			tracker.RecordCommit(has(us, 1, entry))
+			if r := tracker.Readiness(); r.Ready != c.serves || tracker.View().MergeIsFailing() {
 				t.Errorf("%s: while it catches up: %+v", name, r)
 			}
 		})

@@ -19,31 +19,31 @@ func (v View) peerStores(p *peer, vec crdt.Vector) bool {
 	return true
 }
 
-// reportedAtOnce reports whether peers will acknowledge the entries in vec immediately, so that they need not be
+// peersAckImmediately reports whether peers will acknowledge the entries in vec immediately, so that they need not be
 // polled. They do if a client waits for a peer's acknowledgement of the last of those entries, or of a later entry.
-func (v View) reportedAtOnce(vec crdt.Vector) bool {
+func (v View) peersAckImmediately(vec crdt.Vector) bool {
 	if v.local == nil || len(vec) != 1 {
 		return false
 	}
-	seq, own := vec[v.local.Awaited.Origin]
-	return own && seq <= v.local.Awaited.Seq
+	seq, own := vec[v.local.LastEntryNeedingAck.Origin]
+	return own && seq <= v.local.LastEntryNeedingAck.Seq
 }
 
-// recentLength is how many checksums of this region's log are cached. At 200 commits a second they cover 40 s, which is
+// checksumCacheSize is how many checksums of this region's log are cached. At 200 commits a second they cover 40 s, which is
 // longer than any request waits for a peer's acknowledgement.
-const recentLength = 8192
+const checksumCacheSize = 8192
 
-// recentEntries caches the checksums of the latest entries of this region's log, to validate peers' acknowledgements. A
+// checksumCache caches the checksums of the latest entries of this region's log, to validate peers' acknowledgements. A
 // sequence number alone is not enough, because another copy of this region's database may have used it for a different
 // entry (I14).
-type recentEntries struct {
+type checksumCache struct {
 	log     crdt.Origin
-	entries [recentLength]region.LogHead // a ring buffer, indexed by Seq modulo recentLength
+	entries [checksumCacheSize]region.LogHead // a ring buffer, indexed by Seq modulo checksumCacheSize
 }
 
-func (r *recentEntries) add(log crdt.Origin, head region.LogHead) {
+func (r *checksumCache) add(log crdt.Origin, head region.LogHead) {
 	if log != r.log {
-		*r = recentEntries{log: log}
+		*r = checksumCache{log: log}
 	}
-	r.entries[head.Seq%recentLength] = head
+	r.entries[head.Seq%checksumCacheSize] = head
 }

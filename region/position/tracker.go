@@ -14,24 +14,24 @@ type Tracker struct {
 	now func() time.Time
 
 	mu sync.Mutex
-	facts
-	floors               crdt.Vector // the first entry of each log that this region retains
-	recent               recentEntries
-	electionState        ElectionState // this region's election state, as sent in reports
-	lastProbe            Probe         // the last probe sent to the peers
-	reportNow            bool          // whether a change must be reported without delay
-	registrationOutdated bool          // whether the database's list of registered peers is outdated by a rollback
+	trackerState
+	firstRetained         crdt.Vector // the first entry of each log that this region retains
+	recentChecksums       checksumCache
+	electionState         ElectionState // this region's election state, as sent in reports
+	lastProbe             Probe         // the last probe sent to the peers
+	reportNow             bool          // whether a change must be reported without delay
+	savedPeerListOutdated bool          // whether the database's list of registered peers is outdated by a rollback
 
-	sharedFacts atomic.Pointer[facts]     // the immutable copy of the state that Views share, or nil after a change
-	ready       atomic.Pointer[Readiness] // the last result of Readiness, or nil after a change
+	sharedState     atomic.Pointer[trackerState] // the immutable copy of the state that Views share, or nil after a change
+	cachedReadiness atomic.Pointer[Readiness]    // the last result of Readiness, or nil after a change
 }
 
 // New returns a tracker for the region named self. instance is a globally unique ID of this process. now reads the
 // region's clock, including any skew that was set for an experiment.
 func New(self, instance string, now func() time.Time) *Tracker {
-	t := &Tracker{now: now, lastProbe: Probe{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
-	t.facts = facts{
-		self: self, instance: instance, removed: map[string]crdt.Vector{}, decommissioning: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
+	t := &Tracker{now: now, lastProbe: Probe{ID: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
+	t.trackerState = trackerState{
+		self: self, instanceID: instance, removedRegionLogs: map[string]crdt.Vector{}, deliveryCountAtLinkClose: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
 		changed: make(chan struct{}), statusChanged: make(chan struct{}),
 	}
 	t.markStale("starting")
@@ -42,49 +42,49 @@ func New(self, instance string, now func() time.Time) *Tracker {
 // call.
 func (t *Tracker) View() View {
 	at, clock := time.Now(), t.now() // The time is read first, so that the age of a report is never overestimated.
-	return View{t.currentFacts(), at, clock}
+	return View{t.currentState(), at, clock}
 }
 
-// currentFacts returns an immutable copy of the tracker's state.
-func (t *Tracker) currentFacts() *facts {
-	if f := t.sharedFacts.Load(); f != nil {
+// currentState returns an immutable copy of the tracker's state.
+func (t *Tracker) currentState() *trackerState {
+	if f := t.sharedState.Load(); f != nil {
 		return f
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.sharedFacts.Load() == nil {
-		t.sharedFacts.Store(t.clone())
+	if t.sharedState.Load() == nil {
+		t.sharedState.Store(t.clone())
 	}
-	return t.sharedFacts.Load()
+	return t.sharedState.Load()
 }
 
 // lockForUpdate locks the tracker and discards the copy of its state that is cached for Views. Tracker.View then blocks
 // until the tracker is unlocked.
 func (t *Tracker) lockForUpdate() {
 	t.mu.Lock()
-	t.sharedFacts.Store(nil)
+	t.sharedState.Store(nil)
 }
 
 // lockedView returns a View of the tracker's live state, without copying it. The View is valid only while the tracker
 // is locked.
-func (t *Tracker) lockedView() View { return View{&t.facts, time.Now(), t.now()} }
+func (t *Tracker) lockedView() View { return View{&t.trackerState, time.Now(), t.now()} }
 
-func (t *Tracker) broadcast() {
-	t.ready.Store(nil)
+func (t *Tracker) wakeWaiters() {
+	t.cachedReadiness.Store(nil)
 	close(t.changed)
 	t.changed = make(chan struct{})
 }
 
-// broadcastStatus wakes all waiters, including those that ignore changes of positions.
-func (t *Tracker) broadcastStatus() {
+// broadcastStatusChange wakes all waiters, including those that ignore changes of positions.
+func (t *Tracker) broadcastStatusChange() {
 	close(t.statusChanged)
 	t.statusChanged = make(chan struct{})
-	t.broadcast()
+	t.wakeWaiters()
 }
 
 // Local returns the state of the local database after the last commit, or nil before the writer has opened the
 // database.
-func (t *Tracker) Local() *Local { return t.currentFacts().local }
+func (t *Tracker) Local() *LocalState { return t.currentState().local }
 
 // Vector returns the region's applied positions, for the X-Version-Vector header of a response. Call it before reading
 // the requested data, so that the data is at least as new as the vector. The result must not be modified.
@@ -95,6 +95,6 @@ func (t *Tracker) Vector() crdt.Vector {
 	return crdt.Vector{}
 }
 
-// Replacements returns how often the database was replaced by a copy that lacks data. If the count changes during a
+// DatabaseRollbackCount returns how often the database was replaced by a copy that lacks data. If the count changes during a
 // read, the row may be older than a vector taken before the read.
-func (t *Tracker) Replacements() uint64 { return t.currentFacts().replacements }
+func (t *Tracker) DatabaseRollbackCount() uint64 { return t.currentState().databaseRollbackCount }

@@ -40,10 +40,10 @@ func TestWaitApplied(t *testing.T) {
 		anything := waitFor(func() error { return tracker.WaitApplied(t.Context(), nil) })
 		something := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{us: 2, eu: 3}) })
 		anything.want(t, errWaiting) // the database is not open
-		tracker.Advance(has(us, 2, crdt.Vector{eu: 2}))
+		tracker.RecordCommit(has(us, 2, crdt.Vector{eu: 2}))
 		anything.want(t, nil)
 		something.want(t, errWaiting)
-		tracker.Advance(has(us, 2, crdt.Vector{eu: 3}))
+		tracker.RecordCommit(has(us, 2, crdt.Vector{eu: 3}))
 		something.want(t, nil)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -67,23 +67,23 @@ func TestWaitStored(t *testing.T) {
 			t.Errorf("a region without peers: %v", err)
 		}
 		one, two := waitFor(stored(false)), waitFor(stored(true))
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 1}))
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 1}))
 		one.want(t, errWaiting)
 		waiting := report(eu, 0, crdt.Vector{us: 1}) // stored, not applied
 		waiting.Stored = crdt.Vector{us: 2}
-		tracker.Observe(waiting)
+		tracker.ObserveReport(waiting)
 		one.want(t, nil)
 		two.want(t, errWaiting)
-		tracker.SetRegistered("ap", false)
+		tracker.SetPeerRegistered("ap", false)
 		two.want(t, nil) // what is left of all has it
-		tracker.SetRegistered("eu", false)
-		tracker.Observe(report(ap, 0, crdt.Vector{us: 9}))
+		tracker.SetPeerRegistered("eu", false)
+		tracker.ObserveReport(report(ap, 0, crdt.Vector{us: 9}))
 		none := waitFor(stored(true))
 		none.want(t, errWaiting) // nobody's word counts
-		tracker.SetRegistered("ap", true)
+		tracker.SetPeerRegistered("ap", true)
 		none.want(t, nil)
-		tracker.SetRegistered("eu", true)
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 1})) // out of order: positions only rise
+		tracker.SetPeerRegistered("eu", true)
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 1})) // out of order: positions only rise
 		waitFor(stored(true)).want(t, nil)
 		ctx, cancel := context.WithCancel(t.Context())
 		late := waitFor(func() error { return tracker.WaitStored(ctx, crdt.Vector{us: 10}, false) })
@@ -97,12 +97,12 @@ func TestWaitStored(t *testing.T) {
 func TestDistrust(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
 	tracker.RestorePeer("eu", false, time.Now(), nil, nil)
-	if n := tracker.View().NumRegistered(); n != 1 {
+	if n := tracker.View().NumRegisteredPeers(); n != 1 {
 		t.Errorf("%d peers are registered, want 1", n)
 	}
-	tracker.RegisterAll()
+	tracker.RegisterAllPeers()
 	tracker.RestorePeer("ap", false, time.Now(), nil, nil)
-	if n := tracker.View().NumRegistered(); n != 2 {
+	if n := tracker.View().NumRegisteredPeers(); n != 2 {
 		t.Errorf("%d peers are registered, want 2", n)
 	}
 }
@@ -111,18 +111,18 @@ func TestDistrust(t *testing.T) {
 func TestRemember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, earlier := track("us", 0, "eu"), time.Now().Add(-time.Hour)
-		tracker.Advance(has(us, 9, nil))
+		tracker.RecordCommit(has(us, 9, nil))
 		tracker.RestorePeer("eu", true, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
 		tracker.RestorePeer("xx", true, earlier, nil, nil)
 		wantFetched(t, tracker, 7)
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 6})
-		wantVector(t, "stable is", tracker.View().Stable(), nil) // it says nothing of eu's own log
-		if p := tracker.View().Peers()[0]; p.HasReported || !p.Reported.Equal(earlier) {
+		wantVector(t, "stable is", tracker.View().StableVector(), nil) // it says nothing of eu's own log
+		if p := tracker.View().Peers()[0]; p.HasReported || !p.LastReportAt.Equal(earlier) {
 			t.Errorf("%+v", p)
 		}
-		tracker.Observe(report(eu, 0, crdt.Vector{us: 8}))
+		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 8}))
 		tracker.RestorePeer("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		if p := tracker.View().Peers()[0]; !p.HasReported || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
+		if p := tracker.View().Peers()[0]; !p.HasReported || p.Registered || !p.LastReportAt.Equal(time.Now()) || p.Stored[us] != 8 {
 			t.Errorf("%+v", p)
 		}
 	})

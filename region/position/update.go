@@ -6,73 +6,73 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// updateDerived recomputes all state that is derived from positions, and wakes the waiters.
-func (t *Tracker) updateDerived() {
+// updateDerivedState recomputes all state that is derived from positions, and wakes the waiters.
+func (t *Tracker) updateDerivedState() {
 	v := t.lockedView()
-	t.updateAllReady(v)
-	t.updateHandover(v)
+	t.updateAllReadySince(v)
+	t.updateHandleHandover(v)
 	t.updateStability(v)
 	t.updateRates(v)
 	t.updateInitialSync(v)
-	t.broadcast()
+	t.wakeWaiters()
 }
 
-// updateAllReady records since when all regions have been reachable and ready.
-func (t *Tracker) updateAllReady(v View) {
+// updateAllReadySince records since when all regions have been reachable and ready.
+func (t *Tracker) updateAllReadySince(v View) {
 	switch {
-	case !v.allReady():
+	case !v.allRegionsReady():
 		t.allReadySince = time.Time{}
 	case t.allReadySince.IsZero():
-		t.allReadySince = v.at
+		t.allReadySince = v.monotonicNow
 	}
 }
 
-// updateHandover checks, after a change of topology.yaml, whether the region has applied all earlier claims and
+// updateHandleHandover checks, after a change of topology.yaml, whether the region has applied all earlier claims and
 // releases of handles. Each of those was stored by two regions, so it suffices to catch up with the peers that are in
 // contact.
-func (t *Tracker) updateHandover(v View) {
+func (t *Tracker) updateHandleHandover(v View) {
 	a := &t.membership
-	if !a.mayLackDecisions || t.local == nil {
+	if !a.mayLackHandleDecisions || t.local == nil {
 		return
 	}
-	if len(v.peersWithUnknownDecisions()) > 0 {
-		a.target = nil
+	if len(v.peersWithUnseenClaims()) > 0 {
+		a.handoverTarget = nil
 		return
 	}
-	if a.target == nil {
-		a.target = t.local.Stored.Clone()
-		for _, p := range t.peersWhere(v.inContact) {
-			a.target.Join(p.report.Stored)
+	if a.handoverTarget == nil {
+		a.handoverTarget = t.local.Stored.Clone()
+		for _, p := range t.peersWhere(v.inContactWithSameTopology) {
+			a.handoverTarget.Join(p.lastReport.Stored)
 		}
 	}
-	if t.local.Applied.Covers(a.target) {
-		a.mayLackDecisions, a.target = false, nil
+	if t.local.Applied.Covers(a.handoverTarget) {
+		a.mayLackHandleDecisions, a.handoverTarget = false, nil
 	}
 }
 
 // updateStability marks the positions in a peer's status report as causally stable, once this region has applied
 // everything that the peer had written before that report.
 func (t *Tracker) updateStability(v View) {
-	if t.local == nil || !v.reportsConclusive() {
+	if t.local == nil || !v.reportsCoverAllEntries() {
 		return
 	}
 	for _, p := range t.peers {
-		if s := &p.stable; s.pending != nil && t.local.Applied[s.pendingHead.Origin] >= s.pendingHead.Seq {
-			s.settled, s.settledBegun, s.settledUntil, s.pending = s.pending, s.pendingBegun, s.pendingUntil, nil
+		if s := &p.stability; s.pendingApplied != nil && t.local.Applied[s.pendingLogHead.Origin] >= s.pendingLogHead.Seq {
+			s.stableApplied, s.stableWritesBegunBefore, s.stableStampsBefore, s.pendingApplied = s.pendingApplied, s.pendingWritesBegunBefore, s.pendingStampsBefore, nil
 		}
 	}
 }
 
 // updateRates updates the measured rates of all remote logs.
 func (t *Tracker) updateRates(v View) {
-	for o, head := range v.remoteHeads() {
+	for o, head := range v.remoteLogHeads() {
 		f := t.rates[o]
-		f.observe(head.Ordinal, t.local.Ordinals[o], v.at)
+		f.observe(head.Ordinal, t.local.AppliedEventCounts[o], v.monotonicNow)
 		if applied := t.local.Applied[o]; head.Seq <= applied {
-			f.missing = headHistory{}
+			f.unappliedHeads = logHeadHistory{}
 		} else {
-			f.missing = f.missing.after(o, applied)
-			f.missing.add(o, head.Seq, v.at)
+			f.unappliedHeads = f.unappliedHeads.samplesAfter(o, applied)
+			f.unappliedHeads.add(o, head.Seq, v.monotonicNow)
 		}
 		t.rates[o] = f
 	}
@@ -83,19 +83,19 @@ func (t *Tracker) updateRates(v View) {
 // together, because none has caught up then.
 func (t *Tracker) updateInitialSync(v View) {
 	m := &t.initialSync
-	if m.withReady.done && m.withSynced.done || t.local == nil {
+	if m.withReadyPeer.done && m.withSyncedPeer.done || t.local == nil {
 		return
 	}
 	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }), crdt.Vector{}
 	for _, p := range acknowledging {
-		if all.Join(p.report.Applied); p.report.Ready {
-			m.withReady.update(p.name, p.report.Applied, t.local.Applied)
+		if all.Join(p.lastReport.Applied); p.lastReport.Ready {
+			m.withReadyPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
 		}
-		if p.report.Ready && !p.report.MayLackDeletions {
-			m.withSynced.update(p.name, p.report.Applied, t.local.Applied)
+		if p.lastReport.Ready && !p.lastReport.MayLackDeletions {
+			m.withSyncedPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
 		}
 	}
 	if len(acknowledging) == len(t.peers) {
-		m.withSynced.update("", all, t.local.Applied)
+		m.withSyncedPeer.update("", all, t.local.Applied)
 	}
 }

@@ -32,16 +32,16 @@ func lastEpoch(name string, v crdt.Vector) (epoch uint32) {
 	return epoch
 }
 
-// lastLog returns a vector with only the named region's highest epoch in v, at position 0. That epoch is remembered so
+// lastEpochAsVector returns a vector with only the named region's highest epoch in v, at position 0. That epoch is remembered so
 // that a peer that has lost its database does not reuse it (I14).
-func lastLog(name string, v crdt.Vector) crdt.Vector {
+func lastEpochAsVector(name string, v crdt.Vector) crdt.Vector {
 	if epoch := lastEpoch(name, v); epoch > 0 {
 		return crdt.Vector{{Region: name, Epoch: epoch}: 0}
 	}
 	return crdt.Vector{}
 }
 
-// mentions reports whether any of the vectors contains a log of the named region.
-func mentions(name string, vectors ...crdt.Vector) bool {
+// mentionsRegion reports whether any of the vectors contains a log of the named region.
+func mentionsRegion(name string, vectors ...crdt.Vector) bool {
 	return slices.ContainsFunc(vectors, func(v crdt.Vector) bool { return lastEpoch(name, v) > 0 })
 }

@@ -13,49 +13,49 @@ import (
 // View is a region's knowledge of itself and its peers at one moment. It is immutable: its methods take no lock and
 // read no clock, so their results are consistent with each other. Callers must not modify the maps that they return.
 type View struct {
-	*facts
-	at    time.Time // when the view was taken, by the monotonic clock
-	clock time.Time // when the view was taken, by the region's clock
+	*trackerState
+	monotonicNow   time.Time // when the view was taken, by the monotonic clock
+	regionClockNow time.Time // when the view was taken, by the region's clock
 }
 
-// facts is the state that a Tracker has recorded. Views share its vectors and reports, so these are replaced and never
+// trackerState is the state that a Tracker has recorded. Views share its vectors and reports, so these are replaced and never
 // modified.
-type facts struct {
-	self     string
-	instance string // the unique ID of this process, which peers send back to acknowledge its status reports
+type trackerState struct {
+	self       string
+	instanceID string // the unique ID of this process, which peers send back to acknowledge its status reports
 
-	local        *Local
-	replacements uint64                 // how often the database was replaced by a copy that lacks data
-	peers        []*peer                // the other regions, sorted by name
-	witness      *peer                  // the voter that stores no data, or nil if there is none
-	removed      map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	// decommissioning holds, for each removed region, the number of batches of entries received by the time that its
-	// connection was closed. The value is linkOpen while the connection is open.
-	decommissioning map[string]uint64
-	rates           map[crdt.Origin]logRates
-	relayEarly      crdt.Vector // entries that a new leader needs, and that are fetched from third regions after a shorter timeout
+	local                 *LocalState
+	databaseRollbackCount uint64                 // how often the database was replaced by a copy that lacks data
+	peers                 []*peer                // the other regions, sorted by name
+	witness               *peer                  // the voter that stores no data, or nil if there is none
+	removedRegionLogs     map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
+	// deliveryCountAtLinkClose holds, for each removed region, the number of batches of entries received by the time that its
+	// connection was closed. The value is linkStillOpenSentinel while the connection is open.
+	deliveryCountAtLinkClose map[string]uint64
+	rates                    map[crdt.Origin]logRates
+	earlyRelayTarget         crdt.Vector // entries that a new leader needs, and that are fetched from third regions after a shorter timeout
 
-	heartbeat   time.Time // when the writer last showed that it is alive
-	writerError string    // the writer's database error as a message suffix (": ..."), or "" if there is none
+	lastWriterHeartbeat time.Time // when the writer last showed that it is alive
+	writerError         string    // the writer's database error as a message suffix (": ..."), or "" if there is none
 
-	data        recovery.Data
-	deliveries  deliveries
-	membership  membership
-	initialSync initialSync
-	pins        pinState
-	stall       mergeStall
+	dataRecovery recovery.Data
+	deliveries   deliveryTracker
+	membership   membershipState
+	initialSync  initialSync
+	pins         pinState
+	stall        mergeStall
 
-	leavingSince   time.Time    // when this region's decommissioning began, or zero
-	remainingWorld region.World // the membership that continues after the region has left
-	sealedAt       time.Time    // when the region stopped storing the entries of others, or zero
-	allReadySince  time.Time    // since when all regions have been reachable and ready, or zero
+	leavingSince           time.Time    // when this region's decommissioning began, or zero
+	membershipAfterLeaving region.World // the membership that continues after the region has left
+	stoppedStoringAt       time.Time    // when the region stopped storing the entries of others, or zero
+	allReadySince          time.Time    // since when all regions have been reachable and ready, or zero
 
 	changed       chan struct{} // closed and replaced whenever anything above changes
 	statusChanged chan struct{} // like changed, but not closed when only positions change
 }
 
 // clone returns a copy that later changes of f do not affect.
-func (f *facts) clone() *facts {
+func (f *trackerState) clone() *trackerState {
 	c := *f
 	c.peers = make([]*peer, len(f.peers))
 	for i, p := range f.peers {
@@ -64,17 +64,17 @@ func (f *facts) clone() *facts {
 	if f.witness != nil {
 		c.witness = new(*f.witness)
 	}
-	c.removed, c.rates, c.initialSync = maps.Clone(f.removed), maps.Clone(f.rates), f.initialSync.clone()
-	c.decommissioning, c.deliveries.open = maps.Clone(f.decommissioning), slices.Clone(f.deliveries.open)
+	c.removedRegionLogs, c.rates, c.initialSync = maps.Clone(f.removedRegionLogs), maps.Clone(f.rates), f.initialSync.clone()
+	c.deliveryCountAtLinkClose, c.deliveries.inProgressIDs = maps.Clone(f.deliveryCountAtLinkClose), slices.Clone(f.deliveries.inProgressIDs)
 	return &c
 }
 
 // Local returns the state of the local database after the last commit, or nil before the writer has opened the
 // database.
-func (v View) Local() *Local { return v.local }
+func (v View) Local() *LocalState { return v.local }
 
-// Replacements returns how often the database was replaced by a copy that lacks data.
-func (v View) Replacements() uint64 { return v.replacements }
+// DatabaseRollbackCount returns how often the database was replaced by a copy that lacks data.
+func (v View) DatabaseRollbackCount() uint64 { return v.databaseRollbackCount }
 
 // Changed returns a channel that is closed when the view is outdated.
 func (v View) Changed() <-chan struct{} { return v.changed }

@@ -12,8 +12,8 @@ import (
 )
 
 func queryResults(v position.View) string {
-	return fmt.Sprint(v.Local(), v.Peers(), v.Voters(), v.Lag(), v.World(), v.Stable(), v.AppliedByAll(), v.LogsToRelay(time.Second),
-		v.ClockLead(), v.CanCommit(), v.WhyLeaving(), v.RegionExists("sa"), v.WhyUnwritable(region.Text))
+	return fmt.Sprint(v.Local(), v.Peers(), v.VoterReports(), v.Lag(), v.World(), v.StableVector(), v.AppliedByAll(), v.LogsToRelay(time.Second),
+		v.ClockAheadOfMedian(), v.CanCommit(), v.WhyLeaving(), v.RegionExists("sa"), v.WhyUnwritable(region.Text))
 }
 
 // After each change a new view shows it, and all earlier views are unchanged.
@@ -22,18 +22,18 @@ func TestView_IsImmutable(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		earlier := map[string]position.View{}
 		for i, change := range []func(){
-			func() { tracker.Advance(has(us, 1, crdt.Vector{})) },
+			func() { tracker.RecordCommit(has(us, 1, crdt.Vector{})) },
 			func() { tracker.RestorePeer("ap", true, time.Now(), crdt.Vector{ap: 2}, crdt.Vector{ap: 2}) },
-			func() { tracker.Observe(report(eu, 5, crdt.Vector{us: 1})) },
-			func() { tracker.Observe(report(ap, 3, crdt.Vector{us: 1, eu: 5})) },
+			func() { tracker.ObserveReport(report(eu, 5, crdt.Vector{us: 1})) },
+			func() { tracker.ObserveReport(report(ap, 3, crdt.Vector{us: 1, eu: 5})) },
 			func() { tracker.RestorePeer("sa", true, time.Now(), nil, nil) },
 			func() { time.Sleep(3 * time.Second) },
-			func() { tracker.Heartbeat() },
-			func() { tracker.Advance(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },
-			func() { tracker.SetRegistered("eu", false) },
+			func() { tracker.RecordWriterHeartbeat() },
+			func() { tracker.RecordCommit(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },
+			func() { tracker.SetPeerRegistered("eu", false) },
 			func() { tracker.SetMembership(region.World{Regions: []string{"eu", "us"}, HasWitness: true}) },
-			func() { tracker.Observe(report(crdt.Origin{Region: region.Witness, Epoch: 1}, 0, crdt.Vector{})) },
-			func() { tracker.Leave(region.World{}) },
+			func() { tracker.ObserveReport(report(crdt.Origin{Region: region.Witness, Epoch: 1}, 0, crdt.Vector{})) },
+			func() { tracker.BeginLeaving(region.World{}) },
 		} {
 			change()
 			for was, view := range earlier {

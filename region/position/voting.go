@@ -10,23 +10,23 @@ import (
 
 // ElectionState is a region's part in the election of handle leaders (package election). Reports carry it to the peers.
 type ElectionState struct {
-	Vote         *region.Vote
-	NoStoredVote bool // whether the region's database has no stored vote
-	Proposes     *region.Proposal
-	Eligible     bool
-	Resigned     map[string]uint64
+	Vote           *region.Vote
+	NoStoredVote   bool // whether the region's database has no stored vote
+	Proposal       *region.Proposal
+	EligibleToLead bool
+	ResignedTerms  map[string]uint64
 }
 
 // Probe is a ping carried in a status report. Peers respond at once with a report that repeats the probe's number,
 // which shows that their report is newer than the probe.
 type Probe struct {
-	N    uint64    // a random process ID in the upper 32 bits, and a sequence number in the lower
-	Sent time.Time // a lower bound of the time at which the probe was sent
+	ID     uint64    // a random process ID in the upper 32 bits, and a sequence number in the lower
+	SentAt time.Time // a lower bound of the time at which the probe was sent
 }
 
 // EchoedBy reports whether a peer's response with probe number n acknowledges this probe. It does if n belongs to this
 // probe or to a later probe of the same process.
-func (q Probe) EchoedBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
+func (q Probe) EchoedBy(n uint64) bool { return n>>32 == q.ID>>32 && n >= q.ID }
 
 // SetElectionState records this region's election state and, if it has changed, sends it to the peers at once.
 func (t *Tracker) SetElectionState(s ElectionState) {
@@ -36,7 +36,7 @@ func (t *Tracker) SetElectionState(s ElectionState) {
 		return
 	}
 	t.electionState, t.reportNow = s, true
-	t.broadcastStatus()
+	t.broadcastStatusChange()
 }
 
 // SendProbe sends a new probe to all peers, and returns it.
@@ -47,8 +47,8 @@ func (t *Tracker) SendProbe() Probe {
 }
 
 func (t *Tracker) sendProbe() Probe {
-	t.lastProbe, t.reportNow = Probe{t.lastProbe.N + 1, time.Now()}, true
-	t.broadcast()
+	t.lastProbe, t.reportNow = Probe{t.lastProbe.ID + 1, time.Now()}, true
+	t.wakeWaiters()
 	return t.lastProbe
 }
 
@@ -59,15 +59,15 @@ const minProbeInterval = 100 * time.Millisecond
 func (t *Tracker) RequestReports() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	if time.Since(t.lastProbe.Sent) >= minProbeInterval {
+	if time.Since(t.lastProbe.SentAt) >= minProbeInterval {
 		t.sendProbe()
 	}
 }
 
-// RelayEarly marks the entries up to the vector v as urgent. If the region that wrote them has not reported for
+// RequestEarlyRelay marks the entries up to the vector v as urgent. If the region that wrote them has not reported for
 // FailoverTimeout, they are fetched from a third region without the usual delay.
-func (t *Tracker) RelayEarly(v crdt.Vector) {
+func (t *Tracker) RequestEarlyRelay(v crdt.Vector) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.relayEarly = v
+	t.earlyRelayTarget = v
 }

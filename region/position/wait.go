@@ -13,15 +13,15 @@ import (
 // does not wait for entries that were lost with the region that wrote them.
 func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	since, wait := time.Now(), t.wait
-	if t.View().mayNameNewEpoch(v, since) {
-		wait = t.waitProbing
+	if t.View().mayReferToUnreportedEpoch(v, since) {
+		wait = t.probePeersUntil
 	}
 	return wait(ctx, func() bool {
 		if t.local == nil || t.local.Applied.Covers(v) {
 			return t.local != nil
 		}
 		view := t.lockedView()
-		return t.local.Applied.Covers(view.WithoutLost(v)) && !view.mayNameNewEpoch(v, since)
+		return t.local.Applied.Covers(view.WithoutLostEntries(v)) && !view.mayReferToUnreportedEpoch(v, since)
 	})
 }
 
@@ -38,21 +38,21 @@ func (t *Tracker) WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	return t.waitStored(ctx, v, all, func(View, *peer) bool { return true })
 }
 
-// WaitConfirmed is like WaitStored, but does not count peers with a different topology.yaml. It is used for claims and
+// WaitStoredWithSameTopology is like WaitStored, but does not count peers with a different topology.yaml. It is used for claims and
 // releases of handles, because such peers may disagree about a handle's owner.
-func (t *Tracker) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
+func (t *Tracker) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error {
 	return t.waitStored(ctx, v, all, View.sameTopology)
 }
 
 func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, counts func(View, *peer) bool) error {
-	wait := t.waitProbing
-	if t.View().reportedAtOnce(v) {
+	wait := t.probePeersUntil
+	if t.View().peersAckImmediately(v) {
 		wait = t.wait
 	}
 	return wait(ctx, func() bool {
 		view, have, registered := t.lockedView(), 0, 0
 		for _, p := range t.peers {
-			if p.registered {
+			if p.registeredForRetention {
 				registered++
 				if counts(view, p) && view.peerStores(p, v) {
 					have++
@@ -73,7 +73,7 @@ func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts 
 				return t.local.Stored.Covers(v)
 			}
 			p := t.peer(name)
-			return p != nil && counts(&p.report) && t.lockedView().peerStores(p, v)
+			return p != nil && counts(&p.lastReport) && t.lockedView().peerStores(p, v)
 		})
 	})
 }
@@ -88,8 +88,8 @@ func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []st
 	})
 }
 
-// waitProbing is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
-func (t *Tracker) waitProbing(ctx context.Context, done func() bool) error {
+// probePeersUntil is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
+func (t *Tracker) probePeersUntil(ctx context.Context, done func() bool) error {
 	for every := time.Duration(0); ; every = minProbeInterval {
 		soon, stop := context.WithTimeout(ctx, every)
 		err := t.wait(soon, done)

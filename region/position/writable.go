@@ -16,12 +16,14 @@ const heartbeatTimeout = 2500 * time.Millisecond
 
 // CanCommit reports whether the writer is alive, and has a database that takes writes.
 func (v View) CanCommit() bool {
-	return v.local != nil && !v.local.DiskFull && v.writerError == "" && v.at.Sub(v.heartbeat) < heartbeatTimeout
+	return v.local != nil && !v.local.DiskFull && v.writerError == "" && v.monotonicNow.Sub(v.lastWriterHeartbeat) < heartbeatTimeout
 }
 
-// CanSettle reports whether this region can now coordinate a two-phase commit: its writer must be able to commit or
+// CanResolveReservations reports whether this region can now coordinate a two-phase commit: its writer must be able to commit or
 // abort the handle reservations of an atomic batch (I15).
-func (v View) CanSettle() bool { return v.CanCommit() && v.WhyLeaving() == "" && v.HasOwnDecisions() }
+func (v View) CanResolveReservations() bool {
+	return v.CanCommit() && v.WhyLeaving() == "" && v.HasAllOwnHandleWrites()
+}
 
 // WhyLeaving returns the reason for refusing writes if the region is being decommissioned, and "" otherwise.
 func (v View) WhyLeaving() string {
@@ -31,35 +33,35 @@ func (v View) WhyLeaving() string {
 	return "topology.yaml does not have this region any more"
 }
 
-// Sealed reports whether this region, which is being decommissioned, has stopped storing its peers' entries. From then
+// StoppedStoringEntries reports whether this region, which is being decommissioned, has stopped storing its peers' entries. From then
 // on no new write relies on it for durability.
-func (v View) Sealed() bool {
-	return !v.sealedAt.IsZero()
+func (v View) StoppedStoringEntries() bool {
+	return !v.stoppedStoringAt.IsZero()
 }
 
-// PeersWithout returns the peers whose last report shows that their build lacks a feature.
-func (v View) PeersWithout(feature region.FeatureCheck) []string {
-	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.report) }))
+// PeersWithoutFeature returns the peers whose last report shows that their build lacks a feature.
+func (v View) PeersWithoutFeature(feature region.FeatureCheck) []string {
+	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.lastReport) }))
 }
 
 // newerBuildHint returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
 // otherwise.
 func (v View) newerBuildHint(name string) string {
-	if p := v.peer(name); p != nil && p.report.Format > format.Newest {
+	if p := v.peer(name); p != nil && p.lastReport.Format > format.Newest {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
 	}
 	return ""
 }
 
-// AllReadFormat reports whether every peer can read entries of that version. Unlike WhyFormatUnavailable it is cheap
+// AllPeersSupportFormat reports whether every peer can read entries of that version. Unlike WhyFormatUnavailable it is cheap
 // enough for each commit.
-func (v View) AllReadFormat(version format.Version) bool {
-	inUse := v.local != nil && v.local.Format >= version
+func (v View) AllPeersSupportFormat(version format.Version) bool {
+	inUse := v.local != nil && v.local.NewestAppliedFormat >= version
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		if p.lastSeen.IsZero() {
-			return p.registered && !inUse
+			return p.registeredForRetention && !inUse
 		}
-		return p.report.Format < version
+		return p.lastReport.Format < version
 	})
 }
 
@@ -67,13 +69,13 @@ func (v View) AllReadFormat(version format.Version) bool {
 // version must be format.Deletion or later. The parameter what describes the events in the message, for example
 // "erasures".
 func (v View) WhyFormatUnavailable(version format.Version, what string) string {
-	switch older := v.PeersWithout(region.ReadsFormat(version)); {
+	switch older := v.PeersWithoutFeature(region.ReadsFormat(version)); {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
-	case v.local != nil && v.local.Format >= version:
+	case v.local != nil && v.local.NewestAppliedFormat >= version:
 		return ""
 	}
-	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unreported) > 0 {
+	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.registeredForRetention && p.lastSeen.IsZero() })); len(unreported) > 0 {
 		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unreported, " and "))
 	}
 	return ""
@@ -84,13 +86,13 @@ func (v View) WhyUnwritable(class region.Class) string {
 	if class.MinFormat() == format.Initial { // Every build supports the data types of the initial format.
 		return ""
 	}
-	older := v.PeersWithout(region.ReadsFormat(class.MinFormat()))
+	older := v.PeersWithoutFeature(region.ReadsFormat(class.MinFormat()))
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))
-	case class != region.Text || len(v.peers) == 0 || v.initialSync.withReady.done:
+	case class != region.Text || len(v.peers) == 0 || v.initialSync.withReadyPeer.done:
 		return ""
-	case len(v.initialSync.withReady.targets) == 0:
+	case len(v.initialSync.withReadyPeer.targetsByPeer) == 0:
 		return "no other region has been reachable since this one started"
 	}
 	return "the writes that other regions had when this one started are still being applied"

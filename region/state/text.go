@@ -163,7 +163,7 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 // isExactVersion reports whether a client's version vector identifies exactly the text that the client read. The
 // offsets of an edit are meaningless otherwise. This region must have applied the vector. It is inexact in two cases:
 //
-//   - It omits a region's earlier logs, as the shortened vectors in response headers do (position.View.Shorten).
+//   - It omits a region's earlier logs, as the shortened vectors in response headers do (position.View.ShortenVector).
 //   - The text is pinned to this region, and the vector does not mention the current log. Pinned texts are not
 //     replicated, so the client may have read edits that were lost with the previous database.
 func (p *Plan) isExactVersion(seen crdt.Vector, key string) bool {

@@ -63,7 +63,7 @@ func (v *Voter) ApplyTopology(t *topology.Topology) error {
 		if v.peers[name] != nil {
 			continue
 		}
-		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.Observe, Logger: v.parts.Logger}
+		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.ObserveReport, Logger: v.parts.Logger}
 		if cluster, ok := t.Cluster(name); ok {
 			c.World, c.Credentials = cluster.NamePrefix, cluster.Credentials
 		}
@@ -83,12 +83,12 @@ func natsAddress(name string, t *topology.Topology) string {
 }
 
 // Run votes, publishes reports, and applies each topology received from changes, until ctx is cancelled.
-func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *topology.Topology) error {
+func (v *Voter) Run(ctx context.Context, to position.ReportPublisher, changes <-chan *topology.Topology) error {
 	own := crdt.Origin{Region: region.Witness, Epoch: 1}
-	v.tracker.Advance(&position.Local{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, Log: recovery.Verified})
+	v.tracker.RecordCommit(&position.LocalState{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, OwnLogState: recovery.Verified})
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return v.election.Run(ctx) })
-	g.Go(func() error { return v.tracker.Report(ctx, to) })
+	g.Go(func() error { return v.tracker.PublishReports(ctx, to) })
 	g.Go(func() error {
 		// The tracker expects regular heartbeats from the database writer, and reports a stall without them. A witness
 		// has no writer, so this loop sends them.
@@ -98,7 +98,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 			case <-ctx.Done():
 				return nil
 			case <-beat:
-				v.tracker.Heartbeat()
+				v.tracker.RecordWriterHeartbeat()
 			case next := <-changes:
 				if err := v.ApplyTopology(next); err != nil {
 					v.parts.Reloads.RecordRefusal(v.parts.Logger, err)

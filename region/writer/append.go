@@ -136,7 +136,7 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 // rows, and builds a log entry from the writes. It returns nil if there is nothing to commit.
 func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error) {
 	view := w.tracker.View()
-	now := view.WorldClock()
+	now := view.MedianClockTime()
 	rows, err := w.readRows(ctx, g, now)
 	if err != nil {
 		return nil, err
@@ -208,7 +208,7 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
 	if refusal, ok := errors.AsType[*region.BatchLineError](m.err); ok {
 		write, err = &m.write.BatchWrites[refusal.Line], &refusal.Err
 	}
-	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.BaseVersion)) {
+	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLostEntries(write.BaseVersion)) {
 		*err = text.ErrSeen // The version that the edit refers to includes entries that are permanently lost.
 	}
 }

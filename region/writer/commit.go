@@ -86,13 +86,13 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 		w.noteEvent(recovery.RollbackHinted, w.session)
 	}
 	state := w.ownLog.State
-	w.tracker.Advance(&position.Local{
-		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, Ordinals: ordinals, Checksums: sums,
-		Waiting: waiting, MissingDeps: missingDeps, Causes: w.causes, World: w.session.World(),
-		Log: state, Suspicion: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
-		DiskFull: !w.disk.fullSince.IsZero(), Format: head.Format,
-		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
-		Awaited: w.awaited,
+	w.tracker.RecordCommit(&position.LocalState{
+		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
+		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.causes, World: w.session.World(),
+		OwnLogState: state, RollbackSuspicion: w.ownLog.Suspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.Format,
+		MayDelayReport:      len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
+		LastEntryNeedingAck: w.awaited,
 	})
 }
 
@@ -100,7 +100,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 // region's earlier logs, so those logs can be omitted when a version vector is shortened.
 func (w *Writer) recordCauses(applied ...*region.Entry) {
 	for _, e := range applied {
-		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].At.Origin.Epoch {
+		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].Position.Origin.Epoch {
 			continue
 		}
 		deps := crdt.Vector{}
@@ -108,14 +108,14 @@ func (w *Writer) recordCauses(applied ...*region.Entry) {
 			deps[log] = min(seq, w.applied[log]) // Some dependencies may be permanently lost.
 		}
 		w.causes = maps.Clone(w.causes) // Published views share the previous map.
-		w.causes[e.Origin.Region] = position.Cause{At: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
+		w.causes[e.Origin.Region] = position.EntryDeps{Position: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
 	}
 }
 
 // loadCauses reads the dependencies of each region's last applied entry, which are used to shorten version vectors. It
 // ignores errors, because their only effect is longer vectors.
 func (w *Writer) loadCauses(ctx context.Context) {
-	w.causes = map[string]position.Cause{}
+	w.causes = map[string]position.EntryDeps{}
 	last := map[string]crdt.Origin{}
 	for log, seq := range w.applied {
 		if seq > 0 && log.Epoch > last[log.Region].Epoch {

@@ -52,8 +52,8 @@ func TestDeliver_WaitsForWhatAnEntryDependsOn(t *testing.T) {
 			if got := r.tracker.Vector()[eu.origin]; got != 0 {
 				t.Errorf("%d entries applied before what they depend on", got)
 			}
-			if w := r.tracker.Local().Waiting[eu.origin]; w.On != (region.Position{Origin: ap.origin, Seq: 1}) {
-				t.Errorf("eu waits for %+v", w.On)
+			if w := r.tracker.Local().BlockedLogs[eu.origin]; w.MissingDep != (region.Position{Origin: ap.origin, Seq: 1}) {
+				t.Errorf("eu waits for %+v", w.MissingDep)
 			}
 			if restart {
 				stop()

@@ -39,7 +39,7 @@ func rigWithPeer(t *testing.T, dsn string) *rig {
 // has asked last.
 func (r *rig) claim(stored uint64, sum region.Checksum) {
 	now := time.Now()
-	r.tracker.Observe(region.Report{
+	r.tracker.ObserveReport(region.Report{
 		Origin: eu, Stored: crdt.Vector{us: stored}, Applied: crdt.Vector{us: stored}, SentAt: now,
 		Checksums: map[crdt.Origin]region.Checksum{us: sum},
 		Echoes:    map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
@@ -47,10 +47,10 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 }
 
 // waitVerified waits until the log is the writer's to go on with.
-func (r *rig) waitVerified(t *testing.T) *position.Local {
+func (r *rig) waitVerified(t *testing.T) *position.LocalState {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if !r.tracker.Local().Log.Permits(recovery.Append) {
+		if !r.tracker.Local().OwnLogState.Permits(recovery.Append) {
 			return "the log is not verified"
 		}
 		return ""
@@ -255,7 +255,7 @@ func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 	r.claim(50, region.Checksum{1})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		r.claim(50, region.Checksum{1})
-		if l := r.tracker.Local(); l.Origin.Epoch != 2 || l.Suspicion == region.NoSuspicion {
+		if l := r.tracker.Local(); l.Origin.Epoch != 2 || l.RollbackSuspicion == region.NoSuspicion {
 			return "the log is still " + l.Origin.String()
 		}
 		return ""
@@ -273,7 +273,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 		t.Helper()
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			r.claim(0, region.Checksum{})
-			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.Log.Permits(recovery.Append) {
+			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.OwnLogState.Permits(recovery.Append) {
 				return "the log is " + l.Origin.String()
 			}
 			return ""
@@ -288,8 +288,8 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 		}
 		return ""
 	})
-	if l := r.tracker.Local(); l.Stored[us] != 1 || l.Suspicion != region.SuspectRollback {
-		t.Errorf("the previous log is at %d, the suspicion is %d", l.Stored[us], l.Suspicion)
+	if l := r.tracker.Local(); l.Stored[us] != 1 || l.RollbackSuspicion != region.SuspectRollback {
+		t.Errorf("the previous log is at %d, the suspicion is %d", l.Stored[us], l.RollbackSuspicion)
 	}
 	r.writer.ReportRollback(us, 9, "it knows a later epoch than the current one")
 	goesOn(10)
@@ -308,11 +308,11 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 	second := rigWithPeer(t, r.dsn)
 	stop = second.start(t, second.writer)
 	waitSuspicion(t, second, region.SuspectRollback)
-	if second.tracker.WhyNotLeading() == "" {
+	if second.tracker.WhyCannotOwnHandles() == "" {
 		t.Error("the next process leads handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest
-	second.tracker.SetReplayed(second.tracker.Local().Origin, true)
+	second.tracker.MarkStreamReplayed(second.tracker.Local().Origin, true)
 	waitSuspicion(t, second, region.NoSuspicion)
 	stop()
 	third := rigWithPeer(t, r.dsn)
@@ -337,7 +337,7 @@ func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
 func waitSuspicion(t *testing.T, r *rig, want region.RollbackSuspicion) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if l := r.tracker.Local(); l == nil || l.Suspicion != want {
+		if l := r.tracker.Local(); l == nil || l.RollbackSuspicion != want {
 			return fmt.Sprintf("the writer says %+v, want suspicion %d", l, want)
 		}
 		return ""
@@ -364,13 +364,13 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	r.claim(0, region.Checksum{})
 	r.waitVerified(t)
 	r.write(t)
-	r.tracker.Observe(region.Report{Origin: eu, Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: 1}}}) // so far
+	r.tracker.ObserveReport(region.Report{Origin: eu, Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: 1}}}) // so far
 	if _, err := r.sql(t).Exec(t.Context(), standstill); err != nil {
 		t.Fatal(err)
 	}
 	r.write(t) // takes six seconds
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if r.tracker.Local().Log.Permits(recovery.Append) {
+		if r.tracker.Local().OwnLogState.Permits(recovery.Append) {
 			return "the log is verified though nobody was asked"
 		}
 		return ""
@@ -427,14 +427,14 @@ func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 		Origin: eu, Ready: true, Applied: crdt.Vector{eu: 1}, SentAt: now,
 		Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	}
-	r.tracker.Observe(report)
+	r.tracker.ObserveReport(report)
 	r.waitVerified(t)
 	first := r.write(t).Position
 	if second := r.write(t).Position; !first.Origin.Unsynced() || second.Origin != first.Origin {
 		t.Errorf("behind its peer the region writes %v and %v, want one unsynced epoch", first, second)
 	}
 	report.Applied = crdt.Vector{} // its entry is lost
-	r.tracker.Observe(report)
+	r.tracker.ObserveReport(report)
 	if next := r.write(t).Position; next.Origin.Unsynced() || next.Origin.Epoch <= first.Origin.Epoch {
 		t.Errorf("after it has synced with its peer the region writes %v, want a later epoch than %v that is not unsynced", next, first)
 	}

@@ -52,7 +52,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 			broken = err // Reconnect, and find out from the database whether the snapshot was committed.
 		}
 		if broken != nil {
-			w.tracker.CommitInDoubt()
+			w.tracker.MarkCommitInDoubt()
 		}
 		j.done <- err
 		return broken

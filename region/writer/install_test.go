@@ -127,7 +127,7 @@ func TestJoin_GoesOnWhereTheLogsMeet(t *testing.T) {
 		ap:        {Stored: 3, Checksum: donor.tracker.Local().Head.Checksum, Applied: 3, Ordinal: 3},
 	} {
 		local := r.tracker.Local()
-		got := region.LogProgress{Stored: local.Stored[origin], Checksum: local.Checksums[origin], Applied: local.Applied[origin], Ordinal: local.Ordinals[origin]}
+		got := region.LogProgress{Stored: local.Stored[origin], Checksum: local.Checksums[origin], Applied: local.Applied[origin], Ordinal: local.AppliedEventCounts[origin]}
 		if got != want {
 			t.Errorf("%s is at %+v, want %+v", origin, got, want)
 		}

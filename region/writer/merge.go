@@ -75,7 +75,7 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 // noteMergeError notifies the tracker if a non-empty batch of peers' entries has failed to merge.
 func (w *Writer) noteMergeError(a mergeBatch, err error) {
 	if err != nil && !a.empty() {
-		w.tracker.MergeFailed(lastPositions(a.toStore), lastPositions(a.toApply), err)
+		w.tracker.RecordMergeFailure(lastPositions(a.toStore), lastPositions(a.toApply), err)
 	}
 }
 
@@ -92,7 +92,7 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 func (w *Writer) basis() state.TxContext {
 	return state.TxContext{
 		Applied: w.applied, Stable: w.session.StableUnsynced(), Format: w.session.Head().Format,
-		GenerationsEnabled: w.tracker.View().AllReadFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxDropped,
+		GenerationsEnabled: w.tracker.View().AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxDropped,
 	}
 }
 
@@ -139,7 +139,7 @@ func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
 	}
 	w.metrics.merge.observe(len(a.toApply), time.Since(start))
 	w.paceMerges(max(countEvents(a.toApply), countEvents(a.toStore)), start)
-	if w.pauseReason != "" && !w.tracker.View().MergeFails() {
+	if w.pauseReason != "" && !w.tracker.View().MergeIsFailing() {
 		w.cfg.Logger.Info("merging has resumed")
 		w.pauseReason = ""
 	}

@@ -48,7 +48,7 @@ func (w *Writer) takeDeliveries() mergeBatch {
 // finishDeliveries reports err, the outcome of the commit, to the callers of Deliver.
 func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 	if errors.Is(err, store.ErrUnknownOutcome) {
-		w.tracker.CommitInDoubt()
+		w.tracker.MarkCommitInDoubt()
 	}
 	for _, d := range a.deliveries {
 		d.finish(err)

@@ -39,7 +39,7 @@ func (w *Writer) whyPremature(view position.View, write *region.Write) string {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
 	case write.Op == region.ReleaseFrozenStock && !w.session.Pins().IsPinned(region.Stock, write.Key):
-		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyNotReleasing())
+		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyCannotReleaseStock())
 	case write.Class() == region.Stock:
 		return view.WhyFormatUnavailable(format.Stock, "writes to stock")
 	case !write.DeletesOrChangesExpiry() && write.Erasure == nil:
@@ -60,12 +60,12 @@ func (w *Writer) whyUnavailable(view position.View, write *region.Write) string 
 	switch {
 	case why != "" || write.Class() != region.Handle:
 		return why
-	case write.Handle.WorldDigest == "" && !view.HasOwnDecisions():
+	case write.Handle.WorldDigest == "" && !view.HasAllOwnHandleWrites():
 		return "the database may lack decisions of this region"
 	case write.Handle.WorldDigest == "":
 		return ""
 	case write.Handle.WorldDigest != view.World().Digest:
 		return "topology.yaml has changed"
 	}
-	return w.tracker.WhyNotLeading()
+	return w.tracker.WhyCannotOwnHandles()
 }

@@ -82,7 +82,7 @@ func (w *Writer) savePins(ctx context.Context) error {
 	}
 	var ending []string
 	for prefix, home := range w.session.Pins() {
-		if view.Unpins(prefix, home) && len(ending) < maxPinsPerTx {
+		if view.IsUnpinRequested(prefix, home) && len(ending) < maxPinsPerTx {
 			ending = append(ending, prefix)
 		}
 	}
@@ -113,7 +113,7 @@ func (w *Writer) prefixesToPin() (wanted []string) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	why := view.WhyUnpinnable()
+	why := view.WhyCannotPinYet()
 	if why != "" && w.pinDelayReason != why {
 		w.cfg.Logger.Warn("keys cannot be pinned to this region yet", "prefixes", len(wanted), "why", why)
 	}
@@ -128,7 +128,7 @@ func (w *Writer) prefixesToPin() (wanted []string) {
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	view := w.tracker.View()
 	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.assignedHere(view, prefix) })
-	if len(prefixes) == 0 || view.WhyUnpinnable() != "" {
+	if len(prefixes) == 0 || view.WhyCannotPinYet() != "" {
 		return nil
 	}
 	shared, err := w.session.Pin(ctx, prefixes)

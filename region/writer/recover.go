@@ -20,7 +20,7 @@ func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View
 		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
 		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
 		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
-		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
+		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
 	}
 }
 
@@ -45,7 +45,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	view := w.tracker.View()
 	in := w.logInput(event, w.session, view)
 	if verifies {
-		in.Stream, in.Peers = stream, view.Survey()
+		in.Stream, in.Peers = stream, view.PeerSurveyOfOwnLog()
 		in.Rollback, err = w.findRollback(ctx, in.Peers.Records)
 		if err != nil && stream.Reason == "" && !w.ownLog.State.RollbackDetected() { // A failed query must not hide a known rollback.
 			return err
@@ -55,7 +55,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	if err := w.enterState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
 		return err
 	}
-	return w.beginEpoch(ctx, actions, view.Survey())
+	return w.beginEpoch(ctx, actions, view.PeerSurveyOfOwnLog())
 }
 
 // enterState moves the recovery state machine to the state next. It stores the recovery flags first, so that the region
@@ -65,7 +65,7 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 	if a.StoreSuspicion {
 		w.ownLog = next
 		if a.Flags.Suspicion == region.SuspectRollback {
-			w.tracker.RegisterAll()
+			w.tracker.RegisterAllPeers()
 		}
 		if err := w.session.SetSuspicion(ctx, a.Flags.Suspicion); err != nil {
 			return err

@@ -11,7 +11,7 @@ const txTimeout = 30 * time.Second
 // step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
 	w.pollQueues()
-	w.setMerging(!w.tracker.View().Sealed() && (w.acceptsDeliveries || !w.tracker.MayNeedSnapshot()))
+	w.setMerging(!w.tracker.View().StoppedStoringEntries() && (w.acceptsDeliveries || !w.tracker.MayNeedSnapshot()))
 	if !w.acceptsDeliveries {
 		w.refuseDeliveries()
 	}

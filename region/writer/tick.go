@@ -31,7 +31,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 		return err
 	}
 	w.noteAccountInUse(nil)
-	if w.ownLog.Suspicion != region.NoSuspicion && w.tracker.View().HasOwnWrites() {
+	if w.ownLog.Suspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	}
 	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
 	// them.
-	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().Waiting) > 0
+	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().BlockedLogs) > 0
 	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
@@ -55,7 +55,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.session.Ping(ctx); err != nil {
 		return err
 	}
-	w.tracker.Heartbeat()
+	w.tracker.RecordWriterHeartbeat()
 	return nil
 }
 
@@ -63,7 +63,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 // marked as unverified. An operator may redistribute a removed region's stock, so the region must not sell from that
 // account if it returns (I18).
 func (w *Writer) storeWorld(ctx context.Context) error {
-	world := w.tracker.View().SettledWorld()
+	world := w.tracker.View().MembershipToStore()
 	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
 		return nil
 	}
@@ -87,7 +87,7 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 // lazily (state.TxContext).
 func (w *Writer) storeStableUnsynced(ctx context.Context) error {
 	stored := w.session.StableUnsynced()
-	stable := w.tracker.View().Stable().Clone()
+	stable := w.tracker.View().StableVector().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unsynced() })
 	if stored.Covers(stable) || !w.disk.fullSince.IsZero() {
 		return nil

@@ -125,7 +125,7 @@ func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time
 		if have >= seq {
 			continue
 		}
-		if have < w.tracker.View().LastRecoverable(log, seq, since) {
+		if have < w.tracker.View().LastRecoverableSeq(log, seq, since) {
 			return false
 		}
 		lost = region.Position{Origin: log, Seq: seq}
@@ -138,8 +138,8 @@ func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time
 }
 
 // pruneWaiting drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
-func (w *Writer) pruneWaiting() map[crdt.Origin]position.Waiting {
-	waiting := map[crdt.Origin]position.Waiting{}
+func (w *Writer) pruneWaiting() map[crdt.Origin]position.BlockedEntry {
+	waiting := map[crdt.Origin]position.BlockedEntry{}
 	for origin, log := range w.waiting {
 		for len(log.entries) > 0 && log.entries[0].Seq <= w.applied[origin] {
 			log.bytes -= len(log.entries[0].Payload)
@@ -157,7 +157,7 @@ func (w *Writer) pruneWaiting() map[crdt.Origin]position.Waiting {
 			if log.blockedSince.IsZero() {
 				log.blockedSince = time.Now()
 			}
-			waiting[origin] = position.Waiting{On: on, Since: log.blockedSince}
+			waiting[origin] = position.BlockedEntry{MissingDep: on, Since: log.blockedSince}
 		}
 	}
 	return waiting
@@ -175,7 +175,7 @@ func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 
 // missingDeps returns the dependencies of blocked entries that are not stored here. They are reported to the peers,
 // because a region that has lost those entries in a rollback must learn not to reuse their sequence numbers (I14).
-func (w *Writer) missingDeps(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
+func (w *Writer) missingDeps(waiting map[crdt.Origin]position.BlockedEntry, stored crdt.Vector) crdt.Vector {
 	missingDeps := crdt.Vector{}
 	for origin := range waiting {
 		entries := w.waiting[origin].entries

@@ -43,13 +43,13 @@ type Writer struct {
 	// Only the goroutine of Run uses the remaining fields.
 	session           Session
 	ownLog            recovery.Log
-	accountInUse      crdt.Origin               // the latest escrow account that may have received stock through this database
-	hadSession        bool                      // whether this process has opened a session before
-	applied           crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
-	causes            map[string]position.Cause // for each region, one applied entry and its dependencies; used to shorten version vectors
-	awaited           region.Position           // the last entry written here for which a client waits for a peer's acknowledgement
-	currentRequest    *request                  // the request whose writes go into the next group commit, or nil
-	pendingDeliveries []*delivery               // the batches of entries received from peers that are not stored yet
+	accountInUse      crdt.Origin                   // the latest escrow account that may have received stock through this database
+	hadSession        bool                          // whether this process has opened a session before
+	applied           crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
+	causes            map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
+	awaited           region.Position               // the last entry written here for which a client waits for a peer's acknowledgement
+	currentRequest    *request                      // the request whose writes go into the next group commit, or nil
+	pendingDeliveries []*delivery                   // the batches of entries received from peers that are not stored yet
 	waiting           map[crdt.Origin]*waitingLog
 	acceptsDeliveries bool              // whether entries from peers are accepted; false while the database may need a snapshot
 	mayApplyMore      bool              // whether a stored but unapplied entry may be ready to apply now
@@ -110,7 +110,7 @@ func (w *Writer) Run(ctx context.Context) error {
 			errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) || errors.Is(err, store.ErrEncoding) {
 			return err
 		}
-		w.tracker.SetFailure(err)
+		w.tracker.SetWriterError(err)
 		if !down || w.session != nil {
 			what := "the database is not available; writes are refused until it is back"
 			if store.IsStatementError(err) {

@@ -17,8 +17,8 @@ func (r *Region) Vector() crdt.Vector {
 	return r.vector
 }
 
-// Shorten returns the version vector unchanged, because the fake region has no old logs to omit.
-func (r *Region) Shorten(v crdt.Vector) crdt.Vector { return v }
+// ShortenVector returns the version vector unchanged, because the fake region has no old logs to omit.
+func (r *Region) ShortenVector(v crdt.Vector) crdt.Vector { return v }
 
 // WaitApplied waits until the region has applied the version vector v.
 func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
@@ -37,8 +37,8 @@ func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error 
 	})
 }
 
-// WaitConfirmed is equivalent to WaitStored.
-func (r *Region) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
+// WaitStoredWithSameTopology is equivalent to WaitStored.
+func (r *Region) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.WaitStored(ctx, v, all)
 }
 
@@ -80,8 +80,8 @@ func (r *Region) PeersWithout(region.FeatureCheck) []string {
 	return nil
 }
 
-// WhyNotLeading always returns "", because the fake region is always the leader for its handles (unique names).
-func (r *Region) WhyNotLeading() string { return "" }
+// WhyCannotOwnHandles always returns "", because the fake region is always the leader for its handles (unique names).
+func (r *Region) WhyCannotOwnHandles() string { return "" }
 
 // Isolated always returns false.
 func (r *Region) Isolated() bool { return false }
@@ -118,8 +118,8 @@ func (r *Region) RegionExists(name string) bool {
 	return slices.Contains([]string{"us", "eu", "ap"}, name) || r.Vector()[crdt.Origin{Region: name, Epoch: 1}] > 0
 }
 
-// Replacements always returns 0, because the fake region's state is never replaced.
-func (r *Region) Replacements() uint64 { return 0 }
+// DatabaseRollbackCount always returns 0, because the fake region's state is never replaced.
+func (r *Region) DatabaseRollbackCount() uint64 { return 0 }
 
 // Ready reports whether the region serves clients, and returns the reason if it does not.
 func (r *Region) Ready() (bool, string) {
