@@ -16,14 +16,14 @@ import (
 
 // Sink stores the log entries that are read from peer regions. The region's database writer implements it.
 type Sink interface {
-	// Stored returns the sequence number and checksum of the last stored entry of origin, applied or not.
-	Stored(origin crdt.Origin) (seq uint64, sum region.Checksum)
+	// LastStoredEntry returns the sequence number and checksum of the last stored entry of origin, applied or not.
+	LastStoredEntry(origin crdt.Origin) (seq uint64, sum region.Checksum)
 	// Deliver stores consecutive log entries, skipping duplicates, and returns when they are durable. After an error, a
 	// prefix of the entries may have been stored. The error wraps region.ErrFork if the entries do not continue the
 	// stored checksum chain (I14).
 	Deliver(ctx context.Context, entries []*region.Entry) error
-	// WaitAccepting returns when entries can be stored, or with ctx's error.
-	WaitAccepting(ctx context.Context) error
+	// WaitAcceptingDeliveries returns when entries can be stored, or with ctx's error.
+	WaitAcceptingDeliveries(ctx context.Context) error
 	// BeginDelivery records that received log entries are about to be stored, until done is called. A restarted peer
 	// needs to know how much of its log this region has stored. The region delays that confirmation during a delivery,
 	// because the number is about to change (decision 017).
@@ -97,7 +97,7 @@ func (a *Applier) Run(ctx context.Context) error {
 // runSessionWithFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
 // the sink accepts entries. If the stream is unusable, it reads the entries over HTTP (GET /log) instead.
 func (a *Applier) readOnce(ctx context.Context) error {
-	if err := a.sink.WaitAccepting(ctx); err != nil {
+	if err := a.sink.WaitAcceptingDeliveries(ctx); err != nil {
 		return err
 	}
 	select {
@@ -127,7 +127,7 @@ func (a *Applier) deliver(ctx context.Context, _ string, b *batch) error {
 }
 
 func storedTail(sink Sink, log crdt.Origin) logTail {
-	seq, sum := sink.Stored(log)
+	seq, sum := sink.LastStoredEntry(log)
 	return logTail{seq, sum}
 }
 

@@ -57,9 +57,9 @@ func TestApplier_LosesNothingOverACutLink(t *testing.T) {
 // awaitGrowth waits until n more entries are stored.
 func (w *world) awaitGrowth(t *testing.T, n uint64) {
 	t.Helper()
-	before, _ := w.sink.Stored(us)
+	before, _ := w.sink.LastStoredEntry(us)
 	eventually(t, "entries arrive", func() bool {
-		seq, _ := w.sink.Stored(us)
+		seq, _ := w.sink.LastStoredEntry(us)
 		return seq >= before+n
 	})
 }
@@ -243,7 +243,7 @@ func TestApplier_StopsAtAForkAndGoesOnWhenItIsGone(t *testing.T) {
 	w.usHTTP.hold(other)
 	w.read(t, nil)
 	eventually(t, "an alert", func() bool { return w.value(t, "applier_stopped", "fork") == 1 })
-	if seq, _ := w.sink.Stored(us); seq != 5 {
+	if seq, _ := w.sink.LastStoredEntry(us); seq != 5 {
 		t.Fatalf("stored up to %d over a fork", seq)
 	}
 	eventually(t, "a cure in the log", func() bool { return strings.Contains(w.logged.String(), "cure=") })
@@ -272,7 +272,7 @@ func TestApplier_StopsAtANewerFormatAndGoesOnAfterTheUpgrade(t *testing.T) {
 	w.usHTTP.spoil = newer
 	w.read(t, func(c *applier.Config) { c.Head = func(string) region.Position { return region.Position{} } })
 	eventually(t, "an alert", func() bool { return w.value(t, "applier_stopped", "undecodable") == 1 })
-	if seq, _ := w.sink.Stored(us); seq != 6 {
+	if seq, _ := w.sink.LastStoredEntry(us); seq != 6 {
 		t.Fatalf("stored up to %d, want 6", seq)
 	}
 	eventually(t, "a cure in the log", func() bool { return strings.Contains(w.logged.String(), "upgrade this region") })
@@ -334,7 +334,7 @@ func TestApplier_CrashAnywhere(t *testing.T) {
 				crashed = true
 			default:
 			}
-			seq, _ := w.sink.Stored(us)
+			seq, _ := w.sink.LastStoredEntry(us)
 			return crashed || seq == w.us.head()
 		})
 		stop()

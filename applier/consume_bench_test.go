@@ -104,13 +104,13 @@ type counting struct {
 	done  chan struct{}
 }
 
-func (c *counting) Stored(crdt.Origin) (uint64, region.Checksum) {
+func (c *counting) LastStoredEntry(crdt.Origin) (uint64, region.Checksum) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.end.Stored, c.end.Checksum
 }
 
-func (*counting) WaitAccepting(context.Context) error { return nil }
+func (*counting) WaitAcceptingDeliveries(context.Context) error { return nil }
 
 func (*counting) BeginDelivery() func() { return func() {} }
 

@@ -61,7 +61,7 @@ func (r *Relay) Run(ctx context.Context) error {
 // idle worker.
 func (r *Relay) runWorker(ctx context.Context, tick <-chan time.Time) {
 	for {
-		for r.sink.WaitAccepting(ctx) == nil && r.relayPage(ctx) {
+		for r.sink.WaitAcceptingDeliveries(ctx) == nil && r.relayPage(ctx) {
 		}
 		select {
 		case <-ctx.Done():

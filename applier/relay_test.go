@@ -189,7 +189,7 @@ func TestRelay_CompletesAFormerEpochBesidesTheNewStream(t *testing.T) {
 	w.read(t, nil)
 	r.run(t, 0)
 	eventually(t, "a page of the former log is stored", func() bool {
-		seq, _ := w.sink.Stored(us)
+		seq, _ := w.sink.LastStoredEntry(us)
 		return seq == 220
 	})
 	w.publish(t, 300)
@@ -284,7 +284,7 @@ func TestRelay_StopsAtAFork(t *testing.T) {
 	}
 	eventually(t, "a cure in the log", func() bool { return strings.Contains(r.logged.String(), "cure=") })
 	r.sink.await(t, good)
-	if seq, _ := r.sink.Stored(us); seq != 20 {
+	if seq, _ := r.sink.LastStoredEntry(us); seq != 20 {
 		t.Fatalf("stored up to %d over a fork", seq)
 	}
 	eventually(t, "ten times Every passes", func() bool { return time.Since(alerted) > 200*time.Millisecond })
@@ -312,7 +312,7 @@ func TestRelay_StopsAtADamagedEntry(t *testing.T) {
 	r.says(ap, crdt.Vector{us: 10}, nil)
 	r.run(t, 0)
 	eventually(t, "an alert", func() bool { return r.stopped(t) == 1 })
-	if seq, _ := r.sink.Stored(us); seq != 6 {
+	if seq, _ := r.sink.LastStoredEntry(us); seq != 6 {
 		t.Errorf("stored up to %d, want 6", seq)
 	}
 	r.says(ap, crdt.Vector{us: 6}, nil)

@@ -29,13 +29,13 @@ type sink struct {
 
 func newSink() *sink { return &sink{logs: map[crdt.Origin]region.LogProgress{}} }
 
-func (s *sink) Stored(log crdt.Origin) (uint64, region.Checksum) {
+func (s *sink) LastStoredEntry(log crdt.Origin) (uint64, region.Checksum) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.logs[log].Stored, s.logs[log].Checksum
 }
 
-func (*sink) WaitAccepting(context.Context) error { return nil }
+func (*sink) WaitAcceptingDeliveries(context.Context) error { return nil }
 
 func (*sink) BeginDelivery() func() { return func() {} }
 
@@ -99,7 +99,7 @@ func (s *sink) await(t testing.TB, h *history) {
 	t.Helper()
 	want := h.head()
 	eventually(t, fmt.Sprintf("all %d entries of %s are stored", want, h.origin), func() bool {
-		seq, _ := s.Stored(h.origin)
+		seq, _ := s.LastStoredEntry(h.origin)
 		return seq == want
 	})
 	s.mu.Lock()

@@ -118,7 +118,7 @@ func waitForRows(t *testing.T, w *regiontest.World, name, from string) {
 // drops rows of the old records, until the test has read all that could show them.
 func TestDeletion_HidesWideRecords(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
+	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
 	records := recordsOf(t, w, "us", "wide")[1:3]
 	prefs := records[0]
 	for n := range 30 {
@@ -179,7 +179,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 // refuses each transaction that would drop them.
 func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
+	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
 	for _, key := range []string{"wide", "own"} {
 		w.OK(t, "us", "PATCH", "/prefs/"+key, `{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0}`, "X-Ack", "all")
 	}

@@ -70,10 +70,10 @@ func (n *Node) openWriter() {
 	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStream
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
-	c.Publish = n.feed.Publish
+	c.PublishApplied = n.feed.Publish
 	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
-	c.Background = func(ctx context.Context) {
+	c.RunInBackground = func(ctx context.Context) {
 		if n.waitOpen(ctx) {
 			n.gc.Run(ctx, n.eraser.Jobs()...)
 		}
@@ -173,6 +173,6 @@ func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error
 		if n.tracker.View().VoterReports()[peer].Format >= format.Deletion {
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
-		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)
+		return snapshot.Write(w, s.Header, s.Rows, s.UnappliedEntries)
 	})
 }

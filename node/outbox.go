@@ -36,7 +36,7 @@ type outbox struct {
 func (o outbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := o.node.readLog(ctx, o.origin, seq+1, maxBytes)
 	for i, r := range records {
-		records[i].Traced = o.node.writer.Traced(region.Position{Origin: o.origin, Seq: r.Seq})
+		records[i].Traced = o.node.writer.IsEntryTraced(region.Position{Origin: o.origin, Seq: r.Seq})
 	}
 	return records, err
 }

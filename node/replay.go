@@ -77,7 +77,7 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 	if err != nil || tail.Origin == s.currentLog {
 		return err
 	}
-	stored, _ := s.node.writer.Stored(tail.Origin)
+	stored, _ := s.node.writer.LastStoredEntry(tail.Origin)
 	var run []*region.Entry
 	for r, err := range s.log.Records(ctx, stored+1) {
 		if err != nil {
@@ -115,7 +115,7 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 		return nil
 	}
 	log := run[0].Origin
-	before, _ := s.node.writer.Stored(log)
+	before, _ := s.node.writer.LastStoredEntry(log)
 	err := s.node.writer.Deliver(ctx, run)
 	peers := s.node.tracker.View().Peers()
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
@@ -132,7 +132,7 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	case err != nil:
 		return err
 	}
-	after, _ := s.node.writer.Stored(log)
+	after, _ := s.node.writer.LastStoredEntry(log)
 	s.numRecovered += int(after - before) //nolint:gosec // a run's length
 	return nil
 }

@@ -117,7 +117,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		if c.Region == "ap" {
-			c.Writer.MergePace = pace
+			c.Writer.MinMergeInterval = pace
 		} else {
 			limit(c, func(r *topology.Retention) { r.MaxBytesPerPeer = 1 << 20 })
 		}

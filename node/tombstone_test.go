@@ -32,7 +32,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 	pace := time.Duration(0)
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
 		if c.Region == "us" {
-			c.Writer.MergePace = pace
+			c.Writer.MinMergeInterval = pace
 		}
 	}})
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)

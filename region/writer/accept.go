@@ -11,20 +11,20 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// request holds the writes of one caller. They are committed in order, in one group commit or in several.
-type request struct {
-	writes          []region.Write
-	results         []region.Result
-	errs            []error
-	trace           *trace.Request
-	done            chan struct{} // closed when every write has a result
-	queuedAt        time.Time
-	groupsAtEnqueue uint64 // the writer's count of group commits when the request was queued
+// writeRequest holds the writes of one caller. They are committed in order, in one group commit or in several.
+type writeRequest struct {
+	writes                []region.Write
+	results               []region.Result
+	errs                  []error
+	trace                 *trace.Request
+	done                  chan struct{} // closed when every write has a result
+	queuedAt              time.Time
+	groupCommitsAtEnqueue uint64 // the writer's count of group commits when the request was queued
 
-	mu        sync.Mutex
-	taken     int  // the number of writes that were added to a group commit or refused
-	abandoned bool // whether the caller has stopped waiting, so that its remaining writes are skipped
-	completed int
+	mu                 sync.Mutex
+	numWritesStarted   int  // the number of writes that were added to a group commit or refused
+	callerGaveUp       bool // whether the caller has stopped waiting, so that its remaining writes are skipped
+	numWritesCompleted int
 }
 
 // Do performs one write, and returns when it is committed or refused. Its errors wrap region.ErrUnavailable (the write
@@ -38,7 +38,7 @@ func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, err
 // DoAll performs several writes in order, and returns a result and an error for each. They are not atomic: they may be
 // spread over several transactions.
 func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
-	r := &request{writes: ws, trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
+	r := &writeRequest{writes: ws, trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
 		return r.results, r.errs
 	}
@@ -51,8 +51,8 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 			}
 		}
 	})
-	if err := w.accept(r); err != nil {
-		r.refuse(err)
+	if err := w.enqueueRequest(r); err != nil {
+		r.failRemainingWrites(err)
 	}
 	select {
 	case <-r.done:
@@ -62,14 +62,14 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 	}
 }
 
-// accept queues a request for the writer's goroutine.
-func (w *Writer) accept(r *request) error {
+// enqueueRequest queues a request for the writer's goroutine.
+func (w *Writer) enqueueRequest(r *writeRequest) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.acceptsWrites {
 		return region.ErrUnavailable
 	}
-	r.queuedAt, r.groupsAtEnqueue = time.Now(), w.groupCount.Load()
+	r.queuedAt, r.groupCommitsAtEnqueue = time.Now(), w.groupCommitCount.Load()
 	select {
 	case w.requests <- r:
 		return nil
@@ -82,45 +82,45 @@ var errQueueFull = fmt.Errorf("%w: too many writes are waiting", region.ErrUnava
 
 // A queued request is refused as overload only after it has waited both this long and for this many group commits. Time
 // alone is not enough, because one slow commit is not an overload.
-const maxWait, maxGroups = 3 * time.Second, 4
+const shedAfterWait, shedAfterGroupCommits = 3 * time.Second, 4
 
 // shouldShed reports whether r has waited so long that it is refused in favour of the requests behind it. Otherwise
 // every request in a full queue would begin just before its caller times out, and end with an unknown outcome. A
 // request that has begun is never shed.
-func (w *Writer) shouldShed(r *request) bool {
+func (w *Writer) shouldShed(r *writeRequest) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.taken == 0 && len(w.requests) > 0 && w.groupCount.Load()-r.groupsAtEnqueue > maxGroups && time.Since(r.queuedAt) > maxWait
+	return r.numWritesStarted == 0 && len(w.requests) > 0 && w.groupCommitCount.Load()-r.groupCommitsAtEnqueue > shedAfterGroupCommits && time.Since(r.queuedAt) > shedAfterWait
 }
 
-// takeNext removes the request's next write and returns its index, provided that the callback fits accepts the write.
+// takeNextWrite removes the request's next write and returns its index, provided that the callback fits accepts the write.
 // ok says whether a write was removed. more is false if none was left.
-func (r *request) takeNext(fits func(*region.Write) bool) (i int, ok, more bool) {
+func (r *writeRequest) takeNextWrite(fits func(*region.Write) bool) (i int, ok, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.abandoned || r.taken == len(r.writes) {
+	if r.callerGaveUp || r.numWritesStarted == len(r.writes) {
 		return 0, false, false
 	}
-	if !fits(&r.writes[r.taken]) {
+	if !fits(&r.writes[r.numWritesStarted]) {
 		return 0, false, true
 	}
-	r.taken++
-	return r.taken - 1, true, true
+	r.numWritesStarted++
+	return r.numWritesStarted - 1, true, true
 }
 
-func (r *request) setResult(i int, result region.Result, err error) {
+func (r *writeRequest) setResult(i int, result region.Result, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.results[i], r.errs[i] = result, err
-	if r.completed++; r.completed == len(r.writes) {
+	if r.numWritesCompleted++; r.numWritesCompleted == len(r.writes) {
 		close(r.done)
 	}
 }
 
-// refuse fails, with err, each write of the request that has not been added to a group commit.
-func (r *request) refuse(err error) {
+// failRemainingWrites fails, with err, each write of the request that has not been added to a group commit.
+func (r *writeRequest) failRemainingWrites(err error) {
 	all := func(*region.Write) bool { return true }
-	for i, ok, _ := r.takeNext(all); ok; i, ok, _ = r.takeNext(all) {
+	for i, ok, _ := r.takeNextWrite(all); ok; i, ok, _ = r.takeNextWrite(all) {
 		r.setResult(i, region.Result{}, err)
 	}
 }
@@ -128,15 +128,15 @@ func (r *request) refuse(err error) {
 // abandon is called when the caller stops waiting, and returns the results so far. An unfinished write that is already
 // part of a group commit gets region.ErrUnknownOutcome. The later writes are never performed, and get
 // region.ErrUnavailable.
-func (r *request) abandon(cause error) ([]region.Result, []error) {
+func (r *writeRequest) abandon(cause error) ([]region.Result, []error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.abandoned = true
+	r.callerGaveUp = true
 	results, errs := slices.Clone(r.results), slices.Clone(r.errs)
 	for i := range errs {
 		switch {
 		case results[i].Outcome != 0 || errs[i] != nil:
-		case i < r.taken:
+		case i < r.numWritesStarted:
 			errs[i] = fmt.Errorf("%w: %w", region.ErrUnknownOutcome, cause)
 		default:
 			errs[i] = fmt.Errorf("%w: %w", region.ErrUnavailable, cause)

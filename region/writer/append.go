@@ -31,20 +31,20 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 	if err := w.stepRecovery(ctx, recovery.Appending); err != nil || !w.mayAppend() {
 		return 0, err
 	}
-	g := w.formGroup()
-	if len(g.members) == 0 {
+	g := w.formCommitGroup()
+	if len(g.writes) == 0 {
 		return 0, nil
 	}
 	if merges {
-		g.merged = w.takeDeliveries()
-		g.merged.toApply = w.selectApplicable(maxPiggybacked)
+		g.piggybackedMerge = w.takeDeliveries()
+		g.piggybackedMerge.toApply = w.selectEntriesToApply(maxPiggybackedEvents)
 	}
-	return len(g.members), w.appendGroup(ctx, g)
+	return len(g.writes), w.appendGroup(ctx, g)
 }
 
 // appendGroup commits the group of writes g, and sends the results to their callers. A returned error makes the writer
 // reconnect to the database.
-func (w *Writer) appendGroup(ctx context.Context, g *group) error {
+func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
 		g.fail(errDiskFull)
@@ -57,42 +57,42 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	c, err := w.planCommit(ctx, g)
 	if err == nil && c != nil {
 		if c.Entry != nil {
-			c.Entry.NoClientWaiting = g.noneAwaited()
+			c.Entry.NoClientWaiting = g.needsNoPeerAck()
 			w.markTraced(g, c.Entry)
 		}
-		if err = w.commit(ctx, c, g.merged.toApply...); err == nil {
+		if err = w.commit(ctx, c, g.piggybackedMerge.toApply...); err == nil {
 			g.logCommitted(c.Entry)
 		}
 	}
-	if !g.merged.empty() && store.IsStatementError(err) {
-		return w.retrySeparately(ctx, g, err)
+	if !g.piggybackedMerge.empty() && store.IsStatementError(err) {
+		return w.retryWritesAndMergeSeparately(ctx, g, err)
 	}
-	w.noteMergeError(g.merged, err)
-	w.finishDeliveries(g.merged, err)
+	w.noteMergeError(g.piggybackedMerge, err)
+	w.finishDeliveries(g.piggybackedMerge, err)
 	if err != nil {
 		return w.handleGroupError(ctx, g, c, err)
 	}
-	if !g.merged.empty() {
-		w.noteMerged(g.merged, start)
+	if !g.piggybackedMerge.empty() {
+		w.recordMergeSuccess(g.piggybackedMerge, start)
 	}
-	g.respond()
-	w.metrics.local.observe(len(g.members), time.Since(start))
+	g.sendResults()
+	w.metrics.localTx.observe(len(g.writes), time.Since(start))
 	return nil
 }
 
 // handleGroupError handles a failure to plan or commit a group of writes. If the commit's outcome is unknown, the
 // writer looks it up after reconnecting. If the database rejected the data, the writes are retried one by one.
-func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit, err error) error {
+func (w *Writer) handleGroupError(ctx context.Context, g *commitGroup, c *store.Commit, err error) error {
 	switch {
 	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
-		g.entry, g.head, w.inDoubt = c.Entry, w.session.Head(), g
+		g.inDoubtEntry, g.headBeforeCommit, w.inDoubtGroup = c.Entry, w.session.Head(), g
 		return err
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
 		w.publishState() // The region is no longer eligible to lead handles.
 		g.fail(errDiskFull)
-	case store.IsDataError(err) && len(g.members) > 1:
-		return w.retryEach(ctx, g)
+	case store.IsDataError(err) && len(g.writes) > 1:
+		return w.retryWritesOneByOne(ctx, g)
 	case store.IsDataError(err):
 		g.fail(fmt.Errorf("%w: %w", region.ErrRejected, err))
 	default:
@@ -104,12 +104,12 @@ func (w *Writer) handleGroupError(ctx context.Context, g *group, c *store.Commit
 	return nil
 }
 
-// retrySeparately handles a failed transaction that combined local writes with peers' entries. Either part may have
+// retryWritesAndMergeSeparately handles a failed transaction that combined local writes with peers' entries. Either part may have
 // caused the error, so each is retried in its own transaction. The peers' entries are not retried after a lock timeout
 // or on a full disk.
-func (w *Writer) retrySeparately(ctx context.Context, g *group, err error) error {
-	with := g.merged
-	g.merged = mergeBatch{}
+func (w *Writer) retryWritesAndMergeSeparately(ctx context.Context, g *commitGroup, err error) error {
+	with := g.piggybackedMerge
+	g.piggybackedMerge = mergeBatch{}
 	if !store.IsLockTimeout(err) && !store.IsDiskFull(err) {
 		err = w.commitMerge(ctx, with)
 	}
@@ -120,11 +120,11 @@ func (w *Writer) retrySeparately(ctx context.Context, g *group, err error) error
 	return w.appendGroup(ctx, g)
 }
 
-// retryEach commits the writes of a refused group one by one, so that only the write that caused the error fails.
-func (w *Writer) retryEach(ctx context.Context, g *group) error {
-	for i := range g.members {
-		if err := w.appendGroup(ctx, &group{members: g.members[i : i+1]}); err != nil {
-			rest := &group{members: g.members[i+1:]}
+// retryWritesOneByOne commits the writes of a refused group one by one, so that only the write that caused the error fails.
+func (w *Writer) retryWritesOneByOne(ctx context.Context, g *commitGroup) error {
+	for i := range g.writes {
+		if err := w.appendGroup(ctx, &commitGroup{writes: g.writes[i : i+1]}); err != nil {
+			rest := &commitGroup{writes: g.writes[i+1:]}
 			rest.fail(store.MarkNoEffect(err))
 			return err
 		}
@@ -134,32 +134,32 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 
 // planCommit prepares a group commit in memory. It applies the peers' entries and then the local writes to the affected
 // rows, and builds a log entry from the writes. It returns nil if there is nothing to commit.
-func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error) {
+func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit, error) {
 	view := w.tracker.View()
 	now := view.MedianClockTime()
 	rows, err := w.readRows(ctx, g, now)
 	if err != nil {
 		return nil, err
 	}
-	tx, c := w.apply(rows, g.merged)
+	tx, c := w.applyEntries(rows, g.piggybackedMerge)
 	head := w.session.Head()
 	p := state.NewPlan(tx, region.Entry{
-		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
+		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedVectorAfter(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.View()
+	p.Now, p.ActiveErasures, view = now, w.activeErasures, w.tracker.View()
 	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.collectedTexts
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
-	for i := range g.members {
-		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrPartialBatch) {
-			return nil, g.members[i].err
+	for i := range g.writes {
+		if w.planWrite(p, view, &g.writes[i]); errors.Is(g.writes[i].err, state.ErrPartialBatch) {
+			return nil, g.writes[i].err
 		}
 	}
-	remembered := g.setVectors(p)
+	remembered := g.setResultVectors(p)
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
 		c.Entry = &p.Entry
-	} else if !remembered && g.merged.empty() {
+	} else if !remembered && g.piggybackedMerge.empty() {
 		return nil, nil
 	}
 	return c, nil
@@ -167,16 +167,16 @@ func (w *Writer) planCommit(ctx context.Context, g *group) (*store.Commit, error
 
 // readRows reads the rows that the group commit g touches. A write to an expired record deletes that record first, so a
 // second query reads the rows for such deletions.
-func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
-	rows, again := w.readSet(g.merged), false
-	for i := range g.members {
-		rows.AddWriteReads(g.members[i].write)
+func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*state.Rows, error) {
+	rows, again := w.readSet(g.piggybackedMerge), false
+	for i := range g.writes {
+		rows.AddWriteReads(g.writes[i].write)
 	}
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, err
 	}
-	for i := range g.members {
-		again = rows.AddExpiryReads(g.members[i].write, now)
+	for i := range g.writes {
+		again = rows.AddExpiryReads(g.writes[i].write, now)
 	}
 	if !again {
 		return rows, nil
@@ -184,9 +184,9 @@ func (w *Writer) readRows(ctx context.Context, g *group, now time.Time) (*state.
 	return rows, w.session.Fill(ctx, rows)
 }
 
-// appliedWith returns the region's applied vector as it will be after the current transaction. moved holds the logs
+// appliedVectorAfter returns the region's applied vector as it will be after the current transaction. moved holds the logs
 // that the transaction advances.
-func (w *Writer) appliedWith(moved map[crdt.Origin]region.LogProgress) crdt.Vector {
+func (w *Writer) appliedVectorAfter(moved map[crdt.Origin]region.LogProgress) crdt.Vector {
 	if len(moved) == 0 {
 		return w.applied
 	}

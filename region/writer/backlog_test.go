@@ -21,7 +21,7 @@ func TestInbox_IsReadBesideLocalWrites(t *testing.T) {
 	} {
 		t.Run("writes "+name, func(t *testing.T) {
 			t.Parallel()
-			r := newRig(t, func(c *writer.Config) { c.MaxWaitingBytes = 1 })
+			r := newRig(t, func(c *writer.Config) { c.MaxUnappliedBytesPerLog = 1 })
 			eu, ap := newRemote("eu"), newRemote("ap")
 			first := ap.entry(nil)
 			for range 20 {

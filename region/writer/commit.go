@@ -19,46 +19,46 @@ import (
 // that is not durable (I1).
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
 	if c.Entry != nil && !w.mayAppend() {
-		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLog.State, recovery.ErrInvariant)
+		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLogRecovery.State, recovery.ErrInvariant)
 	}
 	if err := checkPositions(c.Positions); err != nil {
 		return err
 	}
-	c.Account.DropErasedConflicts(&w.erasing)
+	c.Account.DropErasedConflicts(&w.activeErasures)
 	if err := w.session.Commit(ctx, c); err != nil {
 		return err
 	}
-	w.noteErasures(c)
+	w.updateActiveErasures(c)
 	w.noteWriteSucceeded()
-	w.metrics.countLedger(c.Account)
+	w.metrics.countLedgerDelta(c.Account)
 	w.cfg.OnCommit(c.Rows)
 	w.collectedTexts.Add(c.Rows)
-	w.noteAccountInUse(c.Entry)
-	w.detectLostAccounts(c.Rows)
-	w.readApplied()
+	w.markEscrowAccountInUse(c.Entry)
+	w.detectLostEscrowAccounts(c.Rows)
+	w.refreshAppliedVector()
 	if c.Entry != nil {
 		merged = append(merged, c.Entry)
 	}
-	w.recordCauses(merged...)
+	w.recordEntryDeps(merged...)
 	if e := c.Entry; e != nil && !e.NoClientWaiting {
-		w.awaited = region.Position{Origin: e.Origin, Seq: e.Seq}
+		w.lastEntryNeedingAck = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
 	w.publishState(c.Inbox...)
-	w.cfg.Publish(w.applied, merged)
+	w.cfg.PublishApplied(w.applied, merged)
 	// Send the entry to peers only after the tracker has recorded it. Otherwise a peer could acknowledge an entry that
 	// the tracker does not know, and that would look like a rollback of this database.
 	if e := c.Entry; e != nil {
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
-		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced})
+		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced})
 	}
 	return nil
 }
 
-// readApplied rebuilds w.applied from the session. It allocates a new vector, because other goroutines share the old
+// refreshAppliedVector rebuilds w.applied from the session. It allocates a new vector, because other goroutines share the old
 // one.
-func (w *Writer) readApplied() {
+func (w *Writer) refreshAppliedVector() {
 	head, positions := w.session.Head(), w.session.Positions()
 	w.applied = make(crdt.Vector, len(positions)+1)
 	w.applied[head.Origin] = head.Seq
@@ -80,42 +80,42 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	for log, p := range positions {
 		stored[log], ordinals[log], sums[log] = p.Stored, p.Ordinal, p.Checksum
 	}
-	waiting := w.pruneWaiting()
+	waiting := w.pruneUnappliedQueues()
 	missingDeps := w.missingDeps(waiting, stored)
 	if missingDeps[head.Origin] > head.Seq {
-		w.noteEvent(recovery.RollbackHinted, w.session)
+		w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
 	}
-	state := w.ownLog.State
+	state := w.ownLogRecovery.State
 	w.tracker.RecordCommit(&position.LocalState{
 		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
-		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.causes, World: w.session.World(),
-		OwnLogState: state, RollbackSuspicion: w.ownLog.Suspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.World(),
+		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.Suspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.Format,
 		MayDelayReport:      len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
-		LastEntryNeedingAck: w.awaited,
+		LastEntryNeedingAck: w.lastEntryNeedingAck,
 	})
 }
 
-// recordCauses records the dependencies of the first applied entry of each region's latest log. That entry implies the
+// recordEntryDeps records the dependencies of the first applied entry of each region's latest log. That entry implies the
 // region's earlier logs, so those logs can be omitted when a version vector is shortened.
-func (w *Writer) recordCauses(applied ...*region.Entry) {
+func (w *Writer) recordEntryDeps(applied ...*region.Entry) {
 	for _, e := range applied {
-		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].Position.Origin.Epoch {
+		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.entryDepsByRegion[e.Origin.Region].Position.Origin.Epoch {
 			continue
 		}
 		deps := crdt.Vector{}
 		for log, seq := range e.Deps {
 			deps[log] = min(seq, w.applied[log]) // Some dependencies may be permanently lost.
 		}
-		w.causes = maps.Clone(w.causes) // Published views share the previous map.
-		w.causes[e.Origin.Region] = position.EntryDeps{Position: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
+		w.entryDepsByRegion = maps.Clone(w.entryDepsByRegion) // Published views share the previous map.
+		w.entryDepsByRegion[e.Origin.Region] = position.EntryDeps{Position: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
 	}
 }
 
-// loadCauses reads the dependencies of each region's last applied entry, which are used to shorten version vectors. It
+// loadEntryDeps reads the dependencies of each region's last applied entry, which are used to shorten version vectors. It
 // ignores errors, because their only effect is longer vectors.
-func (w *Writer) loadCauses(ctx context.Context) {
-	w.causes = map[string]position.EntryDeps{}
+func (w *Writer) loadEntryDeps(ctx context.Context) {
+	w.entryDepsByRegion = map[string]position.EntryDeps{}
 	last := map[string]crdt.Origin{}
 	for log, seq := range w.applied {
 		if seq > 0 && log.Epoch > last[log.Region].Epoch {
@@ -124,37 +124,37 @@ func (w *Writer) loadCauses(ctx context.Context) {
 	}
 	for _, log := range last {
 		if e, known, err := w.session.Entry(ctx, log, w.applied[log]); known && err == nil {
-			w.recordCauses(e)
+			w.recordEntryDeps(e)
 		}
 	}
 }
 
-// ship passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox
+// sendToShipper passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox
 // instead.
-func (w *Writer) ship(r region.EncodedEntry) {
+func (w *Writer) sendToShipper(r region.EncodedEntry) {
 	select {
-	case w.commits <- r:
+	case w.committedEntries <- r:
 	default:
 	}
 }
 
-// resolveInDoubt looks up whether a commit that was interrupted by a broken database connection took effect, and
+// resolveInDoubtCommit looks up whether a commit that was interrupted by a broken database connection took effect, and
 // notifies the waiting callers (I1). The result is final, because the new session holds the writer's lock, and
 // everything that it has read is durable.
-func (w *Writer) resolveInDoubt() {
-	g := w.inDoubt
+func (w *Writer) resolveInDoubtCommit() {
+	g := w.inDoubtGroup
 	if g == nil {
 		return
 	}
-	wrote, err := w.session.WasCommitted(g.entry, g.head)
+	wrote, err := w.session.WasCommitted(g.inDoubtEntry, g.headBeforeCommit)
 	switch {
 	case err != nil:
 		g.fail(fmt.Errorf("%w: %w", region.ErrUnknownOutcome, err))
 	case wrote:
-		g.logCommitted(g.entry)
-		g.respond()
+		g.logCommitted(g.inDoubtEntry)
+		g.sendResults()
 	default:
 		g.fail(fmt.Errorf("%w: the connection broke before the commit", region.ErrUnavailable))
 	}
-	w.inDoubt = nil
+	w.inDoubtGroup = nil
 }

@@ -18,24 +18,24 @@ import (
 type Config struct {
 	// Region is the region's name.
 	Region string
-	// LocalPace is the minimum time from the start of one group commit to the next. A transaction costs about the same
+	// MinGroupCommitInterval is the minimum time from the start of one group commit to the next. A transaction costs about the same
 	// for 2 writes as for 20, so under load a pause raises throughput. An idle region commits at once. Defaults to 2ms.
-	LocalPace time.Duration
-	// MergePace is the minimum time between merges of fewer than MaxRun events. Defaults to 8ms.
-	MergePace time.Duration
-	// MaxRun bounds the events of one merge, although a single entry may exceed it. It determines how long a local
+	MinGroupCommitInterval time.Duration
+	// MinMergeInterval is the minimum time between merges of fewer than MaxEventsPerMerge events. Defaults to 8ms.
+	MinMergeInterval time.Duration
+	// MaxEventsPerMerge bounds the events of one merge, although a single entry may exceed it. It determines how long a local
 	// write may wait during a catch-up: 2,000 events take about 30 ms. Larger merges write a hot key less often.
 	// Defaults to 2000.
-	MaxRun int
-	// MaxDropped limits how many rows one transaction removes when it deletes multi-row records (preferences and
+	MaxEventsPerMerge int
+	// MaxRowsDroppedPerTx limits how many rows one transaction removes when it deletes multi-row records (preferences and
 	// texts). Defaults to state.MaxPurgedRowsPerTx.
-	MaxDropped int
-	// MaxQueue limits the write requests that wait to be committed. Further requests are refused with
+	MaxRowsDroppedPerTx int
+	// MaxQueuedRequests limits the write requests that wait to be committed. Further requests are refused with
 	// region.ErrUnavailable. Defaults to 4096.
-	MaxQueue int
-	// MaxWaitingBytes limits, for each log, the bytes of entries kept in memory while they wait for their dependencies.
+	MaxQueuedRequests int
+	// MaxUnappliedBytesPerLog limits, for each log, the bytes of entries kept in memory while they wait for their dependencies.
 	// Further entries are read back from the inbox table later. Defaults to 8 MiB.
-	MaxWaitingBytes int
+	MaxUnappliedBytesPerLog int
 	// LockTimeout is how long a new database session waits for the lock that makes it the only writer. Defaults to 15s.
 	LockTimeout time.Duration
 	// Now reads the region's physical clock, including any skew set for an experiment. Defaults to time.Now.
@@ -49,25 +49,25 @@ type Config struct {
 	// IgnoreDeps disables causal ordering (I6). A peer's entry then waits only for the entries that added the values
 	// which it removes or replaces.
 	IgnoreDeps bool
-	// Publish is called with the applied entries, in order, after each commit is visible to readers. It is also called,
+	// PublishApplied is called with the applied entries, in order, after each commit is visible to readers. It is also called,
 	// without entries, when the writer reloads its state from the database. It must not block, and may be nil.
-	Publish func(applied crdt.Vector, entries []*region.Entry)
+	PublishApplied func(applied crdt.Vector, entries []*region.Entry)
 	// OnCommit is called with the rows of each commit, before the tracker learns of the commit. It is also called, with
 	// nil, when the writer reloads its state from the database. It must not block, and may be nil.
 	OnCommit func(rows *state.Rows)
-	// Background runs during each database session, and must return when ctx is cancelled. It may be nil.
-	Background func(ctx context.Context)
+	// RunInBackground runs during each database session, and must return when ctx is cancelled. It may be nil.
+	RunInBackground func(ctx context.Context)
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 }
 
 func (c Config) withDefaults() Config {
-	c.LocalPace = cmp.Or(c.LocalPace, 2*time.Millisecond)
-	c.MergePace = cmp.Or(c.MergePace, 8*time.Millisecond)
-	c.MaxRun = cmp.Or(c.MaxRun, 2000)
-	c.MaxQueue = cmp.Or(c.MaxQueue, 4096)
-	c.MaxWaitingBytes = cmp.Or(c.MaxWaitingBytes, 8<<20)
+	c.MinGroupCommitInterval = cmp.Or(c.MinGroupCommitInterval, 2*time.Millisecond)
+	c.MinMergeInterval = cmp.Or(c.MinMergeInterval, 8*time.Millisecond)
+	c.MaxEventsPerMerge = cmp.Or(c.MaxEventsPerMerge, 2000)
+	c.MaxQueuedRequests = cmp.Or(c.MaxQueuedRequests, 4096)
+	c.MaxUnappliedBytesPerLog = cmp.Or(c.MaxUnappliedBytesPerLog, 8<<20)
 	c.LockTimeout = cmp.Or(c.LockTimeout, 15*time.Second)
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
@@ -79,14 +79,14 @@ func (c Config) withDefaults() Config {
 			return recovery.StreamCheck{Confirms: true}
 		}
 	}
-	if c.Publish == nil {
-		c.Publish = func(crdt.Vector, []*region.Entry) {}
+	if c.PublishApplied == nil {
+		c.PublishApplied = func(crdt.Vector, []*region.Entry) {}
 	}
 	if c.OnCommit == nil {
 		c.OnCommit = func(*state.Rows) {}
 	}
-	if c.Background == nil {
-		c.Background = func(context.Context) {}
+	if c.RunInBackground == nil {
+		c.RunInBackground = func(context.Context) {}
 	}
 	return c
 }

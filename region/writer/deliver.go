@@ -20,8 +20,8 @@ func (d *delivery) finish(err error) {
 	d.done <- err
 }
 
-// Stored returns the sequence number and checksum of the last entry of log in this database, whether applied or not.
-func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
+// LastStoredEntry returns the sequence number and checksum of the last entry of log in this database, whether applied or not.
+func (w *Writer) LastStoredEntry(log crdt.Origin) (uint64, region.Checksum) {
 	local := w.tracker.Local()
 	if local == nil {
 		return 0, region.Checksum{}
@@ -32,11 +32,11 @@ func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 // BeginDelivery records that entries were received and may be passed to Deliver, until done is called.
 func (w *Writer) BeginDelivery() (done func()) { return w.tracker.BeginDelivery() }
 
-// WaitAccepting waits until the writer accepts log entries from peers, or returns ctx's error. The writer accepts none
+// WaitAcceptingDeliveries waits until the writer accepts log entries from peers, or returns ctx's error. The writer accepts none
 // while the database is unavailable or may need a snapshot first.
-func (w *Writer) WaitAccepting(ctx context.Context) error {
+func (w *Writer) WaitAcceptingDeliveries(ctx context.Context) error {
 	w.mu.Lock()
-	merging := w.merging
+	merging := w.deliveriesOpen
 	w.mu.Unlock()
 	select {
 	case <-merging:
@@ -46,16 +46,16 @@ func (w *Writer) WaitAccepting(ctx context.Context) error {
 	}
 }
 
-func (w *Writer) setMerging(merges bool) {
+func (w *Writer) setAcceptsDeliveries(merges bool) {
 	if merges == w.acceptsDeliveries {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.acceptsDeliveries = merges; merges {
-		close(w.merging)
+		close(w.deliveriesOpen)
 	} else {
-		w.merging = make(chan struct{})
+		w.deliveriesOpen = make(chan struct{})
 	}
 }
 

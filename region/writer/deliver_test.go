@@ -38,7 +38,9 @@ func (r *remote) entry(deps crdt.Vector) *region.Entry {
 func TestDeliver_WaitsForWhatAnEntryDependsOn(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
-			tight := func(c *writer.Config) { c.MaxWaitingBytes, c.MaxRun, c.MergePace = 1, 3, time.Millisecond }
+			tight := func(c *writer.Config) {
+				c.MaxUnappliedBytesPerLog, c.MaxEventsPerMerge, c.MinMergeInterval = 1, 3, time.Millisecond
+			}
 			r := &rig{dsn: newDatabase(t)}
 			r.wire = regiontest.NewDBProxy(t, r.dsn)
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, tight)
@@ -91,7 +93,7 @@ func TestDeliver_DuplicatesAndGaps(t *testing.T) {
 		t.Errorf("entry 5 after 3: %v, want %v", err, writer.ErrGap)
 	}
 	deliver(t, r.writer, late)
-	if seq, sum := r.writer.Stored(eu.origin); seq != 4 || sum != late.Checksum {
+	if seq, sum := r.writer.LastStoredEntry(eu.origin); seq != 4 || sum != late.Checksum {
 		t.Errorf("stored up to %d %s", seq, sum)
 	}
 	if got := number(t, r.sql(t), "select value from counter_value where key = 'a'"); got != 4 {
@@ -147,11 +149,11 @@ func TestDeliver_RefusesAnotherHistory(t *testing.T) {
 			t.Errorf("%s: %v, want %v", what, err, region.ErrFork)
 		}
 	}
-	if seq, sum := r.writer.Stored(ours.origin); seq != 3 || sum != ours.log[2].Checksum {
+	if seq, sum := r.writer.LastStoredEntry(ours.origin); seq != 3 || sum != ours.log[2].Checksum {
 		t.Errorf("stored up to %d %s", seq, sum)
 	}
 	deliver(t, r.writer, ours.log[1:]...)
-	if seq, sum := r.writer.Stored(ours.origin); seq != 4 || sum != ours.log[3].Checksum {
+	if seq, sum := r.writer.LastStoredEntry(ours.origin); seq != 4 || sum != ours.log[3].Checksum {
 		t.Errorf("stored up to %d %s", seq, sum)
 	}
 }
@@ -183,11 +185,11 @@ func TestDeliver_IsRefusedWhileNothingMayBeMerged(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if err := r.writer.WaitAccepting(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	if err := r.writer.WaitAcceptingDeliveries(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("entries are accepted, or %v", err)
 	}
 	r.claim(0, region.Checksum{})
-	if err := r.writer.WaitAccepting(t.Context()); err != nil {
+	if err := r.writer.WaitAcceptingDeliveries(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	deliver(t, r.writer, first)

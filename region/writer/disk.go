@@ -28,7 +28,7 @@ type diskState struct {
 func (w *Writer) noteDiskFull(err error) {
 	now := time.Now()
 	w.disk.retryAt = now.Add(fullDiskBackoff)
-	w.mergeAt = w.disk.retryAt
+	w.nextMergeAt = w.disk.retryAt
 	if w.disk.fullSince.IsZero() {
 		w.disk.fullSince = now
 		w.metrics.diskFull.Set(1)

@@ -27,7 +27,7 @@
 //   - I14, I18: the writer appends only when package recovery permits it, and performs that package's actions
 //     (recover.go).
 //   - I12: every transaction increments the commit count in log_head, and fails if another process has changed it.
-//   - A local write never waits for a long merge: merges are bounded by MaxRun events,
+//   - A local write never waits for a long merge: merges are bounded by MaxEventsPerMerge events,
 //     and take two thirds of the time while local writes wait.
 //   - Nor does it wait long for garbage collection: package gc calls Transact for a quarter of the time at most, about 4 ms at once.
 //

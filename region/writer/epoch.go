@@ -38,16 +38,16 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 		return reported.Rollback, nil
 	}
 	for _, r := range records {
-		if reason, err := w.compareRecord(ctx, r); reason != "" || err != nil {
+		if reason, err := w.compareWithPeerRecord(ctx, r); reason != "" || err != nil {
 			return recovery.Rollback{Reason: reason}, err
 		}
 	}
 	return recovery.Rollback{}, nil
 }
 
-// compareRecord describes how a peer's knowledge of this region's log conflicts with the database. It returns "" if
+// compareWithPeerRecord describes how a peer's knowledge of this region's log conflicts with the database. It returns "" if
 // they agree.
-func (w *Writer) compareRecord(ctx context.Context, r recovery.PeerRecord) (string, error) {
+func (w *Writer) compareWithPeerRecord(ctx context.Context, r recovery.PeerRecord) (string, error) {
 	head := w.session.Head()
 	if reason := r.Exceeds(region.Position{Origin: head.Origin, Seq: head.Seq}); reason != "" || !r.HasChecksum || r.Stored == 0 {
 		return reason, nil
@@ -74,11 +74,11 @@ func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (s
 // beginEpoch ends this region's current log and starts a new log, with an epoch higher than any that the region is
 // known to have used.
 func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recovery.Survey) error {
-	if err := w.ownLog.CheckNewEpoch(storedFlags(w.session)); err != nil {
+	if err := w.ownLogRecovery.CheckNewEpoch(storedRecoveryFlags(w.session)); err != nil {
 		return err
 	}
 	from, account := w.session.Head(), w.session.EscrowAccount().Name
-	epoch := max(from.Origin.Epoch, w.ownLog.Rollback.Epoch)
+	epoch := max(from.Origin.Epoch, w.ownLogRecovery.Rollback.Epoch)
 	for origin := range w.session.Positions() {
 		if origin.Region == w.cfg.Region {
 			epoch = max(epoch, origin.Epoch)
@@ -91,13 +91,13 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	if err := w.session.BeginEpoch(ctx, epoch, a.Flags.Suspicion); err != nil {
 		return err
 	}
-	w.noteEvent(recovery.EpochBegun, w.session)
+	w.noteRecoveryEvent(recovery.EpochBegun, w.session)
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
 		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", a.NewEpoch)
 	if w.session.EscrowAccount().Name != account && from.Format >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", account)
 	}
-	return w.reload(ctx)
+	return w.reloadFromDatabase(ctx)
 }
 
 // nextEpoch returns an epoch number above last. The number itself encodes the flag unsynced (see crdt.Origin.Unsynced).

@@ -11,31 +11,31 @@ import (
 // loadErasures reads the erasures (requests to delete a subject's data everywhere) that are currently deleting data,
 // and indexes them by subject.
 func (w *Writer) loadErasures(ctx context.Context) error {
-	w.erasing = region.ErasureIndex{}
+	w.activeErasures = region.ErasureIndex{}
 	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
 		page, err := w.store.Erasures(ctx, region.StageDeleting, after, 1000)
 		if err != nil || len(page) == 0 {
 			return err
 		}
 		for _, after = range page {
-			w.erasing.Add(after.ID, after.Subject)
+			w.activeErasures.Add(after.ID, after.Subject)
 		}
 	}
 	return nil
 }
 
-// noteErasures updates the in-memory index of data erasures in progress, for those that the commit c has moved into or
+// updateActiveErasures updates the in-memory index of data erasures in progress, for those that the commit c has moved into or
 // out of the deleting stage.
-func (w *Writer) noteErasures(c *store.Commit) {
+func (w *Writer) updateActiveErasures(c *store.Commit) {
 	if c.Account.DeleteAllConflicts {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")
 	}
 	for id, cell := range c.Rows.Erasures {
 		if cell.Old != cell.New && cell.Old.InStage(region.StageDeleting) {
-			w.erasing.Remove(id, cell.Old.Subject)
+			w.activeErasures.Remove(id, cell.Old.Subject)
 		}
 		if cell.Old != cell.New && cell.New.InStage(region.StageDeleting) {
-			w.erasing.Add(id, cell.New.Subject)
+			w.activeErasures.Add(id, cell.New.Subject)
 		}
 	}
 }

@@ -9,32 +9,32 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// noteAccountInUse marks the current escrow account as in use once the region serves clients or has written to a stock.
+// markEscrowAccountInUse marks the current escrow account as in use once the region serves clients or has written to a stock.
 // Units found in the account before then must come from a lost database, and reveal a rollback. written is the entry
 // that was just committed, or nil.
-func (w *Writer) noteAccountInUse(written *region.Entry) {
+func (w *Writer) markEscrowAccountInUse(written *region.Entry) {
 	account := w.session.EscrowAccount().Name
-	if account == w.accountInUse {
+	if account == w.escrowAccountInUse {
 		return
 	}
 	ready, _ := w.tracker.Ready()
 	if ready || written != nil && slices.ContainsFunc(written.Events, func(ev region.Event) bool { return ev.Class() == region.Stock }) {
-		w.accountInUse = account
+		w.escrowAccountInUse = account
 	}
 }
 
-// detectLostAccounts reports a rollback if rows show stock in an escrow account that an earlier, lost database of this
+// detectLostEscrowAccounts reports a rollback if rows show stock in an escrow account that an earlier, lost database of this
 // region opened (I18). Two cases matter:
 //
 //   - The account has the same name as the current account. The region would sell its units a second time.
 //   - The account has a later epoch than the region. Peers would never recognize it as abandoned.
-func (w *Writer) detectLostAccounts(rows *state.Rows) {
+func (w *Writer) detectLostEscrowAccounts(rows *state.Rows) {
 	own, present := w.session.Head().Origin, w.session.EscrowAccount().Name
 	for _, cell := range rows.Stock {
 		for account := range cell.New.Units() {
-			if account.Region == own.Region && account.Epoch > own.Epoch || account == present && account != w.accountInUse {
+			if account.Region == own.Region && account.Epoch > own.Epoch || account == present && account != w.escrowAccountInUse {
 				w.ReportRollback(own, account.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", account))
-				w.noteEvent(recovery.RollbackHinted, w.session)
+				w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
 			}
 		}
 	}

@@ -28,7 +28,7 @@ func (r *rig) backend(t testing.TB) int {
 // adds to BenchmarkSession_GroupCommit in processor time. The time that passes has the
 // pause in it that the writer makes between groups.
 func BenchmarkWriter_DoAll(b *testing.B) {
-	r := newStraightRig(b, func(c *writer.Config) { c.LocalPace = time.Nanosecond })
+	r := newStraightRig(b, func(c *writer.Config) { c.MinGroupCommitInterval = time.Nanosecond })
 	backend := r.backend(b)
 	writes := bench.NewWrites(1)
 	for _, n := range bench.Sizes {

@@ -30,7 +30,7 @@ type installRequest struct {
 func (w *Writer) InstallSnapshot(ctx context.Context, s *snapshot.Reader) error {
 	j := &installRequest{ctx: ctx, snapshot: s, done: make(chan error, 1)}
 	select {
-	case w.installs <- j:
+	case w.snapshotInstalls <- j:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -57,7 +57,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 		j.done <- err
 		return broken
 	}
-	err = w.reload(alive) // Reload before responding, so that the caller of InstallSnapshot sees the new positions.
+	err = w.reloadFromDatabase(alive) // Reload before responding, so that the caller of InstallSnapshot sees the new positions.
 	j.done <- err
 	return err
 }
@@ -78,16 +78,16 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 	}()
 	err = state.Join(w.cfg.Region,
 		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
-		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinned(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
+		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinnedRows(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		installBatchRows, func(rows *state.Rows, account *state.LedgerDelta) error {
-			account.DropErasedConflicts(&w.erasing)
-			w.detectLostAccounts(rows)
+			account.DropErasedConflicts(&w.activeErasures)
+			w.detectLostEscrowAccounts(rows)
 			return tx.WriteRows(ctx, rows, account)
 		})
 	if err != nil {
 		return err
 	}
-	if err := w.installWaitingEntries(ctx, tx, theirs); err != nil {
+	if err := w.installUnappliedEntries(ctx, tx, theirs); err != nil {
 		return err
 	}
 	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.StampFloor))
@@ -115,7 +115,7 @@ func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.Snapshot
 }
 
 // checkSameHistory returns region.ErrFork if a snapshot's copy of log is not a prefix of the local copy (I14). It
-// checks only logs in which this region is ahead of the snapshot. installWaitingEntries checks those in which the
+// checks only logs in which this region is ahead of the snapshot. installUnappliedEntries checks those in which the
 // snapshot is ahead.
 func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.LogProgress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
@@ -128,10 +128,10 @@ func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, th
 	return fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, theirs.Stored, sum, theirs.Checksum)
 }
 
-// installWaitingEntries stores the log entries that a snapshot carries unapplied, unless this region has them already.
+// installUnappliedEntries stores the log entries that a snapshot carries unapplied, unless this region has them already.
 // For each log, their checksums must form a chain from the end of the local copy to the end of the snapshot's copy
 // (I14).
-func (w *Writer) installWaitingEntries(ctx context.Context, tx Install, theirs *snapshot.Reader) error {
+func (w *Writer) installUnappliedEntries(ctx context.Context, tx SnapshotInstallTx, theirs *snapshot.Reader) error {
 	var (
 		last  = map[crdt.Origin]*region.Entry{}
 		batch []*region.Entry

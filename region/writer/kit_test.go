@@ -83,7 +83,7 @@ func (r *rig) open(t testing.TB, dsn string, change func(*writer.Config)) (*stor
 	}
 	tracker := position.New("us", "us", time.Now)
 	var collector *gc.Collector
-	c.OnCommit, c.Background = func(rows *state.Rows) { collector.NotifyCommit(rows) }, func(ctx context.Context) { collector.Run(ctx) }
+	c.OnCommit, c.RunInBackground = func(rows *state.Rows) { collector.NotifyCommit(rows) }, func(ctx context.Context) { collector.Run(ctx) }
 	w := writer.New(c, writer.Postgres{Store: s}, tracker)
 	collector = gc.New(gc.Config{Region: c.Region, Store: s, Writer: w, Tracker: tracker, Clock: c.Clock, TextHistoryRetention: r.editable})
 	return s, tracker, w

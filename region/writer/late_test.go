@@ -17,7 +17,7 @@ import (
 func TestDo_ALongQueueIsShed(t *testing.T) {
 	t.Parallel()
 	const writes = 50
-	r := newRig(t, func(c *writer.Config) { c.LocalPace = 200 * time.Millisecond })
+	r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = 200 * time.Millisecond })
 	r.write(t)
 	var clients sync.WaitGroup
 	var made atomic.Int64
@@ -40,7 +40,7 @@ func TestDo_ALongQueueIsShed(t *testing.T) {
 // The request takes 4 s, and another one waits behind it.
 func TestDoAll_ALongRequestIsNotShed(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, func(c *writer.Config) { c.LocalPace = 200 * time.Millisecond })
+	r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = 200 * time.Millisecond })
 	r.write(t)
 	var writes []region.Write
 	for i := range 20 {

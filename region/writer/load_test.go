@@ -15,7 +15,9 @@ import (
 // Local writes that never pause do not keep remote entries out, whatever their pace:
 // between two groups there is a merge if one is due.
 func TestWriter_MergesBetweenGroupsThatNeverPause(t *testing.T) {
-	r := newRig(t, func(c *writer.Config) { c.LocalPace, c.MergePace = time.Nanosecond, time.Nanosecond })
+	r := newRig(t, func(c *writer.Config) {
+		c.MinGroupCommitInterval, c.MinMergeInterval = time.Nanosecond, time.Nanosecond
+	})
 	const groups = 10 // at least: more writes than fit into fewer entries
 	writes := slices.Repeat([]region.Write{incr("a")}, groups*region.MaxEntryBytes/200)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -45,11 +47,11 @@ func TestWriter_MergesBetweenGroupsThatNeverPause(t *testing.T) {
 	}
 }
 
-// When MaxQueue requests wait behind the one whose turn it is, more are refused at
+// When MaxQueuedRequests requests wait behind the one whose turn it is, more are refused at
 // once, without effect.
 func TestWriter_RefusesWhatItCannotQueue(t *testing.T) {
 	const queue = 10
-	r := newRig(t, func(c *writer.Config) { c.MaxQueue, c.LocalPace = queue, 2*time.Second })
+	r := newRig(t, func(c *writer.Config) { c.MaxQueuedRequests, c.MinGroupCommitInterval = queue, 2*time.Second })
 	if _, err := r.writer.Do(t.Context(), incr("a")); err != nil { // the next group is due in 2 s
 		t.Fatal(err)
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// merge stores the entries received from peers, and applies the stored entries whose dependencies are satisfied, in one
+// mergeRemoteEntries stores the entries received from peers, and applies the stored entries whose dependencies are satisfied, in one
 // transaction. A returned error makes the writer reconnect to the database.
-func (w *Writer) merge(ctx context.Context) error {
+func (w *Writer) mergeRemoteEntries(ctx context.Context) error {
 	a := w.takeDeliveries()
 	return w.finishMerge(ctx, a, w.commitMerge(ctx, a))
 }
@@ -37,7 +37,7 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 	default:
 		return err
 	}
-	return w.reload(ctx) // The entries queued in memory were not stored, and must be discarded.
+	return w.reloadFromDatabase(ctx) // The entries queued in memory were not stored, and must be discarded.
 }
 
 // commitMerge stores the batch's newly received entries, and applies the next entries whose dependencies are satisfied,
@@ -45,21 +45,21 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	defer func() { w.noteMergeError(a, err) }()
 	start := time.Now()
-	if err := w.refillWaiting(ctx); err != nil {
+	if err := w.refillUnappliedQueues(ctx); err != nil {
 		return err
 	}
-	a.toApply = w.selectApplicable(w.cfg.MaxRun)
+	a.toApply = w.selectEntriesToApply(w.cfg.MaxEventsPerMerge)
 	if a.empty() {
 		return nil
 	}
-	tx, c, err := w.readAndApply(ctx, a)
+	tx, c, err := w.readRowsAndApplyEntries(ctx, a)
 	if err == nil && len(tx.Ledger.Conflicts) > 0 && !w.mayAppend() {
 		// This merge records conflicts, whose IDs are numbered within the current epoch. Another copy of this database
 		// may have used the same IDs, so the merge needs the same rollback check as a local write.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
-			w.mayApplyMore, w.mergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may begin an epoch.
+			w.mayHaveEntriesToApply, w.nextMergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may begin an epoch.
 			a.toApply = nil
-			_, c, err = w.readAndApply(ctx, a)
+			_, c, err = w.readRowsAndApplyEntries(ctx, a)
 		}
 	}
 	if err != nil || a.empty() {
@@ -68,7 +68,7 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	if err := w.commit(ctx, c, a.toApply...); err != nil {
 		return err
 	}
-	w.noteMerged(a, start)
+	w.recordMergeSuccess(a, start)
 	return nil
 }
 
@@ -88,68 +88,68 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 	return last
 }
 
-// basis returns the committed state on which the next transaction builds.
-func (w *Writer) basis() state.TxContext {
+// txContext returns the committed state on which the next transaction builds.
+func (w *Writer) txContext() state.TxContext {
 	return state.TxContext{
 		Applied: w.applied, Stable: w.session.StableUnsynced(), Format: w.session.Head().Format,
-		GenerationsEnabled: w.tracker.View().AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxDropped,
+		GenerationsEnabled: w.tracker.View().AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxRowsDroppedPerTx,
 	}
 }
 
 // readSet returns the set of rows that must be read to apply the batch's entries. It does not read them.
 func (w *Writer) readSet(a mergeBatch) *state.Rows {
 	rows := state.NewRows()
-	rows.Context = w.basis()
+	rows.Context = w.txContext()
 	for _, e := range a.toApply {
 		rows.AddEntryReads(e)
 	}
 	return rows
 }
 
-func (w *Writer) readAndApply(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {
+func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {
 	rows := w.readSet(a)
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, nil, err
 	}
-	tx, c := w.apply(rows, a)
+	tx, c := w.applyEntries(rows, a)
 	return tx, c, nil
 }
 
-// apply applies the batch's entries in memory to rows, which must already be loaded. It returns the in-memory
+// applyEntries applies the batch's entries in memory to rows, which must already be loaded. It returns the in-memory
 // transaction and the changes to write to the database.
-func (w *Writer) apply(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
+func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
 	moved := maps.Clone(a.progress)
 	tx := state.NewTx(w.cfg.Region, rows)
 	tx.Pins = w.session.Pins()
 	for _, e := range a.toApply {
 		tx.ApplyEntry(e)
-		p := w.progress(e.Origin, moved)
+		p := w.progressOfLog(e.Origin, moved)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
 	return tx, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &tx.Ledger}
 }
 
-// noteMerged logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.
-func (w *Writer) noteMerged(a mergeBatch, start time.Time) {
+// recordMergeSuccess logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.
+func (w *Writer) recordMergeSuccess(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.toApply {
 		trace.LogStage(w.cfg.Logger, e.Traced, region.EntryMerged, e.Origin, e.Seq)
 		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
-	w.metrics.merge.observe(len(a.toApply), time.Since(start))
-	w.paceMerges(max(countEvents(a.toApply), countEvents(a.toStore)), start)
-	if w.pauseReason != "" && !w.tracker.View().MergeIsFailing() {
+	w.metrics.mergeTx.observe(len(a.toApply), time.Since(start))
+	w.scheduleNextMerge(max(countEvents(a.toApply), countEvents(a.toStore)), start)
+	if w.mergePauseReason != "" && !w.tracker.View().MergeIsFailing() {
 		w.cfg.Logger.Info("merging has resumed")
-		w.pauseReason = ""
+		w.mergePauseReason = ""
 	}
 }
 
 // pauseMerging stops merging for a second, and logs the reason if it has changed.
 func (w *Writer) pauseMerging(why string, err error) {
-	w.mergeAt = time.Now().Add(time.Second)
-	if w.pauseReason != why {
+	w.nextMergeAt = time.Now().Add(time.Second)
+	if w.mergePauseReason != why {
 		w.cfg.Logger.Error(why, "err", err)
 	}
-	w.pauseReason = why
+	w.mergePauseReason = why
 }

@@ -62,7 +62,7 @@ func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]re
 	if log == w.session.Head().Origin {
 		return nil, fmt.Errorf("deliver %s %d: that is this region's own log", log, entries[0].Seq)
 	}
-	p := w.progress(log, moved)
+	p := w.progressOfLog(log, moved)
 	fresh, err := w.dropDuplicates(entries, p)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]re
 	}
 	for _, e := range fresh {
 		p.Stored, p.Checksum = e.Seq, e.Checksum
-		w.queueWaiting(e, p)
+		w.queueUnappliedEntry(e, p)
 		moved[log] = p
 	}
 	return fresh, nil
@@ -87,7 +87,7 @@ func (w *Writer) dropDuplicates(entries []*region.Entry, p region.LogProgress) (
 		if e := entries[0]; e.Seq == p.Stored && e.Checksum != p.Checksum {
 			return nil, forkError(e, p)
 		}
-		w.metrics.duplicates.Inc()
+		w.metrics.duplicateEntries.Inc()
 		entries = entries[1:]
 	}
 	if len(entries) > 0 && entries[0].Seq == p.Stored+1 && !entries[0].ExtendsChecksumChain(p.Checksum) {
@@ -101,8 +101,8 @@ func forkError(e *region.Entry, p region.LogProgress) error {
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
 
-// progress returns how far log is stored and applied, including the uncommitted changes in the map moved.
-func (w *Writer) progress(log crdt.Origin, moved map[crdt.Origin]region.LogProgress) region.LogProgress {
+// progressOfLog returns how far log is stored and applied, including the uncommitted changes in the map moved.
+func (w *Writer) progressOfLog(log crdt.Origin, moved map[crdt.Origin]region.LogProgress) region.LogProgress {
 	if p, ok := moved[log]; ok {
 		return p
 	}

@@ -12,16 +12,16 @@ import (
 )
 
 type metrics struct {
-	local, merge txMetrics
-	duplicates   prometheus.Counter
-	stampsAhead  prometheus.Counter
-	stopped      *prometheus.GaugeVec
-	diskFull     prometheus.Gauge
-	entries      *prometheus.CounterVec
-	events       *prometheus.CounterVec
-	visibility   *prometheus.HistogramVec
-	verdicts     *prometheus.CounterVec
-	committed    *prometheus.CounterVec
+	localTx, mergeTx         txMetrics
+	duplicateEntries         prometheus.Counter
+	futureTimestamps         prometheus.Counter
+	stoppedLogs              *prometheus.GaugeVec
+	diskFull                 prometheus.Gauge
+	appliedEntries           *prometheus.CounterVec
+	appliedEvents            *prometheus.CounterVec
+	visibilityLag            *prometheus.HistogramVec
+	discardedEventsByVerdict *prometheus.CounterVec
+	committedEvents          *prometheus.CounterVec
 }
 
 type txMetrics struct{ seconds, size prometheus.Observer }
@@ -34,27 +34,27 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		"Writes in a group commit, or entries applied in a merge.",
 		prometheus.ExponentialBuckets(1, 2, 12), "kind")
 	m := &metrics{
-		local:      txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
-		merge:      txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
-		duplicates: metric.Counter(reg, "pangea_writer_duplicates_total", "Entries delivered again and dropped."),
-		stampsAhead: metric.Counter(reg, "pangea_writer_stamps_ahead_total",
+		localTx:          txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
+		mergeTx:          txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
+		duplicateEntries: metric.Counter(reg, "pangea_writer_duplicates_total", "Entries delivered again and dropped."),
+		futureTimestamps: metric.Counter(reg, "pangea_writer_stamps_ahead_total",
 			"Writes of other regions with a stamp more than a second ahead of this region's clock."),
-		stopped: metric.GaugeVec(reg, "pangea_writer_stopped",
+		stoppedLogs: metric.GaugeVec(reg, "pangea_writer_stopped",
 			"1 while an origin's log is stopped because an entry of it in the inbox cannot be read.", "origin"),
-		diskFull: metric.Gauge(reg, "pangea_writer_disk_full", "1 while the database's disk is full and writes are refused."),
-		entries:  metric.CounterVec(reg, "pangea_applied_entries_total", "Entries of other regions applied, by origin region.", "origin"),
-		events:   metric.CounterVec(reg, "pangea_applied_events_total", "Events of other regions applied, by origin region.", "origin"),
-		visibility: metric.HistogramVec(reg, "pangea_visibility_lag_seconds", "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
+		diskFull:       metric.Gauge(reg, "pangea_writer_disk_full", "1 while the database's disk is full and writes are refused."),
+		appliedEntries: metric.CounterVec(reg, "pangea_applied_entries_total", "Entries of other regions applied, by origin region.", "origin"),
+		appliedEvents:  metric.CounterVec(reg, "pangea_applied_events_total", "Events of other regions applied, by origin region.", "origin"),
+		visibilityLag: metric.HistogramVec(reg, "pangea_visibility_lag_seconds", "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
 			prometheus.ExponentialBuckets(0.02, 1.2, 46), // The buckets span 20 ms to 73 s, since a link takes at least 40 ms.
 			"origin"),
-		verdicts: metric.CounterVec(reg, "pangea_verdicts_total",
+		discardedEventsByVerdict: metric.CounterVec(reg, "pangea_verdicts_total",
 			"Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.", "class", "verdict"),
-		committed: metric.CounterVec(reg, "pangea_committed_events_total", "Events committed by clients of this region, by class.", "class"),
+		committedEvents: metric.CounterVec(reg, "pangea_committed_events_total", "Events committed by clients of this region, by class.", "class"),
 	}
 	for _, c := range region.Classes() {
-		m.committed.WithLabelValues(c.String())
+		m.committedEvents.WithLabelValues(c.String())
 		for _, v := range crdt.Verdicts() {
-			m.verdicts.WithLabelValues(c.String(), v.String())
+			m.discardedEventsByVerdict.WithLabelValues(c.String(), v.String())
 		}
 	}
 	return m
@@ -68,25 +68,25 @@ func (c txMetrics) observe(size int, took time.Duration) {
 // countApplied updates the metrics for an applied entry of another region. offset is how far that region's clock is
 // ahead of the local clock.
 func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Duration) {
-	m.entries.WithLabelValues(e.Origin.Region).Inc()
-	m.events.WithLabelValues(e.Origin.Region).Add(float64(len(e.Events)))
-	m.visibility.WithLabelValues(e.Origin.Region).Observe(max(0, (now.Sub(e.CommittedAt) + offset).Seconds()))
+	m.appliedEntries.WithLabelValues(e.Origin.Region).Inc()
+	m.appliedEvents.WithLabelValues(e.Origin.Region).Add(float64(len(e.Events)))
+	m.visibilityLag.WithLabelValues(e.Origin.Region).Observe(max(0, (now.Sub(e.CommittedAt) + offset).Seconds()))
 	soon := crdt.StampAt(now.Add(time.Second))
 	for i := range e.Events {
 		if e.Events[i].Stamp > soon {
-			m.stampsAhead.Inc()
+			m.futureTimestamps.Inc()
 		}
 	}
 }
 
-// countLedger adds a transaction's numbers of committed and discarded events to the Prometheus counters.
-func (m *metrics) countLedger(a *state.LedgerDelta) {
+// countLedgerDelta adds a transaction's numbers of committed and discarded events to the Prometheus counters.
+func (m *metrics) countLedgerDelta(a *state.LedgerDelta) {
 	for key, t := range a.EventCounts {
 		class := key.Class.String()
-		m.committed.WithLabelValues(class).Add(float64(t.Committed))
+		m.committedEvents.WithLabelValues(class).Add(float64(t.Committed))
 		for _, v := range crdt.Verdicts() {
 			if n := t.Count(v); n > 0 {
-				m.verdicts.WithLabelValues(class, v.String()).Add(float64(n))
+				m.discardedEventsByVerdict.WithLabelValues(class, v.String()).Add(float64(n))
 			}
 		}
 	}

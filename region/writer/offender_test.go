@@ -16,7 +16,7 @@ import (
 // A write that the database refuses gets the error alone; the others of its group
 // are committed, once.
 func TestWriter_OnlyTheOffenderIsRefused(t *testing.T) {
-	r := newRig(t, func(c *writer.Config) { c.LocalPace = 100 * time.Millisecond }) // so that a group forms
+	r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = 100 * time.Millisecond }) // so that a group forms
 	if _, err := r.sql(t).Exec(t.Context(), `alter table profile add check (value <> '"bad"')`); err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestWriter_OnlyTheOffenderIsRefused(t *testing.T) {
 func TestWriter_CrashAnywhere(t *testing.T) {
 	for _, way := range []string{"up", "down"} {
 		t.Run(way, func(t *testing.T) {
-			r := newRig(t, func(c *writer.Config) { c.LocalPace = time.Millisecond })
+			r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = time.Millisecond })
 			var acknowledged, unknown int64
 			for bytes := 1; bytes < 2500; bytes += 83 {
 				if way == "up" {

@@ -6,16 +6,16 @@ import "time"
 // time counts as waiting, mostly for the disk.
 const maxCPUPerEvent = 100 * time.Microsecond
 
-// cpuTime estimates the processor time of a transaction from its start, its end and its number of events.
-func cpuTime(start, end time.Time, events int) time.Duration {
+// estimateCPUTime estimates the processor time of a transaction from its start, its end and its number of events.
+func estimateCPUTime(start, end time.Time, events int) time.Duration {
 	return min(end.Sub(start), time.Duration(events)*maxCPUPerEvent)
 }
 
-// nextGroupAt returns the earliest start of the next group commit, given the start, end and number of writes of the
+// nextGroupCommitAt returns the earliest start of the next group commit, given the start, end and number of writes of the
 // last one. The writer pauses for as long as the last commit used the processor, so that on a busy machine commits
 // become fewer and larger.
-func nextGroupAt(start, end time.Time, pace time.Duration, writes int) time.Time {
-	return start.Add(max(pace, end.Sub(start)+cpuTime(start, end, writes)))
+func nextGroupCommitAt(start, end time.Time, pace time.Duration, writes int) time.Time {
+	return start.Add(max(pace, end.Sub(start)+estimateCPUTime(start, end, writes)))
 }
 
 // nextMergeAt returns the earliest start of the next merge of peers' entries, given the start, end and number of events
@@ -26,7 +26,7 @@ func nextGroupAt(start, end time.Time, pace time.Duration, writes int) time.Time
 // unless a local write is waiting. In that case merges get two thirds of the time, because among three equally loaded
 // regions two thirds of all writes come from peers.
 func nextMergeAt(start, end time.Time, pace time.Duration, events int, full, writeWaits bool) time.Time {
-	took, busy := end.Sub(start), cpuTime(start, end, events)
+	took, busy := end.Sub(start), estimateCPUTime(start, end, events)
 	switch {
 	case !full:
 		return start.Add(max(pace, took+min(2*busy, busy+pace)))

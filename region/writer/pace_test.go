@@ -44,7 +44,7 @@ func TestNext_PausesForWhatTheProcessorDid(t *testing.T) {
 		{100 * time.Millisecond, 10, 101 * time.Millisecond},
 	} {
 		start := time.Unix(0, 0)
-		if got := nextGroupAt(start, start.Add(test.took), pace, test.writes).Sub(start); got != test.want {
+		if got := nextGroupCommitAt(start, start.Add(test.took), pace, test.writes).Sub(start); got != test.want {
 			t.Errorf("after %d writes that took %s the next group begins %s after the start of the last one, want %s", test.writes, test.took, got, test.want)
 		}
 	}

@@ -23,18 +23,18 @@ func (w *Writer) checkPermitted(view position.View, write *region.Write) error {
 	if why := w.whyUnavailable(view, write); why != "" {
 		return fmt.Errorf("%w: %s", region.ErrUnavailable, why)
 	}
-	if err := w.checkPin(view.Pins(), write); err != nil {
+	if err := w.checkKeyPinning(view.Pins(), write); err != nil {
 		return err
 	}
-	if why := w.whyPremature(view, write); why != "" {
+	if why := w.whyNotYetWritable(view, write); why != "" {
 		return &region.RetryLaterError{Reason: why}
 	}
 	return nil
 }
 
-// whyPremature returns why the region cannot perform this kind of write yet, for example during an upgrade, or "" if it
+// whyNotYetWritable returns why the region cannot perform this kind of write yet, for example during an upgrade, or "" if it
 // can.
-func (w *Writer) whyPremature(view position.View, write *region.Write) string {
+func (w *Writer) whyNotYetWritable(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")

@@ -14,13 +14,13 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// checkPin enforces pins, which confine the keys with a given prefix to one region (I11). It returns an error in these
+// checkKeyPinning enforces pins, which confine the keys with a given prefix to one region (I11). It returns an error in these
 // cases:
 //
 //   - The key is pinned to another region.
 //   - The key is to be pinned to this region, but the pin is not in effect yet.
 //   - The write asks for a peer's acknowledgement, although pinned keys are not replicated.
-func (w *Writer) checkPin(pins region.Pins, write *region.Write) error {
+func (w *Writer) checkKeyPinning(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
 	pinned := w.session.Pins().IsPinned(write.Class(), write.Key)
 	switch {
@@ -52,16 +52,16 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	}
 	some := w.pendingPins[:min(len(w.pendingPins), maxPinsPerTx)]
 	// Schedule the next attempt in half a tick interval, so that it is certain to be due at the next tick.
-	w.pendingPins, w.pinAt = w.pendingPins[len(some):], begun.Add(w.tickInterval()/2)
+	w.pendingPins, w.nextPinAttemptAt = w.pendingPins[len(some):], begun.Add(w.tickInterval()/2)
 	if len(some) == 0 {
 		return nil
 	}
-	t := &task{do: func(ctx context.Context) error { return w.pin(ctx, some) }, done: make(chan error, 1)}
+	t := &task{do: func(ctx context.Context) error { return w.pinPrefixes(ctx, some) }, done: make(chan error, 1)}
 	err := w.runTask(ctx, t)
 	if failure := <-t.done; failure != nil {
 		w.pendingPins, w.pinDelayReason = nil, failure.Error()
 	} else if len(w.pendingPins) > 0 {
-		w.pinAt = time.Now().Add(min(2*time.Since(begun), time.Second))
+		w.nextPinAttemptAt = time.Now().Add(min(2*time.Since(begun), time.Second))
 	}
 	return err
 }
@@ -94,9 +94,9 @@ func (w *Writer) savePins(ctx context.Context) error {
 	return err
 }
 
-// assignedHere reports whether topology.yaml pins the key prefix to this region, and no earlier pin confines it to
+// prefixAssignedHere reports whether topology.yaml pins the key prefix to this region, and no earlier pin confines it to
 // another region.
-func (w *Writer) assignedHere(view position.View, prefix string) bool {
+func (w *Writer) prefixAssignedHere(view position.View, prefix string) bool {
 	_, home := view.Pins().Find(prefix)
 	return home == w.cfg.Region && view.World().Pins[prefix] == home
 }
@@ -106,7 +106,7 @@ func (w *Writer) assignedHere(view position.View, prefix string) bool {
 func (w *Writer) prefixesToPin() (wanted []string) {
 	view := w.tracker.View()
 	for prefix := range view.World().Pins {
-		if _, pinned := w.session.Pins().Find(prefix); pinned == "" && w.assignedHere(view, prefix) {
+		if _, pinned := w.session.Pins().Find(prefix); pinned == "" && w.prefixAssignedHere(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
@@ -123,11 +123,11 @@ func (w *Writer) prefixesToPin() (wanted []string) {
 	return wanted
 }
 
-// pin confines the given key prefixes to this region, except those that already have keys. It first checks again that
+// pinPrefixes confines the given key prefixes to this region, except those that already have keys. It first checks again that
 // topology.yaml assigns them here, because the file may have changed.
-func (w *Writer) pin(ctx context.Context, prefixes []string) error {
+func (w *Writer) pinPrefixes(ctx context.Context, prefixes []string) error {
 	view := w.tracker.View()
-	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.assignedHere(view, prefix) })
+	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.prefixAssignedHere(view, prefix) })
 	if len(prefixes) == 0 || view.WhyCannotPinYet() != "" {
 		return nil
 	}
@@ -152,9 +152,9 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	return nil
 }
 
-// withoutPinned removes from a peer's snapshot the rows whose keys are pinned (confined) to this region. Pinned records
+// withoutPinnedRows removes from a peer's snapshot the rows whose keys are pinned (confined) to this region. Pinned records
 // are never replicated, so the peer's rows are unrelated records and must not be merged with them.
-func (w *Writer) withoutPinned(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
+func (w *Writer) withoutPinnedRows(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	pins := w.session.Pins()
 	return func(yield func(state.Row, error) bool) {
 		for row, err := range rows {

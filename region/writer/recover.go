@@ -13,25 +13,25 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// logInput returns the input of the recovery state machine for an event in session s.
-func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
+// recoveryInput returns the input of the recovery state machine for an event in session s.
+func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
 	head, members := s.Head(), s.World().Regions
 	return recovery.LogInput{
-		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
+		Event: event, Stored: storedRecoveryFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
 		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
 		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
 		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
 	}
 }
 
-func storedFlags(s Session) recovery.Flags {
+func storedRecoveryFlags(s Session) recovery.Flags {
 	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.Synced()}
 }
 
-// noteEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
+// noteRecoveryEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
 // Only the caller that passes SessionOpened needs to perform them.
-func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
-	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.View()))
+func (w *Writer) noteRecoveryEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
+	w.ownLogRecovery, a = w.ownLogRecovery.Step(w.recoveryInput(event, s, w.tracker.View()))
 	return a
 }
 
@@ -39,31 +39,31 @@ func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actio
 func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err error) {
 	var stream recovery.StreamCheck
 	verifies := event == recovery.Tick || event == recovery.WriteWaiting
-	if head := w.session.Head(); verifies && w.ownLog.State.StreamUnchecked() {
+	if head := w.session.Head(); verifies && w.ownLogRecovery.State.StreamUnchecked() {
 		stream = w.cfg.CheckStream(ctx, head.Origin, head.LogHead)
 	}
 	view := w.tracker.View()
-	in := w.logInput(event, w.session, view)
+	in := w.recoveryInput(event, w.session, view)
 	if verifies {
 		in.Stream, in.Peers = stream, view.PeerSurveyOfOwnLog()
 		in.Rollback, err = w.findRollback(ctx, in.Peers.Records)
-		if err != nil && stream.Reason == "" && !w.ownLog.State.RollbackDetected() { // A failed query must not hide a known rollback.
+		if err != nil && stream.Reason == "" && !w.ownLogRecovery.State.RollbackDetected() { // A failed query must not hide a known rollback.
 			return err
 		}
 	}
-	next, actions := w.ownLog.Step(in)
-	if err := w.enterState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
+	next, actions := w.ownLogRecovery.Step(in)
+	if err := w.enterRecoveryState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
 		return err
 	}
 	return w.beginEpoch(ctx, actions, view.PeerSurveyOfOwnLog())
 }
 
-// enterState moves the recovery state machine to the state next. It stores the recovery flags first, so that the region
+// enterRecoveryState moves the recovery state machine to the state next. It stores the recovery flags first, so that the region
 // never acts on a state that a crash could undo. The exception is a detected rollback: it takes effect in memory first,
 // so that a failed database write cannot hide it.
-func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
+func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
 	if a.StoreSuspicion {
-		w.ownLog = next
+		w.ownLogRecovery = next
 		if a.Flags.Suspicion == region.SuspectRollback {
 			w.tracker.RegisterAllPeers()
 		}
@@ -72,25 +72,25 @@ func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.A
 		}
 		w.publishState()
 	}
-	stored := storedFlags(w.session)
-	if err := storeFlag(ctx, w.session.SetEscrowVerified, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
+	stored := storedRecoveryFlags(w.session)
+	if err := storeFlagIfChanged(ctx, w.session.SetEscrowVerified, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
 		return err
 	}
-	if err := storeFlag(ctx, w.session.SetSynced, stored.Synced, a.Flags.Synced); err != nil {
+	if err := storeFlagIfChanged(ctx, w.session.SetSynced, stored.Synced, a.Flags.Synced); err != nil {
 		return err
 	}
-	changed := next.State != w.ownLog.State || stored.Synced != w.session.Synced()
-	w.ownLog = next
+	changed := next.State != w.ownLogRecovery.State || stored.Synced != w.session.Synced()
+	w.ownLogRecovery = next
 	if changed {
 		w.publishState()
 	}
 	return nil
 }
 
-// storeFlag calls set to store a recovery flag if value differs from the stored value. It ignores a full disk when it
+// storeFlagIfChanged calls set to store a recovery flag if value differs from the stored value. It ignores a full disk when it
 // sets a flag to true, because false is the safe value. The region then continues to serve reads, and the next tick
 // tries again.
-func storeFlag(ctx context.Context, set func(context.Context, bool) error, stored, value bool) error {
+func storeFlagIfChanged(ctx context.Context, set func(context.Context, bool) error, stored, value bool) error {
 	if stored == value {
 		return nil
 	}
@@ -102,14 +102,14 @@ func storeFlag(ctx context.Context, set func(context.Context, bool) error, store
 
 // mayAppend reports whether this process may append to the region's log, that is, whether the next sequence number is
 // known to be unused (I14).
-func (w *Writer) mayAppend() bool { return w.ownLog.State.Permits(recovery.Append) }
+func (w *Writer) mayAppend() bool { return w.ownLogRecovery.State.Permits(recovery.Append) }
 
-// detectPause makes the writer check its log against the peers again after a long pause of this process. Another
+// detectProcessPause makes the writer check its log against the peers again after a long pause of this process. Another
 // process may have taken over the region and appended to the log meanwhile.
-func (w *Writer) detectPause() {
+func (w *Writer) detectProcessPause() {
 	now := time.Now()
 	if now.Sub(w.lastStepAt) > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {
-		w.noteEvent(recovery.WriterPaused, w.session)
+		w.noteRecoveryEvent(recovery.WriterPaused, w.session)
 		w.publishState()
 	}
 	w.lastStepAt = now

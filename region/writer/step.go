@@ -11,13 +11,13 @@ const txTimeout = 30 * time.Second
 // step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
 	w.pollQueues()
-	w.setMerging(!w.tracker.View().StoppedStoringEntries() && (w.acceptsDeliveries || !w.tracker.MayNeedSnapshot()))
+	w.setAcceptsDeliveries(!w.tracker.View().StoppedStoringEntries() && (w.acceptsDeliveries || !w.tracker.MayNeedSnapshot()))
 	if !w.acceptsDeliveries {
 		w.refuseDeliveries()
 	}
-	w.detectPause()
+	w.detectProcessPause()
 	select {
-	case j := <-w.installs:
+	case j := <-w.snapshotInstalls:
 		return w.runInstall(ctx, j)
 	case t := <-w.tasks:
 		return w.runTask(ctx, t)
@@ -25,18 +25,18 @@ func (w *Writer) step(ctx context.Context) error {
 	}
 	now := time.Now()
 	switch {
-	case !now.Before(w.pinAt):
+	case !now.Before(w.nextPinAttemptAt):
 		return w.pinNextPrefixes(ctx)
-	case w.currentRequest != nil && !now.Before(w.localAt) && !(w.mergeable() && w.mergeAt.Before(w.localAt)):
+	case w.currentRequest != nil && !now.Before(w.nextGroupCommitAt) && !(w.hasEntriesToMerge() && w.nextMergeAt.Before(w.nextGroupCommitAt)):
 		return withTxTimeout(ctx, func(ctx context.Context) error {
-			writes, err := w.appendWrites(ctx, w.canPiggyback())
-			w.localAt = nextGroupAt(now, time.Now(), w.cfg.LocalPace, writes)
+			writes, err := w.appendWrites(ctx, w.canPiggybackMerge())
+			w.nextGroupCommitAt = nextGroupCommitAt(now, time.Now(), w.cfg.MinGroupCommitInterval, writes)
 			return err
 		})
-	case w.mergeable() && !now.Before(w.mergeAt):
-		return withTxTimeout(ctx, w.merge)
-	case !now.Before(w.tickAt):
-		w.tickAt = now.Add(w.tickInterval())
+	case w.hasEntriesToMerge() && !now.Before(w.nextMergeAt):
+		return withTxTimeout(ctx, w.mergeRemoteEntries)
+	case !now.Before(w.nextTickAt):
+		w.nextTickAt = now.Add(w.tickInterval())
 		return withTxTimeout(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
 	default:
 		return w.waitForWork(ctx, now)
@@ -50,20 +50,20 @@ func withTxTimeout(ctx context.Context, do func(context.Context) error) error {
 	return do(ctx)
 }
 
-func (w *Writer) mergeable() bool {
-	return w.acceptsDeliveries && (len(w.pendingDeliveries) > 0 || w.mayApplyMore)
+func (w *Writer) hasEntriesToMerge() bool {
+	return w.acceptsDeliveries && (len(w.pendingDeliveries) > 0 || w.mayHaveEntriesToApply)
 }
 
-// maxPiggybacked bounds the remote events that are merged in a transaction of local writes. That many take about 3 ms.
-const maxPiggybacked = 200
+// maxPiggybackedEvents bounds the remote events that are merged in a transaction of local writes. That many take about 3 ms.
+const maxPiggybackedEvents = 200
 
-// canPiggyback reports whether the pending merge is small enough to share a transaction with local writes.
-func (w *Writer) canPiggyback() bool {
-	if !w.mergeable() || w.lastMergeFull || w.pauseReason != "" || !w.disk.fullSince.IsZero() {
+// canPiggybackMerge reports whether the pending merge is small enough to share a transaction with local writes.
+func (w *Writer) canPiggybackMerge() bool {
+	if !w.hasEntriesToMerge() || w.lastMergeHitLimit || w.mergePauseReason != "" || !w.disk.fullSince.IsZero() {
 		return false
 	}
 	for origin, p := range w.session.Positions() {
-		if log := w.waitingLogOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.stopped {
+		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.hasUnreadableEntry {
 			return false // The merge would have to read the inbox first.
 		}
 	}
@@ -71,21 +71,21 @@ func (w *Writer) canPiggyback() bool {
 	for _, d := range w.pendingDeliveries {
 		n += countEvents(d.entries)
 	}
-	return n <= maxPiggybacked
+	return n <= maxPiggybackedEvents
 }
 
-// paceMerges schedules the next merge of peers' entries, given the size in events and the start time of the merge that
+// scheduleNextMerge schedules the next merge of peers' entries, given the size in events and the start time of the merge that
 // has just finished.
-func (w *Writer) paceMerges(events int, start time.Time) {
+func (w *Writer) scheduleNextMerge(events int, start time.Time) {
 	w.pollQueues() // A write that arrived during the merge must count as waiting.
-	if at := nextMergeAt(start, time.Now(), w.cfg.MergePace, events, w.lastMergeFull, w.currentRequest != nil); at.After(w.mergeAt) {
-		w.mergeAt = at
+	if at := nextMergeAt(start, time.Now(), w.cfg.MinMergeInterval, events, w.lastMergeHitLimit, w.currentRequest != nil); at.After(w.nextMergeAt) {
+		w.nextMergeAt = at
 	}
 }
 
 // requestQueue returns the channel of write requests. While a request is being processed it returns nil, which disables
 // the select case. Further requests thus stay in the channel, whose capacity limits the queue.
-func (w *Writer) requestQueue() <-chan *request {
+func (w *Writer) requestQueue() <-chan *writeRequest {
 	if w.currentRequest != nil {
 		return nil
 	}
@@ -108,15 +108,15 @@ func (w *Writer) pollQueues() {
 
 // waitForWork blocks until a request, delivery, snapshot or task arrives, or until a timer is due.
 func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
-	due := w.tickAt
-	if w.currentRequest != nil && w.localAt.Before(due) {
-		due = w.localAt
+	due := w.nextTickAt
+	if w.currentRequest != nil && w.nextGroupCommitAt.Before(due) {
+		due = w.nextGroupCommitAt
 	}
-	if w.mergeable() && w.mergeAt.Before(due) {
-		due = w.mergeAt
+	if w.hasEntriesToMerge() && w.nextMergeAt.Before(due) {
+		due = w.nextMergeAt
 	}
-	if len(w.pendingPins) > 0 && w.pinAt.Before(due) {
-		due = w.pinAt
+	if len(w.pendingPins) > 0 && w.nextPinAttemptAt.Before(due) {
+		due = w.nextPinAttemptAt
 	}
 	select {
 	case <-ctx.Done():
@@ -125,7 +125,7 @@ func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
 		w.currentRequest = r
 	case d := <-w.deliveries:
 		w.pendingDeliveries = append(w.pendingDeliveries, d)
-	case j := <-w.installs:
+	case j := <-w.snapshotInstalls:
 		return w.runInstall(ctx, j)
 	case t := <-w.tasks:
 		return w.runTask(ctx, t)

@@ -25,9 +25,9 @@ type Store interface {
 
 // Snapshot is the region's state at one moment, as read by a store.Snapshot.
 type Snapshot struct {
-	Header  region.SnapshotHeader
-	Rows    iter.Seq2[state.Row, error]
-	Waiting iter.Seq2[region.EncodedEntry, error]
+	Header           region.SnapshotHeader
+	Rows             iter.Seq2[state.Row, error]
+	UnappliedEntries iter.Seq2[region.EncodedEntry, error]
 }
 
 // Session is the writer's exclusive connection to the database. See store.Session for its methods.
@@ -52,7 +52,7 @@ type Session interface {
 
 	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
-	BeginInstall(ctx context.Context) (Install, error)
+	BeginInstall(ctx context.Context) (SnapshotInstallTx, error)
 	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error
 	SetSuspicion(ctx context.Context, d region.RollbackSuspicion) error
 	EscrowAccount() region.EscrowAccount
@@ -67,8 +67,8 @@ type Session interface {
 	Close()
 }
 
-// Install is the transaction that installs a snapshot. See store.Install for its methods.
-type Install interface {
+// SnapshotInstallTx is the transaction that installs a snapshot. See store.Install for its methods.
+type SnapshotInstallTx interface {
 	WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error
 	StoreEntries(ctx context.Context, entries []*region.Entry) error
 	Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error
@@ -84,7 +84,7 @@ func (p Postgres) Acquire(ctx context.Context, timeout time.Duration) (Session, 
 	if err != nil {
 		return nil, err
 	}
-	return session{s}, nil
+	return postgresSession{s}, nil
 }
 
 // Snapshot implements Store.
@@ -92,9 +92,9 @@ func (p Postgres) Snapshot(ctx context.Context, use func(Snapshot) error) error 
 	return p.Store.Snapshot(ctx, func(s *store.Snapshot) error { return use(Snapshot{s.Header, s.Rows(), s.UnappliedEntries()}) })
 }
 
-type session struct{ *store.Session }
+type postgresSession struct{ *store.Session }
 
-func (s session) BeginInstall(ctx context.Context) (Install, error) {
+func (s postgresSession) BeginInstall(ctx context.Context) (SnapshotInstallTx, error) {
 	j, err := s.Session.BeginInstall(ctx)
 	if err != nil {
 		return nil, err

@@ -30,23 +30,23 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
 		return err
 	}
-	w.noteAccountInUse(nil)
-	if w.ownLog.Suspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
+	w.markEscrowAccountInUse(nil)
+	if w.ownLogRecovery.Suspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}
 	}
-	if err := w.storeWorld(ctx); err != nil {
+	if err := w.storeMembership(ctx); err != nil {
 		return err
 	}
-	if err := w.storeStableUnsynced(ctx); err != nil {
+	if err := w.storeUnsyncedLogStability(ctx); err != nil {
 		return err
 	}
 	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
 	// them.
-	w.mayApplyMore = w.mayApplyMore || len(w.tracker.Local().BlockedLogs) > 0
-	if !w.disk.fullSince.IsZero() && !now.Before(w.probeAt) {
-		w.probeAt = now.Add(diskProbeInterval)
+	w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || len(w.tracker.Local().BlockedLogs) > 0
+	if !w.disk.fullSince.IsZero() && !now.Before(w.nextDiskProbeAt) {
+		w.nextDiskProbeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
 		if err != nil && !store.IsDiskFull(err) {
 			return err
@@ -59,12 +59,12 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// storeWorld stores the current membership in the database. If this region was removed, its escrow account is first
+// storeMembership stores the current membership in the database. If this region was removed, its escrow account is first
 // marked as unverified. An operator may redistribute a removed region's stock, so the region must not sell from that
 // account if it returns (I18).
-func (w *Writer) storeWorld(ctx context.Context) error {
+func (w *Writer) storeMembership(ctx context.Context) error {
 	world := w.tracker.View().MembershipToStore()
-	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
+	if world.Digest == "" || world.Digest == w.session.World().Digest || w.recoveryInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
 		return nil
 	}
 	if !slices.Contains(world.Regions, w.cfg.Region) {
@@ -79,13 +79,13 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 	return nil
 }
 
-// storeStableUnsynced stores the causally stable positions of unsynced logs, which are logs that a region wrote before
+// storeUnsyncedLogStability stores the causally stable positions of unsynced logs, which are logs that a region wrote before
 // it had caught up with its peers.
 //
 // This keeps deletions cheap after a restart, when the tracker knows no stable positions until all regions have
 // reported. While an unsynced write may be unstable, a deletion must remove all rows of its record at once instead of
 // lazily (state.TxContext).
-func (w *Writer) storeStableUnsynced(ctx context.Context) error {
+func (w *Writer) storeUnsyncedLogStability(ctx context.Context) error {
 	stored := w.session.StableUnsynced()
 	stable := w.tracker.View().StableVector().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unsynced() })

@@ -24,7 +24,9 @@ func (r *rig) together(t *testing.T, eu *remote, writes ...region.Write) (result
 	return results, refused, <-done
 }
 
-func slowly(c *writer.Config) { c.LocalPace, c.MergePace = 500*time.Millisecond, 2*time.Second }
+func slowly(c *writer.Config) {
+	c.MinGroupCommitInterval, c.MinMergeInterval = 500*time.Millisecond, 2*time.Second
+}
 
 // What has arrived is stored in the transaction of the next local write, which depends on it.
 func TestTogether_OneTransaction(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 )
 
 // traces returns the traces of the requests that have trace logging enabled and contributed a write to the log entry e.
-func (g *group) traces(e *region.Entry) (all []*trace.Request) {
-	for i := range g.members {
-		m := &g.members[i]
+func (g *commitGroup) traces(e *region.Entry) (all []*trace.Request) {
+	for i := range g.writes {
+		m := &g.writes[i]
 		if t := m.request.trace; t.Logged() && m.err == nil && m.result.Position == positionOf(e) && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
@@ -24,19 +24,19 @@ func positionOf(e *region.Entry) region.Position {
 
 // markTraced marks the log entry e if it contains a write of a traced request. It must run before the commit, because
 // the shipper may read the entry from the database immediately afterwards.
-func (w *Writer) markTraced(g *group, e *region.Entry) {
+func (w *Writer) markTraced(g *commitGroup, e *region.Entry) {
 	if e.Traced = g.traces(e) != nil; e.Traced {
-		w.traced.Add(positionOf(e))
+		w.tracedEntries.Add(positionOf(e))
 	}
 }
 
-// Traced reports whether the entry at position p of this region's log contains a write of a traced request. Only recent
+// IsEntryTraced reports whether the entry at position p of this region's log contains a write of a traced request. Only recent
 // entries are remembered.
-func (w *Writer) Traced(p region.Position) bool { return w.traced.Has(p) }
+func (w *Writer) IsEntryTraced(p region.Position) bool { return w.tracedEntries.Has(p) }
 
 // logCommitted logs the position of the committed entry e for each traced request in the group commit. The entry may be
 // nil.
-func (g *group) logCommitted(e *region.Entry) {
+func (g *commitGroup) logCommitted(e *region.Entry) {
 	if e != nil && e.Traced {
 		for _, t := range g.traces(e) {
 			t.LogCommit(e)

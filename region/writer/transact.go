@@ -20,7 +20,7 @@ type task struct {
 // has removed.
 //
 // Transact returns how long it occupied the writer. Client writes wait meanwhile, so the caller must keep rows small
-// and pause between calls. Only Config.Background may call Transact.
+// and pause between calls. Only Config.RunInBackground may call Transact.
 func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
 	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
 		if err := w.session.Fill(ctx, rows); err != nil {

@@ -10,60 +10,60 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// waitingLog holds entries of a remote log that are stored but not applied.
+// unappliedQueue holds entries of a remote log that are stored but not applied.
 //
 // Invariant: entries is consecutive, and begins with the next entry to apply. The inbox may have more.
-type waitingLog struct {
-	entries      []*region.Entry
-	bytes        int
-	lastAddedAt  time.Time // when the last entry was added
-	blockedSince time.Time // when entries[0] was first found blocked
-	stopped      bool      // whether applying this log has stopped because a stored entry cannot be read
+type unappliedQueue struct {
+	entries            []*region.Entry
+	payloadBytes       int
+	lastAddedAt        time.Time // when the last entry was added
+	blockedSince       time.Time // when entries[0] was first found blocked
+	hasUnreadableEntry bool      // whether applying this log has stopped because a stored entry cannot be read
 }
 
-func (w *Writer) waitingLogOf(o crdt.Origin) *waitingLog {
-	if w.waiting[o] == nil {
-		w.waiting[o] = &waitingLog{}
+func (w *Writer) unappliedQueueOf(o crdt.Origin) *unappliedQueue {
+	if w.unappliedQueues[o] == nil {
+		w.unappliedQueues[o] = &unappliedQueue{}
 	}
-	return w.waiting[o]
+	return w.unappliedQueues[o]
 }
 
-func (l *waitingLog) add(e *region.Entry) {
+func (l *unappliedQueue) add(e *region.Entry) {
 	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
-	l.bytes += len(e.Payload)
+	l.payloadBytes += len(e.Payload)
 }
 
-// queueWaiting keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
+// queueUnappliedEntry keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
-func (w *Writer) queueWaiting(e *region.Entry, p region.LogProgress) {
-	log := w.waitingLogOf(e.Origin)
-	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.bytes < w.cfg.MaxWaitingBytes || len(log.entries) == 0) {
+func (w *Writer) queueUnappliedEntry(e *region.Entry, p region.LogProgress) {
+	log := w.unappliedQueueOf(e.Origin)
+	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog || len(log.entries) == 0) {
 		log.add(e)
 	}
 }
 
-// refillWaiting reads stored but unapplied entries from the inbox table, for each log whose queue in memory is empty.
-func (w *Writer) refillWaiting(ctx context.Context) error {
+// refillUnappliedQueues reads stored but unapplied entries from the inbox table, for each log whose queue in memory is empty.
+func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 	for origin, p := range w.session.Positions() {
-		log := w.waitingLogOf(origin)
-		if len(log.entries) > 0 || p.Applied == p.Stored || log.stopped {
+		log := w.unappliedQueueOf(origin)
+		if len(log.entries) > 0 || p.Applied == p.Stored || log.hasUnreadableEntry {
 			continue
 		}
-		records, err := w.session.ReadInbox(ctx, origin, p.Applied+1, w.cfg.MaxWaitingBytes/2)
+		records, err := w.session.ReadInbox(ctx, origin, p.Applied+1, w.cfg.MaxUnappliedBytesPerLog/2)
 		if err != nil {
 			return err
 		}
-		if err := log.addRecords(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
-			log.stopped = true
-			w.metrics.stopped.WithLabelValues(origin.Region).Set(1)
+		if err := log.addEncodedEntries(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
+			log.hasUnreadableEntry = true
+			w.metrics.stoppedLogs.WithLabelValues(origin.Region).Set(1)
 			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
 		}
 	}
 	return nil
 }
 
-// addRecords decodes records from the inbox and appends them. They must begin with sequence number first.
-func (l *waitingLog) addRecords(records []region.EncodedEntry, first uint64) error {
+// addEncodedEntries decodes records from the inbox and appends them. They must begin with sequence number first.
+func (l *unappliedQueue) addEncodedEntries(records []region.EncodedEntry, first uint64) error {
 	if len(records) == 0 || records[0].Seq != first {
 		return errors.New("it is missing")
 	}
@@ -77,15 +77,15 @@ func (l *waitingLog) addRecords(records []region.EncodedEntry, first uint64) err
 	return nil
 }
 
-// selectApplicable returns the entries to apply next, with about limit events in total. Each entry follows its
+// selectEntriesToApply returns the entries to apply next, with about limit events in total. Each entry follows its
 // predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
 // depend on each other.
-func (w *Writer) selectApplicable(limit int) []*region.Entry {
+func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 	var run []*region.Entry
 	events, applied := 0, w.applied.Clone()
 	for progress := true; progress && events < limit; {
 		before := len(run)
-		for origin, log := range w.waiting {
+		for origin, log := range w.unappliedQueues {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
 				if events >= limit || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
 					break
@@ -98,11 +98,11 @@ func (w *Writer) selectApplicable(limit int) []*region.Entry {
 		progress = len(run) > before
 	}
 	left := -len(run)
-	for _, log := range w.waiting {
+	for _, log := range w.unappliedQueues {
 		left += len(log.entries)
 	}
-	w.lastMergeFull = events >= limit
-	w.mayApplyMore = w.lastMergeFull && left > 0
+	w.lastMergeHitLimit = events >= limit
+	w.mayHaveEntriesToApply = w.lastMergeHitLimit && left > 0
 	return run
 }
 
@@ -130,19 +130,19 @@ func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time
 		}
 		lost = region.Position{Origin: log, Seq: seq}
 	}
-	if lost.Seq > 0 && w.lastLostDep != lost {
+	if lost.Seq > 0 && w.lastLostDependency != lost {
 		w.cfg.Logger.Warn("dependency permanently lost: entries are applied without it", region.EntryAttr(lost.Origin, lost.Seq))
-		w.lastLostDep = lost
+		w.lastLostDependency = lost
 	}
 	return true
 }
 
-// pruneWaiting drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
-func (w *Writer) pruneWaiting() map[crdt.Origin]position.BlockedEntry {
+// pruneUnappliedQueues drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
+func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 	waiting := map[crdt.Origin]position.BlockedEntry{}
-	for origin, log := range w.waiting {
+	for origin, log := range w.unappliedQueues {
 		for len(log.entries) > 0 && log.entries[0].Seq <= w.applied[origin] {
-			log.bytes -= len(log.entries[0].Payload)
+			log.payloadBytes -= len(log.entries[0].Payload)
 			log.entries[0] = nil
 			log.entries = log.entries[1:]
 			log.blockedSince = time.Time{}
@@ -150,10 +150,10 @@ func (w *Writer) pruneWaiting() map[crdt.Origin]position.BlockedEntry {
 		if len(log.entries) == 0 {
 			log.entries = nil
 			p := w.session.Positions()[origin]
-			w.mayApplyMore = w.mayApplyMore || p.Stored > p.Applied && !log.stopped // The inbox has further entries.
+			w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || p.Stored > p.Applied && !log.hasUnreadableEntry // The inbox has further entries.
 			continue
 		}
-		if on, blocked := firstMissing(w.dependencies(log.entries[0]), w.applied); blocked {
+		if on, blocked := firstMissingDep(w.dependencies(log.entries[0]), w.applied); blocked {
 			if log.blockedSince.IsZero() {
 				log.blockedSince = time.Now()
 			}
@@ -163,8 +163,8 @@ func (w *Writer) pruneWaiting() map[crdt.Origin]position.BlockedEntry {
 	return waiting
 }
 
-// firstMissing returns the first dependency in the vector needs that is not applied yet, and whether there is one.
-func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
+// firstMissingDep returns the first dependency in the vector needs that is not applied yet, and whether there is one.
+func firstMissingDep(needs, applied crdt.Vector) (region.Position, bool) {
 	for _, origin := range needs.Origins() {
 		if applied[origin] < needs[origin] {
 			return region.Position{Origin: origin, Seq: needs[origin]}, true
@@ -178,7 +178,7 @@ func firstMissing(needs, applied crdt.Vector) (region.Position, bool) {
 func (w *Writer) missingDeps(waiting map[crdt.Origin]position.BlockedEntry, stored crdt.Vector) crdt.Vector {
 	missingDeps := crdt.Vector{}
 	for origin := range waiting {
-		entries := w.waiting[origin].entries
+		entries := w.unappliedQueues[origin].entries
 		for o, seq := range entries[len(entries)-1].Deps { // The last entry suffices, because dependencies only grow along a log.
 			if seq > stored[o] {
 				missingDeps[o] = max(missingDeps[o], seq)

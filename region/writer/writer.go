@@ -27,49 +27,49 @@ type Writer struct {
 	tracker *position.Tracker
 	metrics *metrics
 
-	requests   chan *request
-	deliveries chan *delivery
-	installs   chan *installRequest
-	tasks      chan *task
-	commits    chan region.EncodedEntry
-	groupCount atomic.Uint64       // the number of group commits started so far
-	traced     trace.RecentEntries // the recent entries of this region's log that contain a write of a traced request
+	requests         chan *writeRequest
+	deliveries       chan *delivery
+	snapshotInstalls chan *installRequest
+	tasks            chan *task
+	committedEntries chan region.EncodedEntry
+	groupCommitCount atomic.Uint64       // the number of group commits started so far
+	tracedEntries    trace.RecentEntries // the recent entries of this region's log that contain a write of a traced request
 
 	mu               sync.Mutex
 	acceptsWrites    bool          // whether writes are accepted
-	merging          chan struct{} // closed, to release waiters, for as long as the writer accepts entries from peers
+	deliveriesOpen   chan struct{} // closed, to release waiters, for as long as the writer accepts entries from peers
 	reportedRollback reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
-	session           Session
-	ownLog            recovery.Log
-	accountInUse      crdt.Origin                   // the latest escrow account that may have received stock through this database
-	hadSession        bool                          // whether this process has opened a session before
-	applied           crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
-	causes            map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
-	awaited           region.Position               // the last entry written here for which a client waits for a peer's acknowledgement
-	currentRequest    *request                      // the request whose writes go into the next group commit, or nil
-	pendingDeliveries []*delivery                   // the batches of entries received from peers that are not stored yet
-	waiting           map[crdt.Origin]*waitingLog
-	acceptsDeliveries bool              // whether entries from peers are accepted; false while the database may need a snapshot
-	mayApplyMore      bool              // whether a stored but unapplied entry may be ready to apply now
-	lastMergeFull     bool              // whether the last merge reached its limit of events
-	pauseReason       string            // why merging is paused; kept so that it is logged only once
-	lastLostDep       region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
-	pinDelayReason    string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
-	pinFailures       map[string]string // for each key prefix, why the last attempt to pin it to this region failed
-	pendingPins       []string          // key prefixes that are yet to be pinned to this region
-	savedPins         region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
-	inDoubt           *group            // the group whose commit has an unknown outcome, or nil
-	disk              diskState
-	collectedTexts    state.PurgedTextDeletions
-	erasing           region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
-	localAt           time.Time           // earliest start of the next group commit of client writes
-	mergeAt           time.Time           // earliest start of the next merge
-	tickAt            time.Time
-	pinAt             time.Time
-	probeAt           time.Time // when a full disk is tried again
-	lastStepAt        time.Time // when the writer's loop last began an iteration; used to detect a paused process
+	session               Session
+	ownLogRecovery        recovery.Log
+	escrowAccountInUse    crdt.Origin                   // the latest escrow account that may have received stock through this database
+	hadSession            bool                          // whether this process has opened a session before
+	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
+	entryDepsByRegion     map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
+	lastEntryNeedingAck   region.Position               // the last entry written here for which a client waits for a peer's acknowledgement
+	currentRequest        *writeRequest                 // the request whose writes go into the next group commit, or nil
+	pendingDeliveries     []*delivery                   // the batches of entries received from peers that are not stored yet
+	unappliedQueues       map[crdt.Origin]*unappliedQueue
+	acceptsDeliveries     bool              // whether entries from peers are accepted; false while the database may need a snapshot
+	mayHaveEntriesToApply bool              // whether a stored but unapplied entry may be ready to apply now
+	lastMergeHitLimit     bool              // whether the last merge reached its limit of events
+	mergePauseReason      string            // why merging is paused; kept so that it is logged only once
+	lastLostDependency    region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
+	pinDelayReason        string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
+	pinFailures           map[string]string // for each key prefix, why the last attempt to pin it to this region failed
+	pendingPins           []string          // key prefixes that are yet to be pinned to this region
+	savedPins             region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
+	inDoubtGroup          *commitGroup      // the group whose commit has an unknown outcome, or nil
+	disk                  diskState
+	collectedTexts        state.PurgedTextDeletions
+	activeErasures        region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
+	nextGroupCommitAt     time.Time           // earliest start of the next group commit of client writes
+	nextMergeAt           time.Time           // earliest start of the next merge
+	nextTickAt            time.Time
+	nextPinAttemptAt      time.Time
+	nextDiskProbeAt       time.Time // when a full disk is tried again
+	lastStepAt            time.Time // when the writer's loop last began an iteration; used to detect a paused process
 }
 
 // New returns a writer that is not running.
@@ -77,19 +77,19 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	cfg = cfg.withDefaults()
 	return &Writer{
 		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
-		requests:   make(chan *request, cfg.MaxQueue),
-		deliveries: make(chan *delivery, 16),
-		installs:   make(chan *installRequest),
-		tasks:      make(chan *task),
-		commits:    make(chan region.EncodedEntry, 256),
-		merging:    make(chan struct{}),
+		requests:         make(chan *writeRequest, cfg.MaxQueuedRequests),
+		deliveries:       make(chan *delivery, 16),
+		snapshotInstalls: make(chan *installRequest),
+		tasks:            make(chan *task),
+		committedEntries: make(chan region.EncodedEntry, 256),
+		deliveriesOpen:   make(chan struct{}),
 	}
 }
 
 // Commits returns a channel that carries each entry of this region's log as it is committed. A zero EncodedEntry
 // signals that entries may have been missed. If the channel is full, entries are dropped, and the receiver must read
 // them from the outbox table.
-func (w *Writer) Commits() <-chan region.EncodedEntry { return w.commits }
+func (w *Writer) Commits() <-chan region.EncodedEntry { return w.committedEntries }
 
 // Run opens database sessions and processes writes until ctx is cancelled, and then returns nil. It returns an error if
 // the database is unsuitable, if another process has taken it (region.ErrFenced), or if an invariant is broken
@@ -101,8 +101,8 @@ func (w *Writer) Run(ctx context.Context) error {
 		w.session = nil
 		err := w.runSession(ctx, down)
 		if ctx.Err() != nil {
-			if w.inDoubt != nil {
-				w.inDoubt.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknownOutcome))
+			if w.inDoubtGroup != nil {
+				w.inDoubtGroup.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknownOutcome))
 			}
 			return nil
 		}
@@ -132,27 +132,27 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer session.Close()
-	actions := w.noteEvent(recovery.SessionOpened, session)
+	actions := w.noteRecoveryEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, txTimeout)
 	defer cancel()
 	if err := session.ConfirmDurable(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
 		return err
 	}
-	defer w.noteEvent(recovery.SessionClosed, session)
+	defer w.noteRecoveryEvent(recovery.SessionClosed, session)
 	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
-		w.accountInUse = account.Name
+		w.escrowAccountInUse = account.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {
 		return err
 	}
 	w.tracker.RestorePins(session.Pins(), w.savedPins)
-	w.session, w.causes, w.hadSession = session, nil, true
-	if err := w.reload(ctx); err != nil {
+	w.session, w.entryDepsByRegion, w.hadSession = session, nil, true
+	if err := w.reloadFromDatabase(ctx); err != nil {
 		return err
 	}
-	session.EnableReads() // Readers are admitted only after the tracker has this database's positions.
-	w.resolveInDoubt()    // A write is acknowledged only after readers can see it.
-	if err := w.enterState(ctx, w.ownLog, actions); err != nil {
+	session.EnableReads()    // Readers are admitted only after the tracker has this database's positions.
+	w.resolveInDoubtCommit() // A write is acknowledged only after readers can see it.
+	if err := w.enterRecoveryState(ctx, w.ownLogRecovery, actions); err != nil {
 		return err
 	}
 	if again {
@@ -164,7 +164,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	var background sync.WaitGroup
 	defer background.Wait()
 	defer stop()
-	background.Go(func() { w.cfg.Background(ctx) })
+	background.Go(func() { w.cfg.RunInBackground(ctx) })
 	for ctx.Err() == nil {
 		if err := w.step(ctx); err != nil {
 			return err
@@ -173,33 +173,33 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	return nil
 }
 
-// reload rebuilds the writer's log positions and queues of unapplied entries from the database, and passes the result
+// reloadFromDatabase rebuilds the writer's log positions and queues of unapplied entries from the database, and passes the result
 // to the tracker.
-func (w *Writer) reload(ctx context.Context) error {
+func (w *Writer) reloadFromDatabase(ctx context.Context) error {
 	if err := checkPositions(w.session.Positions()); err != nil {
 		return err
 	}
-	w.waiting = map[crdt.Origin]*waitingLog{}
-	w.metrics.stopped.Reset()
+	w.unappliedQueues = map[crdt.Origin]*unappliedQueue{}
+	w.metrics.stoppedLogs.Reset()
 	w.cfg.OnCommit(nil)
-	w.readApplied()
+	w.refreshAppliedVector()
 	if w.session.Head().Format >= format.Deletion {
 		w.collectedTexts = state.PurgedTextDeletions{EarlierDeletions: w.applied}
 	}
-	if w.causes == nil {
-		w.loadCauses(ctx)
+	if w.entryDepsByRegion == nil {
+		w.loadEntryDeps(ctx)
 	}
 	if err := w.loadErasures(ctx); err != nil {
 		return err
 	}
-	w.mayApplyMore = true
-	w.setMerging(false)
-	if err := w.refillWaiting(ctx); err != nil && !store.IsLockTimeout(err) { // After a lock timeout, the next merge tries again.
+	w.mayHaveEntriesToApply = true
+	w.setAcceptsDeliveries(false)
+	if err := w.refillUnappliedQueues(ctx); err != nil && !store.IsLockTimeout(err) { // After a lock timeout, the next merge tries again.
 		return err
 	}
 	w.publishState()
-	w.cfg.Publish(w.applied, nil)
-	w.ship(region.EncodedEntry{})
+	w.cfg.PublishApplied(w.applied, nil)
+	w.sendToShipper(region.EncodedEntry{})
 	return nil
 }
 
@@ -212,7 +212,7 @@ func (w *Writer) setAcceptsWrites(open bool) {
 // refuseWrites fails all queued writes that are not part of a group commit yet.
 func (w *Writer) refuseWrites() {
 	for w.pollQueues(); w.currentRequest != nil; w.pollQueues() {
-		w.currentRequest.refuse(region.ErrUnavailable)
+		w.currentRequest.failRemainingWrites(region.ErrUnavailable)
 		w.currentRequest = nil
 	}
 }
@@ -220,7 +220,7 @@ func (w *Writer) refuseWrites() {
 // stopAccepting refuses all pending and future writes and deliveries. It is called when a session ends.
 func (w *Writer) stopAccepting() {
 	w.setAcceptsWrites(false)
-	w.setMerging(false)
+	w.setAcceptsDeliveries(false)
 	w.refuseWrites()
 	w.refuseDeliveries()
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// snapshotInstall implements writer.Install. It collects the changes of a snapshot and commits them in one transaction.
+// snapshotInstall implements writer.SnapshotInstallTx. It collects the changes of a snapshot and commits them in one transaction.
 type snapshotInstall struct {
 	session *session
 	changes []func(*tables)
 }
 
 // BeginInstall implements writer.Session.
-func (s *session) BeginInstall(context.Context) (writer.Install, error) {
+func (s *session) BeginInstall(context.Context) (writer.SnapshotInstallTx, error) {
 	t, err := s.read()
 	if err == nil {
 		err = s.checkFence(t)
@@ -29,19 +29,19 @@ func (s *session) BeginInstall(context.Context) (writer.Install, error) {
 	return &snapshotInstall{session: s}, nil
 }
 
-// WriteRows implements writer.Install.
+// WriteRows implements writer.SnapshotInstallTx.
 func (j *snapshotInstall) WriteRows(_ context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	j.changes = append(j.changes, captureChanges(rows, account))
 	return nil
 }
 
-// StoreEntries implements writer.Install.
+// StoreEntries implements writer.SnapshotInstallTx.
 func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entry) error {
 	j.changes = append(j.changes, func(t *tables) { t.append(entries...) })
 	return nil
 }
 
-// Commit implements writer.Install. If the snapshot is ahead of the stored entries of a log, those entries are deleted,
+// Commit implements writer.SnapshotInstallTx. If the snapshot is ahead of the stored entries of a log, those entries are deleted,
 // so that the log has no gap.
 func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
@@ -72,5 +72,5 @@ func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]regio
 	return err
 }
 
-// Rollback implements writer.Install.
+// Rollback implements writer.SnapshotInstallTx.
 func (j *snapshotInstall) Rollback(context.Context) { j.changes = nil }

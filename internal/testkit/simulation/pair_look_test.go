@@ -22,7 +22,7 @@ func (w *pair) look(p *party) {
 			row.Runs = slices.SortedFunc(slices.Values(row.Runs), func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
 			w.logf("%+v %v", row, err)
 		}
-		for r, err := range all.Waiting {
+		for r, err := range all.UnappliedEntries {
 			w.logf("entry %d %x waits %v", r.Seq, r.Payload, err)
 		}
 		return nil

@@ -104,7 +104,7 @@ func (w *pair) join(p, other *party) {
 				state.JoinInput{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
 				func(rows *state.Rows, account *state.LedgerDelta) error { return tx.WriteRows(ctx, rows, account) }))
 			var waiting []region.EncodedEntry
-			for r, err := range theirs.Waiting {
+			for r, err := range theirs.UnappliedEntries {
 				must(w.t, err)
 				waiting = append(waiting, r)
 			}

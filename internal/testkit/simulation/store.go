@@ -115,7 +115,7 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 		}
 	}
 	head.Format, head.HasDeletions = max(head.Format, own.Format), own.Format > 0
-	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), Waiting: sequence(t.unapplied())})
+	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), UnappliedEntries: sequence(t.unapplied())})
 }
 
 func sequence[T any](all []T) iter.Seq2[T, error] {
