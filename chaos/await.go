@@ -27,7 +27,7 @@ func awaitableStates() []awaitableState {
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
 		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Bootstrap != nil && s.Bootstrap.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
-			return s.Recovery.DataState == string(recovery.Replaying) || strings.HasPrefix(s.NotReadyReason, "it reads back") || // Older builds report a replay only in the text of Reason.
+			return s.Recovery.DataState == string(recovery.ReplayingStream) || strings.HasPrefix(s.NotReadyReason, "it reads back") || // Older builds report a replay only in the text of Reason.
 				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
 		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLag(s, func(string) bool { return true }) }},

@@ -25,7 +25,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		local := n.tracker.Local()
 		// Wait until the writer has compared the stream with the database. Shipping could rebuild the stream from the
 		// database, and so destroy the signs of a rollback (I18).
-		if !local.OwnLogState.Permits(recovery.Ship) {
+		if !local.OwnLogState.Permits(recovery.MayShipLog) {
 			poll.Sleep(ctx, streamCheckPollInterval)
 			continue
 		}
@@ -110,7 +110,7 @@ func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.
 			// out a rollback (I18).
 			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refilling
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
-			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
+			return recovery.StreamCheck{Rollback: recovery.Rollback{HighestKnownEpoch: tail.Origin.Epoch, Reason: why}, MatchesDatabase: whole, HoldsEarlierEpoch: behind}
 		}
 		if !poll.Sleep(ctx, replayMinBackoff) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",

@@ -16,7 +16,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	r, view := n.tracker.Readiness(), n.tracker.View()
 	permitted := r.OwnLogState.Permissions() & r.DataState.Permissions()
 	if !view.HasAllOwnHandleWrites() {
-		permitted &^= recovery.Lead
+		permitted &^= recovery.MayLeadHandles
 	}
 	s := region.Status{
 		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.started, Instance: n.instance,

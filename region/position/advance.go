@@ -59,10 +59,10 @@ func (t *Tracker) handleDatabaseChange(was, is *LocalState) {
 	for _, p := range t.peers {
 		p.acknowledgedSeq = 0
 	}
-	if t.dataRecovery.Replay.Before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.OwnLogState.RollbackDetected() {
+	if t.dataRecovery.Replay.CurrentLog == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.OwnLogState.RollbackDetected() {
 		// The new epoch was not caused by a rollback, so the database has the whole previous log. The region's stream
 		// need not be replayed again.
-		t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: is.Origin, Complete: t.dataRecovery.Replay.Complete}})
+		t.stepRecovery(recovery.DataInput{Event: recovery.StreamReplayed, Replay: recovery.StreamReplayProgress{CurrentLog: is.Origin, Complete: t.dataRecovery.Replay.Complete}})
 	}
 }
 
@@ -96,7 +96,7 @@ func (t *Tracker) SetFirstRetained(floors crdt.Vector) {
 func (t *Tracker) MarkStreamReplayed(own crdt.Origin, complete bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: own, Complete: complete}})
+	t.stepRecovery(recovery.DataInput{Event: recovery.StreamReplayed, Replay: recovery.StreamReplayProgress{CurrentLog: own, Complete: complete}})
 	t.updateAllReadySince(t.lockedView())
 	t.wakeWaiters()
 }

@@ -34,21 +34,21 @@ func (v View) mayStopServing() bool {
 }
 
 // findLogGap looks for an entry that is missing here and that no reachable peer still has in its log.
-func (v View) findLogGap() recovery.Gap {
+func (v View) findLogGap() recovery.LogGap {
 	unstored := v.storedOnlyByPeers()
 	if len(unstored) == 0 {
-		return recovery.Gap{}
+		return recovery.LogGap{}
 	}
 	if former := v.ownEndedLogs(unstored); v.databaseEmpty() && len(former) > 0 {
-		return recovery.Gap{Reason: fmt.Sprintf("this database is empty, and the region had written %s", former)}
+		return recovery.LogGap{Reason: fmt.Sprintf("this database is empty, and the region had written %s", former)}
 	}
 	for _, log := range unstored.Origins() {
 		next := v.local.Stored[log] + 1
 		if log != v.local.Origin && !slices.ContainsFunc(v.peers, func(p *peer) bool { return v.canServeEntry(p, log, next) }) {
-			return recovery.Gap{Reason: fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), First: region.Position{Origin: log, Seq: next}}
+			return recovery.LogGap{Reason: fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), FirstMissing: region.Position{Origin: log, Seq: next}}
 		}
 	}
-	return recovery.Gap{}
+	return recovery.LogGap{}
 }
 
 // snapshotDonors returns the reachable peers whose snapshots contain the entries that this region lacks. Ready peers come
@@ -71,7 +71,7 @@ func (v View) snapshotDonors() []string {
 
 // hasMissingEntries reports whether a snapshot of p contains the entries that are missing here.
 func (v View) hasMissingEntries(p *peer) bool {
-	if at := v.dataRecovery.Gap.First; at.Seq > 0 {
+	if at := v.dataRecovery.Gap.FirstMissing; at.Seq > 0 {
 		return p.lastReport.Stored[at.Origin] >= at.Seq
 	}
 	for log, seq := range p.lastReport.Stored {

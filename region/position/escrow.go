@@ -13,7 +13,7 @@ import (
 func (v View) EscrowAccounts() region.EscrowAccounts {
 	t := region.EscrowAccounts{Peers: make([]region.PeerAccount, len(v.peers))}
 	if v.local != nil {
-		t.Own, t.LogVerified = v.local.EscrowAccount, v.local.OwnLogState.Permits(recovery.Sell)
+		t.Own, t.LogVerified = v.local.EscrowAccount, v.local.OwnLogState.Permits(recovery.MaySellStock)
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerAccount{

@@ -87,5 +87,5 @@ func connect(t *testing.T, a, b *position.Tracker, there, back time.Duration) (a
 
 func survey(t *position.Tracker) (records []recovery.PeerRecord, complete, finished bool) {
 	s := t.View().PeerSurveyOfOwnLog()
-	return s.Records, s.Complete, s.Finished
+	return s.Records, s.AllPeersAccountedFor, s.DoneWaiting
 }

@@ -9,20 +9,20 @@ import (
 // PeerSurveyOfOwnLog returns what the peers have reported about this region's own logs, for rollback detection (I14). The local
 // database can reveal a rollback too, if it stores an entry that depends on a missing entry of this region. The result
 // then includes this region as if it were a peer.
-func (v View) PeerSurveyOfOwnLog() (s recovery.Survey) {
+func (v View) PeerSurveyOfOwnLog() (s recovery.PeerSurvey) {
 	if v.local == nil {
 		return s
 	}
-	s.Complete, s.Finished = true, v.doneWaitingForPeers()
+	s.AllPeersAccountedFor, s.DoneWaiting = true, v.doneWaitingForPeers()
 	for _, p := range v.peers {
 		r := v.peerRecordOfOwnLog(p)
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.Complete = s.Complete && r.Acknowledged && v.sameTopology(p) && !p.lastReport.ReplayingOwnStream && (r.HasChecksum || r.Stored == 0)
+		s.AllPeersAccountedFor = s.AllPeersAccountedFor && r.AcknowledgesThisProcess && v.sameTopology(p) && !p.lastReport.ReplayingOwnStream && (r.HasChecksum || r.LastStoredSeq == 0)
 	}
 	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
-		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
+		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, HighestKnownEpoch: lastEpoch(v.self, missing), LastReferencedSeq: missing[v.local.Origin]})
 	}
 	return s
 }
@@ -37,8 +37,8 @@ func (v View) epochMayBeReused(p *peer) bool {
 func (v View) peerRecordOfOwnLog(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
 	c := recovery.PeerRecord{
-		Peer: p.name, Epoch: max(lastEpoch(v.self, p.lastReport.Stored), lastEpoch(v.self, p.lastReport.MissingDeps), p.lastReport.Echoes[v.self].Epoch),
-		Stored: p.lastReport.Stored[own], Referenced: p.lastReport.MissingDeps[own], Acknowledged: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
+		Peer: p.name, HighestKnownEpoch: max(lastEpoch(v.self, p.lastReport.Stored), lastEpoch(v.self, p.lastReport.MissingDeps), p.lastReport.Echoes[v.self].Epoch),
+		LastStoredSeq: p.lastReport.Stored[own], LastReferencedSeq: p.lastReport.MissingDeps[own], AcknowledgesThisProcess: v.acknowledgedBy(p), EpochReused: v.epochMayBeReused(p),
 	}
 	c.Checksum, c.HasChecksum = p.lastReport.Checksums[own]
 	return c
@@ -79,7 +79,7 @@ func (v View) streamReplayPending() bool {
 // HasAllOwnHandleWrites reports whether the database contains every claim and release of a handle that this region has made.
 // A region that lacks one could give the same handle to a second claimant (I10).
 func (v View) HasAllOwnHandleWrites() bool {
-	return v.local != nil && v.local.OwnLogState.Permits(recovery.Lead) && (v.local.OwnLogState == recovery.Verified && v.local.RollbackSuspicion == region.NoSuspicion || v.HasAllOwnWrites())
+	return v.local != nil && v.local.OwnLogState.Permits(recovery.MayLeadHandles) && (v.local.OwnLogState == recovery.Verified && v.local.RollbackSuspicion == region.NoSuspicion || v.HasAllOwnWrites())
 }
 
 // HasAllOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs, whether

@@ -25,7 +25,7 @@ func TestClaims(t *testing.T) {
 		want := func(acknowledgements int, all, settled bool) {
 			t.Helper()
 			claims, gotAll, gotSettled := survey(tracker)
-			claims = slices.DeleteFunc(claims, func(c recovery.PeerRecord) bool { return !c.Acknowledged })
+			claims = slices.DeleteFunc(claims, func(c recovery.PeerRecord) bool { return !c.AcknowledgesThisProcess })
 			if len(claims) != acknowledgements || gotAll != all || gotSettled != settled {
 				t.Errorf("%d acknowledgements, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, acknowledgements, all, settled)
 			}
@@ -37,7 +37,7 @@ func TestClaims(t *testing.T) {
 		r.Checksums = map[crdt.Origin]region.Checksum{us: sum}
 		tracker.ObserveReport(r)
 		want(1, false, false)
-		if claims, _, _ := survey(tracker); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
+		if claims, _, _ := survey(tracker); claims[0].Peer != "eu" || claims[0].LastStoredSeq != 2 || claims[0].HighestKnownEpoch != 2 ||
 			!claims[0].HasChecksum || claims[0].Checksum != sum {
 			t.Errorf("%+v", claims[0])
 		}
@@ -280,7 +280,7 @@ func TestReadiness_APeerThatDoesNotAcknowledgeCounts(t *testing.T) {
 		deaf.Stored = crdt.Vector{us: 6}
 		tracker.ObserveReport(deaf)
 		wantUnready(t, tracker, "eu stores our log up to 6 but this database ends at 4")
-		if claims, all, _ := survey(tracker); all || len(claims) != 1 || claims[0].Stored != 6 {
+		if claims, all, _ := survey(tracker); all || len(claims) != 1 || claims[0].LastStoredSeq != 6 {
 			t.Errorf("claims %+v, all %t", claims, all)
 		}
 	})

@@ -10,7 +10,7 @@ import (
 
 // ReportTimeout is how long a peer may send no report before it counts as unreachable. It is also how long the writer
 // may be blocked before the region becomes stale (I13).
-const ReportTimeout = recovery.Timeout
+const ReportTimeout = recovery.PeerReportTimeout
 
 // FailoverTimeout is how long a region may send no report before others may take over its handles.
 const FailoverTimeout = 2 * time.Second
@@ -28,7 +28,7 @@ func (v View) reachable(p *peer) bool { return v.sinceReport(p) < ReportTimeout 
 // one.
 func (v View) sinceReport(p *peer) time.Duration {
 	if p.lastSeen.IsZero() {
-		return max(0, min(v.monotonicNow.Sub(v.dataRecovery.RoundBegan), v.monotonicNow.Sub(p.addedAt)))
+		return max(0, min(v.monotonicNow.Sub(v.dataRecovery.RoundStartedAt), v.monotonicNow.Sub(p.addedAt)))
 	}
 	return max(0, v.monotonicNow.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
 }
@@ -52,7 +52,7 @@ func (v View) registeredPeerMissing() bool {
 // may respond to another process that uses this region's name.
 func (v View) acknowledgedBy(p *peer) bool {
 	echo := p.lastReport.Echoes[v.self]
-	return echo.Instance == v.instanceID && echo.FreshnessRound >= v.dataRecovery.Round
+	return echo.Instance == v.instanceID && echo.FreshnessRound >= v.dataRecovery.ReportRound
 }
 
 // peersYetToAcknowledge returns the registered peers that have not responded to this region's latest request for status

@@ -39,10 +39,10 @@ func (t *Tracker) Readiness() Readiness {
 func (t *Tracker) checkReadiness(v View) Readiness {
 	stalled := t.stopServingIfStalled(v) // This may mark the region as stale, so it must run before the input is collected.
 	in := v.recoveryDataInput(recovery.CheckReadiness)
-	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.describeBacklog
+	in.WhyMergeStalled, in.CatchUpTarget, in.DescribeBacklog = stalled, v.catchUpTarget, v.describeBacklog
 	t.dataRecovery = t.dataRecovery.Step(in)
 	r := &Readiness{
-		Ready: t.dataRecovery.State.Permits(recovery.Serve), OwnLogState: in.Log, DataState: t.dataRecovery.State, Reason: t.dataRecovery.Reason,
+		Ready: t.dataRecovery.State.Permits(recovery.MayServeClients), OwnLogState: in.OwnLogState, DataState: t.dataRecovery.State, Reason: t.dataRecovery.NotReadyReason,
 		checkedAt: v.monotonicNow, UnreachablePeers: peerNames(t.peersWhere(func(p *peer) bool { return !v.reachable(p) })),
 	}
 	if why := v.WhyMergeStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
@@ -62,7 +62,7 @@ func (t *Tracker) stepRecovery(in recovery.DataInput) {
 
 // markStale makes the region ask its peers for their positions and catch up before it serves again.
 func (t *Tracker) markStale(reason string) {
-	t.stepRecovery(recovery.DataInput{Event: recovery.BecameStale, Reason: reason})
+	t.stepRecovery(recovery.DataInput{Event: recovery.BecameStale, StaleReason: reason})
 }
 
 // recordHeartbeat records that the writer is alive. If the writer was blocked, the region may have missed any number

@@ -12,18 +12,18 @@ import (
 func (v View) recoveryDataInput(event recovery.DataEvent) recovery.DataInput {
 	l := v.local
 	if l == nil {
-		return recovery.DataInput{Event: event, Log: recovery.Unchecked, Closed: "the database is not open" + v.writerError}
+		return recovery.DataInput{Event: event, OwnLogState: recovery.StreamNotChecked, WhyDatabaseClosed: "the database is not open" + v.writerError}
 	}
 	in := recovery.DataInput{
-		Event: event, Now: v.monotonicNow, Log: l.OwnLogState, Origin: l.Origin, Suspicion: l.RollbackSuspicion, Empty: v.databaseEmpty(), Gap: v.findLogGap(),
-		PeerMissing: v.registeredPeerMissing(), Unacknowledged: v.peersYetToAcknowledge(), Leaving: v.WhyLeaving(), Unlisted: v.whyUnlistedByPeers(),
+		Event: event, Now: v.monotonicNow, OwnLogState: l.OwnLogState, Origin: l.Origin, RollbackSuspicion: l.RollbackSuspicion, DatabaseEmpty: v.databaseEmpty(), Gap: v.findLogGap(),
+		PeerMissing: v.registeredPeerMissing(), PeersYetToAcknowledge: v.peersYetToAcknowledge(), WhyLeaving: v.WhyLeaving(), WhyUnlistedByPeers: v.whyUnlistedByPeers(),
 	}
 	if blocked := v.monotonicNow.Sub(v.lastWriterHeartbeat); blocked > ReportTimeout {
-		in.Blocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
+		in.WhyWriterBlocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
 	}
 	for _, p := range v.peers {
 		if seq := p.lastReport.Stored[l.Origin]; seq > l.Head.Seq {
-			in.Outdated = fmt.Sprintf("%s stores our log up to %d but this database ends at %d: it is not the newest copy", p.name, seq, l.Head.Seq)
+			in.WhyDatabaseOutdated = fmt.Sprintf("%s stores our log up to %d but this database ends at %d: it is not the newest copy", p.name, seq, l.Head.Seq)
 		}
 	}
 	return in

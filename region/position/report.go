@@ -96,7 +96,7 @@ func (t *Tracker) buildReport() region.Report {
 		Origin: l.Origin, Instance: t.instanceID, Head: l.Head, Stored: l.Stored, Applied: l.Applied, AppliedEventCounts: l.AppliedEventCounts, MissingDeps: l.MissingDeps, FirstRetained: t.firstRetained,
 		Ready: ready, NeedsSnapshot: t.snapshotReason(v) != "" && !v.snapshotPostponed(), Leaving: !v.leavingSince.IsZero(),
 		LogUnverified: l.OwnLogState != recovery.Verified, ReplayingOwnStream: v.streamReplayPending(), MayLackHandleWrites: !v.HasAllOwnHandleWrites(),
-		FreshnessRound: t.dataRecovery.Round, SentAt: t.now(), Echoes: map[string]region.ReportEcho{}, Checksums: map[crdt.Origin]region.Checksum{},
+		FreshnessRound: t.dataRecovery.ReportRound, SentAt: t.now(), Echoes: map[string]region.ReportEcho{}, Checksums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.membershipToReport().Digest,
 		Vote: t.electionState.Vote, Proposal: t.electionState.Proposal, EligibleToLead: t.electionState.EligibleToLead, ResignedTerms: t.electionState.ResignedTerms, NormalizesHandleNames: true, LeadershipProbe: t.lastProbe.ID,
 		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, MayLackDeletions: !v.CaughtUpSinceOpen(), Decommissioning: v.decommissioningRegions(),

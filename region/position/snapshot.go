@@ -50,7 +50,7 @@ func (t *Tracker) SetSnapshotDonor(donor string) {
 	if donor == "" {
 		event = recovery.InstallFailed
 	}
-	t.stepRecovery(recovery.DataInput{Event: event, Donor: donor})
+	t.stepRecovery(recovery.DataInput{Event: event, SnapshotDonor: donor})
 	t.wakeWaiters()
 }
 
@@ -60,6 +60,6 @@ func (t *Tracker) MarkSnapshotInstalled() {
 	defer t.mu.Unlock()
 	clear(t.rates) // The jump in positions would distort the measured rates.
 	t.updateRates(t.lockedView())
-	t.stepRecovery(recovery.DataInput{Event: recovery.Installed})
+	t.stepRecovery(recovery.DataInput{Event: recovery.SnapshotInstalled})
 	t.wakeWaiters()
 }

@@ -38,7 +38,7 @@ type trackerState struct {
 	lastWriterHeartbeat time.Time // when the writer last showed that it is alive
 	writerError         string    // the writer's database error as a message suffix (": ..."), or "" if there is none
 
-	dataRecovery recovery.Data
+	dataRecovery recovery.DataMachine
 	deliveries   deliveryTracker
 	membership   membershipState
 	initialSync  initialSync

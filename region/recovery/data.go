@@ -9,101 +9,101 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Timeout is how long a recovering region waits for a peer's report before it continues without that peer.
-const Timeout = 5 * time.Second
+// PeerReportTimeout is how long a recovering region waits for a peer's report before it continues without that peer.
+const PeerReportTimeout = 5 * time.Second
 
 // snapshotBackoff is how long a region that could not get a snapshot lets other regions install theirs first.
 const snapshotBackoff = 30 * time.Second
 
-// Data is the recovery state machine that keeps a region from serving stale data (I13). Its first event must be
+// DataMachine is the recovery state machine that keeps a region from serving stale data (I13). Its first event must be
 // BecameStale.
 //
 // A stale region begins a round: it waits for a current report from each registered peer, fixes their positions as its
 // target, and applies entries up to the target. It then stays ready however far it lags, because a region must serve
 // during a partition.
-type Data struct {
+type DataMachine struct {
 	// These fields are the result of the last CheckReadiness event. The reason is "" if and only if State is Ready.
-	State  State
-	Reason string
+	State          State
+	NotReadyReason string
 	// AllowStale lets the region serve without catching up with its peers first, for experiments. The region still does
 	// not serve a database that was rolled back.
 	AllowStale bool
 
-	// Round numbers the region's requests for status reports. Peers repeat the number in their reports, which
+	// ReportRound numbers the region's requests for status reports. Peers repeat the number in their reports, which
 	// distinguishes fresh reports from those queued while this process was paused. A timestamp could not do that,
 	// because the clock may be set back.
-	Round      uint64
-	RoundBegan time.Time
+	ReportRound    uint64
+	RoundStartedAt time.Time
 
 	// Gap describes the missing entries for which the region needs a snapshot. GapSince is when the gap was found.
 	// After a failed attempt, GapSince is set to a future time, until which other regions may install their snapshots
 	// first.
-	Gap      Gap
+	Gap      LogGap
 	GapSince time.Time
-	Replay   Replay
+	Replay   StreamReplayProgress
 
-	staleReason string
-	target      crdt.Vector // positions to apply before serving; set once from the peers' reports, so that new writes cannot move it
-	caughtUp    bool        // whether the region has caught up with its peers since it last became stale
-	donor       string      // the peer whose snapshot is being installed, or ""
+	staleReason   string
+	catchUpTarget crdt.Vector // positions to apply before serving; set once from the peers' reports, so that new writes cannot move it
+	caughtUp      bool        // whether the region has caught up with its peers since it last became stale
+	snapshotDonor string      // the peer whose snapshot is being installed, or ""
 }
 
 // Step returns the next state of the machine for the given input.
-func (d Data) Step(in DataInput) Data {
+func (d DataMachine) Step(in DataInput) DataMachine {
 	switch in.Event {
 	case CheckReadiness:
-		d.State, d.Reason = d.checkReadiness(in)
+		d.State, d.NotReadyReason = d.checkReadiness(in)
 	case CheckSnapshot:
-		d.updateGap(in)
+		d.updateLogGap(in)
 	case BecameStale:
-		d.beginRound(in.Now, in.Reason)
+		d.beginReportRound(in.Now, in.StaleReason)
 	case PeerRemoved: // Ask for fresh status reports: peers may have stored more of the removed region's entries since.
-		d.Round++
+		d.ReportRound++
 	case InstallBegun:
-		d.donor = in.Donor
+		d.snapshotDonor = in.SnapshotDonor
 	case InstallFailed:
-		d.donor = ""
-		d.beginRound(in.Now, "installing a snapshot has failed")
-	case Installed:
-		d.donor, d.Gap, d.GapSince = "", Gap{}, time.Time{}
-		d.beginRound(in.Now, "installed a snapshot")
+		d.snapshotDonor = ""
+		d.beginReportRound(in.Now, "installing a snapshot has failed")
+	case SnapshotInstalled:
+		d.snapshotDonor, d.Gap, d.GapSince = "", LogGap{}, time.Time{}
+		d.beginReportRound(in.Now, "installed a snapshot")
 	case InstallPostponed:
 		d.GapSince = in.Now.Add(snapshotBackoff)
-	case Replayed:
+	case StreamReplayed:
 		d.Replay = in.Replay
 	}
 	return d
 }
 
-func (d *Data) beginRound(now time.Time, reason string) {
-	d.Round, d.RoundBegan, d.staleReason, d.target, d.caughtUp = d.Round+1, now, reason, nil, false
+func (d *DataMachine) beginReportRound(now time.Time, reason string) {
+	d.ReportRound, d.RoundStartedAt, d.staleReason, d.catchUpTarget, d.caughtUp = d.ReportRound+1, now, reason, nil, false
 }
 
 // checkReadiness returns Ready, or else the highest-priority state that keeps the region from serving, with an
 // explanation.
-func (d *Data) checkReadiness(in DataInput) (State, string) {
+func (d *DataMachine) checkReadiness(in DataInput) (State, string) {
 	switch {
-	case in.Closed != "":
-		return Closed, in.Closed
-	case in.Blocked != "":
-		return Blocked, in.Blocked
-	case in.Leaving != "":
-		return Leaving, in.Leaving
-	case d.donor != "":
-		return Installing, "installing the snapshot of " + d.donor
-	case !in.Log.Permits(Serve) || in.Outdated != "":
-		return Outdated, cmp.Or(in.Outdated, "the database is not the newest copy") + "; its log will continue under a new epoch"
-	case in.Suspicion == region.SuspectRollback && d.Replay.Before != in.Origin:
-		return Replaying, "the region is replaying entries from its own stream that its database lacks"
+	case in.WhyDatabaseClosed != "":
+		return DatabaseClosed, in.WhyDatabaseClosed
+	case in.WhyWriterBlocked != "":
+		return WriterBlocked, in.WhyWriterBlocked
+	case in.WhyLeaving != "":
+		return Leaving, in.WhyLeaving
+	case d.snapshotDonor != "":
+		return InstallingSnapshot, "installing the snapshot of " + d.snapshotDonor
+	case !in.OwnLogState.Permits(MayServeClients) || in.WhyDatabaseOutdated != "":
+		return DatabaseOutdated, cmp.Or(in.WhyDatabaseOutdated, "the database is not the newest copy") + "; its log will continue under a new epoch"
+	case in.RollbackSuspicion == region.SuspectRollback && d.Replay.CurrentLog != in.Origin:
+		return ReplayingStream, "the region is replaying entries from its own stream that its database lacks"
 	}
-	d.updateGap(in)
+	d.updateLogGap(in)
 	switch {
-	case d.Gap.Reason != "" && !d.ServesDespiteGap(in.Empty):
+	case d.Gap.Reason != "" && !d.ServesDespiteGap(in.DatabaseEmpty):
 		return NeedsSnapshot, "the region needs a peer's snapshot: " + d.Gap.Reason
-	case in.Unlisted != "":
-		return Unlisted, in.Unlisted
-	case in.Stalled != "":
-		return Stalled, in.Stalled
+	case in.WhyUnlistedByPeers != "":
+		return UnlistedByPeers, in.WhyUnlistedByPeers
+	case in.WhyMergeStalled != "":
+		return MergeStalled, in.WhyMergeStalled
 	case d.caughtUp || d.AllowStale:
 		return Ready, ""
 	}
@@ -112,29 +112,29 @@ func (d *Data) checkReadiness(in DataInput) (State, string) {
 
 // catchUp returns how far a stale region has caught up. The region first waits for its peers' status reports, then
 // applies entries up to the reported positions, and is then ready.
-func (d *Data) catchUp(in DataInput) (State, string) {
-	if d.target == nil {
-		if d.AwaitsPeers(in.Unacknowledged, in.Now) {
-			return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.Unacknowledged, ", ")
+func (d *DataMachine) catchUp(in DataInput) (State, string) {
+	if d.catchUpTarget == nil {
+		if d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now) {
+			return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.PeersYetToAcknowledge, ", ")
 		}
-		d.target = in.Target()
+		d.catchUpTarget = in.CatchUpTarget()
 	}
-	if backlog := in.Backlog(d.target); backlog != "" {
+	if backlog := in.DescribeBacklog(d.catchUpTarget); backlog != "" {
 		return CatchingUp, "catching up: " + backlog
 	}
 	d.caughtUp = true
 	return Ready, ""
 }
 
-// updateGap records whether the region needs a snapshot. A region that has lost its database keeps that need while a
+// updateLogGap records whether the region needs a snapshot. A region that has lost its database keeps that need while a
 // registered peer is missing, because that peer may have the only copy of the region's writes.
-func (d *Data) updateGap(in DataInput) {
-	if in.Closed != "" || d.AwaitsPeers(in.Unacknowledged, in.Now) {
+func (d *DataMachine) updateLogGap(in DataInput) {
+	if in.WhyDatabaseClosed != "" || d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now) {
 		return
 	}
-	if in.Empty && in.PeerMissing {
+	if in.DatabaseEmpty && in.PeerMissing {
 		in.Gap.Reason = cmp.Or(in.Gap.Reason, d.Gap.Reason)
-		if in.Suspicion == region.SuspectRollback {
+		if in.RollbackSuspicion == region.SuspectRollback {
 			in.Gap.Reason = cmp.Or(in.Gap.Reason, "this database is empty, and the region had written before")
 		}
 	}
@@ -146,16 +146,16 @@ func (d *Data) updateGap(in DataInput) {
 
 // AwaitsPeers reports whether the region should keep waiting for fresh status reports. unacknowledged lists the peers
 // that have not sent one. The wait ends after a timeout.
-func (d Data) AwaitsPeers(unacknowledged []string, now time.Time) bool {
-	return len(unacknowledged) > 0 && now.Sub(d.RoundBegan) < Timeout
+func (d DataMachine) AwaitsPeers(unacknowledged []string, now time.Time) bool {
+	return len(unacknowledged) > 0 && now.Sub(d.RoundStartedAt) < PeerReportTimeout
 }
 
 // ServesDespiteGap reports whether the region continues to serve while it needs a snapshot. It does if it was serving
 // before and its database is not empty, because the missing entries are then no worse than a partition.
-func (d Data) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
+func (d DataMachine) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
 
 // ReplayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
 // stream. current is the region's current log.
-func (d Data) ReplayPending(current crdt.Origin, suspicion region.RollbackSuspicion) bool {
-	return suspicion == region.SuspectRollback && d.Replay != Replay{current, true}
+func (d DataMachine) ReplayPending(current crdt.Origin, suspicion region.RollbackSuspicion) bool {
+	return suspicion == region.SuspectRollback && d.Replay != StreamReplayProgress{current, true}
 }

@@ -12,15 +12,15 @@ type DataEvent uint8
 
 // These are the events of [DataMachine], which determines whether the region may serve clients.
 const (
-	CheckReadiness   DataEvent = iota + 1 // A caller asks whether the region may serve clients now.
-	CheckSnapshot                         // A caller needs to know whether a snapshot is required.
-	BecameStale                           // The region may have missed any number of log entries, and must catch up again.
-	PeerRemoved                           // A peer was removed from topology.yaml.
-	InstallBegun                          // The installation of a peer's snapshot has begun.
-	InstallFailed                         // The installation of a snapshot has failed, or its outcome is unknown.
-	Installed                             // The snapshot was committed.
-	InstallPostponed                      // No donor could provide a snapshot.
-	Replayed                              // The recovery of lost entries from the region's stream has finished, or is blocked.
+	CheckReadiness    DataEvent = iota + 1 // A caller asks whether the region may serve clients now.
+	CheckSnapshot                          // A caller needs to know whether a snapshot is required.
+	BecameStale                            // The region may have missed any number of log entries, and must catch up again.
+	PeerRemoved                            // A peer was removed from topology.yaml.
+	InstallBegun                           // The installation of a peer's snapshot has begun.
+	InstallFailed                          // The installation of a snapshot has failed, or its outcome is unknown.
+	SnapshotInstalled                      // The snapshot was committed.
+	InstallPostponed                       // No donor could provide a snapshot.
+	StreamReplayed                         // The recovery of lost entries from the region's stream has finished, or is blocked.
 )
 
 // DataInput is an event, and the facts that the tracker knows when it occurs.
@@ -28,38 +28,38 @@ type DataInput struct {
 	Event DataEvent
 	Now   time.Time
 
-	Reason string // why the region may have missed entries; set only for the event BecameStale
-	Donor  string // the peer that sends the snapshot; set only for the event InstallBegun
-	Replay Replay // the result of recovering entries from the region's stream; set only for the event StreamReplayed
+	StaleReason   string               // why the region may have missed entries; set only for the event BecameStale
+	SnapshotDonor string               // the peer that sends the snapshot; set only for the event InstallBegun
+	Replay        StreamReplayProgress // the result of recovering entries from the region's stream; set only for the event StreamReplayed
 
 	// The following fields are used by the events CheckSnapshot and CheckReadiness.
-	Log            State
-	Origin         crdt.Origin // the region's current log
-	Suspicion      region.RollbackSuspicion
-	Empty          bool     // whether the database is new: it has no entries from peers or from earlier epochs
-	PeerMissing    bool     // A registered peer is unreachable, or has not reported yet.
-	Unacknowledged []string // the peers that have not responded to the latest request for status reports
-	Gap            Gap
+	OwnLogState           State
+	Origin                crdt.Origin // the region's current log
+	RollbackSuspicion     region.RollbackSuspicion
+	DatabaseEmpty         bool     // whether the database is new: it has no entries from peers or from earlier epochs
+	PeerMissing           bool     // A registered peer is unreachable, or has not reported yet.
+	PeersYetToAcknowledge []string // the peers that have not responded to the latest request for status reports
+	Gap                   LogGap
 
 	// Each of these strings explains one condition that keeps the region from serving, and is empty if the condition
 	// does not hold. Only the event CheckReadiness uses them and the functions below.
-	Closed, Blocked, Leaving, Outdated, Unlisted, Stalled string
-	// Target returns the log positions that reachable peers have applied. DescribeBacklog describes the entries up to
+	WhyDatabaseClosed, WhyWriterBlocked, WhyLeaving, WhyDatabaseOutdated, WhyUnlistedByPeers, WhyMergeStalled string
+	// CatchUpTarget returns the log positions that reachable peers have applied. DescribeBacklog describes the entries up to
 	// target that are available but not applied, or returns "". Both must be pure. They are functions so that a region
 	// that is already ready does not compute them.
-	Target  func() crdt.Vector
-	Backlog func(target crdt.Vector) string
+	CatchUpTarget   func() crdt.Vector
+	DescribeBacklog func(target crdt.Vector) string
 }
 
-// Gap describes entries that the region lacks and cannot get from any log.
-type Gap struct {
-	Reason string          // a description of the missing entries, or "" if none are missing
-	First  region.Position // the first missing entry, or zero if the whole database was lost
+// LogGap describes entries that the region lacks and cannot get from any log.
+type LogGap struct {
+	Reason       string          // a description of the missing entries, or "" if none are missing
+	FirstMissing region.Position // the first missing entry, or zero if the whole database was lost
 }
 
-// Replay records the progress of copying entries that were lost in a rollback from the region's stream back into its
+// StreamReplayProgress records the progress of copying entries that were lost in a rollback from the region's stream back into its
 // database.
-type Replay struct {
-	Before   crdt.Origin // the region's current log during the replay; the logs before it were replayed
-	Complete bool        // false if the stream has more entries that cannot be read or stored for now
+type StreamReplayProgress struct {
+	CurrentLog crdt.Origin // the region's current log during the replay; the logs before it were replayed
+	Complete   bool        // false if the stream has more entries that cannot be read or stored for now
 }

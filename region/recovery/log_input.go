@@ -22,22 +22,22 @@ const (
 	WriterPaused                         // The writer was paused so long that another process may have taken over.
 	RollbackHinted                       // Merged data refers to writes of this region that the database lacks.
 	OwnWritesApplied                     // The region has applied all surviving entries that it wrote in earlier epochs.
-	Removed                              // The writer is about to record a membership that lacks this region.
+	RegionRemoved                        // The writer is about to record a membership that lacks this region.
 )
 
 // LogInput is an event, and the facts that the writer knows when it occurs.
 type LogInput struct {
-	Event  LogEvent
-	Stored Flags // the recovery flags that are currently stored in the database
+	Event       LogEvent
+	StoredFlags PersistedFlags // the recovery flags that are currently stored in the database
 
-	Session, LastWriter uuid.UUID // the current database session, and the session that last committed before it
-	Progress            Progress
-	UnsyncedEpoch       bool // whether the current epoch is marked as begun before the region had caught up with its peers
+	Session, LastWriterSession uuid.UUID // the current database session, and the session that last committed before it
+	Progress                   DatabaseProgress
+	UnsyncedEpoch              bool // whether the current epoch is marked as begun before the region had caught up with its peers
 
-	Leaving    bool // whether topology.yaml no longer lists the region
-	WasRemoved bool // whether the membership recorded in the database lacks the region
-	CaughtUp   bool // whether the region has caught up with a synced peer, or with all peers, since the database was opened
-	DiskFull   bool
+	RegionLeaving bool // whether topology.yaml no longer lists the region
+	WasRemoved    bool // whether the membership recorded in the database lacks the region
+	CaughtUp      bool // whether the region has caught up with a synced peer, or with all peers, since the database was opened
+	DiskFull      bool
 
 	// Rollback is a sign, if there is one, that the database was rolled back. For the event SessionOpened, the sign is
 	// a changed database identity. For Tick and WriteWaiting, it comes from the peers or from another component.
@@ -47,16 +47,18 @@ type LogInput struct {
 	Stream StreamCheck
 	// Peers is what the peers have reported about this region's logs. It must be set for the events Tick and
 	// WriteWaiting.
-	Peers Survey
+	Peers PeerSurvey
 }
 
 // Rejoined reports whether the region was removed from topology.yaml and added again, and still has its old escrow
 // account. It must not sell from that account, because an operator may have redistributed the account's stock
 // meanwhile.
-func (in LogInput) Rejoined() bool { return in.WasRemoved && !in.Leaving && !in.Stored.EscrowVerified }
+func (in LogInput) Rejoined() bool {
+	return in.WasRemoved && !in.RegionLeaving && !in.StoredFlags.EscrowVerified
+}
 
-// Flags is the part of the recovery state that is stored in the database, so that it survives a restart.
-type Flags struct {
+// PersistedFlags is the part of the recovery state that is stored in the database, so that it survives a restart.
+type PersistedFlags struct {
 	// Suspicion is the strongest reason to think that the database lacks entries of the region's earlier logs.
 	Suspicion region.RollbackSuspicion
 	// EscrowVerified is true if the database contains every sale from the current escrow account (I18). If it is
@@ -67,73 +69,73 @@ type Flags struct {
 	Synced bool
 }
 
-// Progress identifies how far a database has advanced. Both numbers only grow, unless the database is rolled back.
-type Progress struct {
-	Epoch   uint32
-	Commits int64
+// DatabaseProgress identifies how far a database has advanced. Both numbers only grow, unless the database is rolled back.
+type DatabaseProgress struct {
+	Epoch       uint32
+	CommitCount int64
 }
 
 // Rollback is the result of checking for a database rollback against an outside copy of the region's log, such as its
 // stream or a peer.
 type Rollback struct {
-	Epoch  uint32 // the region's highest epoch known outside the database, or 0 if none is known
-	Reason string // what shows that the database was rolled back, or "" if nothing does
+	HighestKnownEpoch uint32 // the region's highest epoch known outside the database, or 0 if none is known
+	Reason            string // what shows that the database was rolled back, or "" if nothing does
 }
 
 // StreamCheck is the result of comparing the database with the stream that the previous process left.
 type StreamCheck struct {
 	Rollback
-	Confirms     bool // whether the stream is intact, holds the current log, and is not ahead of the database
-	EarlierEpoch bool // whether the stream still holds an earlier epoch, as after a crash right after an epoch change
+	MatchesDatabase   bool // whether the stream is intact, holds the current log, and is not ahead of the database
+	HoldsEarlierEpoch bool // whether the stream still holds an earlier epoch, as after a crash right after an epoch change
 }
 
-// Survey summarizes what the peers have reported about the region's own logs.
-type Survey struct {
+// PeerSurvey summarizes what the peers have reported about the region's own logs.
+type PeerSurvey struct {
 	Records []PeerRecord
-	// Complete is true if Records accounts for every entry of this region that any peer stores. Every peer must have
+	// AllPeersAccountedFor is true if Records accounts for every entry of this region that any peer stores. Every peer must have
 	// sent a fresh status report, have the same topology.yaml, and not be recovering entries from its stream.
-	Complete bool
-	// Finished is true once every registered peer has sent a fresh status report, or the wait for them has timed out.
-	Finished bool
+	AllPeersAccountedFor bool
+	// DoneWaiting is true once every registered peer has sent a fresh status report, or the wait for them has timed out.
+	DoneWaiting bool
 }
 
 // PeerRecord is what one peer knows about this region's logs.
 type PeerRecord struct {
-	Peer         string
-	Epoch        uint32          // the highest epoch of this region that the peer knows
-	Stored       uint64          // how many entries of the current log the peer stores
-	Referenced   uint64          // the last entry of this region's current log that the peer lacks but needs as a dependency
-	Checksum     region.Checksum // the peer's running checksum of this region's current log, at the last entry that it stores
-	HasChecksum  bool
-	Acknowledged bool // whether the peer's report responds to this process's latest request, and so is fresh
-	EpochReused  bool // The database is new, and the peer knew of the current epoch before this process started.
+	Peer                    string
+	HighestKnownEpoch       uint32          // the highest epoch of this region that the peer knows
+	LastStoredSeq           uint64          // how many entries of the current log the peer stores
+	LastReferencedSeq       uint64          // the last entry of this region's current log that the peer lacks but needs as a dependency
+	Checksum                region.Checksum // the peer's running checksum of this region's current log, at the last entry that it stores
+	HasChecksum             bool
+	AcknowledgesThisProcess bool // whether the peer's report responds to this process's latest request, and so is fresh
+	EpochReused             bool // The database is new, and the peer knew of the current epoch before this process started.
 }
 
-// Exceeds describes how the peer knows more of this region's log than the local database, whose log ends at head. That
+// WhyAheadOf describes how the peer knows more of this region's log than the local database, whose log ends at head. That
 // indicates a rollback. It returns "" if the peer is not ahead.
-func (r PeerRecord) Exceeds(head region.Position) string {
+func (r PeerRecord) WhyAheadOf(head region.Position) string {
 	switch {
-	case r.Epoch > head.Origin.Epoch:
-		return fmt.Sprintf("%s knows epoch %d of this region, the database has %d", r.Peer, r.Epoch, head.Origin.Epoch)
-	case r.Stored > head.Seq:
-		return fmt.Sprintf("%s stores the log up to %d, the database ends at %d", r.Peer, r.Stored, head.Seq)
-	case r.Referenced > head.Seq:
-		return fmt.Sprintf("%s stores an entry that depends on entry %d of the log, the database ends at %d", r.Peer, r.Referenced, head.Seq)
+	case r.HighestKnownEpoch > head.Origin.Epoch:
+		return fmt.Sprintf("%s knows epoch %d of this region, the database has %d", r.Peer, r.HighestKnownEpoch, head.Origin.Epoch)
+	case r.LastStoredSeq > head.Seq:
+		return fmt.Sprintf("%s stores the log up to %d, the database ends at %d", r.Peer, r.LastStoredSeq, head.Seq)
+	case r.LastReferencedSeq > head.Seq:
+		return fmt.Sprintf("%s stores an entry that depends on entry %d of the log, the database ends at %d", r.Peer, r.LastReferencedSeq, head.Seq)
 	}
 	return ""
 }
 
-// Actions lists what the writer must do after a step of the recovery state machine. The writer performs the actions in
+// WriterActions lists what the writer must do after a step of the recovery state machine. The writer performs the actions in
 // the order of the fields.
-type Actions struct {
-	// StoreSuspicion makes the writer store the rollback suspicion now, instead of with the next epoch. The writer does
+type WriterActions struct {
+	// StoreRollbackSuspicion makes the writer store the rollback suspicion now, instead of with the next epoch. The writer does
 	// so even if the value is unchanged, because storing a rollback also deletes the region's outdated election vote.
-	StoreSuspicion bool
+	StoreRollbackSuspicion bool
 	// Flags holds the recovery flags to store in the database before any other goroutine learns of the new state.
-	Flags Flags
-	// NewEpoch is the reason to end the log and begin a new epoch, or "" if the log continues.
-	NewEpoch string
-	// Unsynced marks the new epoch as begun before the region had caught up with its peers. Writes in such an epoch
+	Flags PersistedFlags
+	// NewEpochReason is the reason to end the log and begin a new epoch, or "" if the log continues.
+	NewEpochReason string
+	// MarkEpochUnsynced marks the new epoch as begun before the region had caught up with its peers. Writes in such an epoch
 	// survive deletions that the region had not seen.
-	Unsynced bool
+	MarkEpochUnsynced bool
 }

@@ -89,7 +89,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	w.tracker.RecordCommit(&position.LocalState{
 		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
 		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.World(),
-		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.Suspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.Format,
 		MayDelayReport:      len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
 		LastEntryNeedingAck: w.lastEntryNeedingAck,

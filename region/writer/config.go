@@ -76,7 +76,7 @@ func (c Config) withDefaults() Config {
 	}
 	if c.CheckStream == nil {
 		c.CheckStream = func(context.Context, crdt.Origin, region.LogHead) recovery.StreamCheck {
-			return recovery.StreamCheck{Confirms: true}
+			return recovery.StreamCheck{MatchesDatabase: true}
 		}
 	}
 	if c.PublishApplied == nil {

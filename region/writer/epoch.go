@@ -23,8 +23,8 @@ type reportedRollback struct {
 func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reportedRollback.log != log || w.reportedRollback.Epoch <= epoch {
-		w.reportedRollback = reportedRollback{recovery.Rollback{Epoch: epoch, Reason: reason}, log}
+	if w.reportedRollback.log != log || w.reportedRollback.HighestKnownEpoch <= epoch {
+		w.reportedRollback = reportedRollback{recovery.Rollback{HighestKnownEpoch: epoch, Reason: reason}, log}
 	}
 }
 
@@ -34,7 +34,7 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 	w.mu.Lock()
 	reported, head := w.reportedRollback, w.session.Head()
 	w.mu.Unlock()
-	if reported.log == head.Origin || reported.Epoch > head.Origin.Epoch {
+	if reported.log == head.Origin || reported.HighestKnownEpoch > head.Origin.Epoch {
 		return reported.Rollback, nil
 	}
 	for _, r := range records {
@@ -49,14 +49,14 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 // they agree.
 func (w *Writer) compareWithPeerRecord(ctx context.Context, r recovery.PeerRecord) (string, error) {
 	head := w.session.Head()
-	if reason := r.Exceeds(region.Position{Origin: head.Origin, Seq: head.Seq}); reason != "" || !r.HasChecksum || r.Stored == 0 {
+	if reason := r.WhyAheadOf(region.Position{Origin: head.Origin, Seq: head.Seq}); reason != "" || !r.HasChecksum || r.LastStoredSeq == 0 {
 		return reason, nil
 	}
-	sum, known, err := w.checksumAt(ctx, head.Origin, r.Stored)
+	sum, known, err := w.checksumAt(ctx, head.Origin, r.LastStoredSeq)
 	if err != nil || !known || sum == r.Checksum {
 		return "", err
 	}
-	return fmt.Sprintf("%s stores another entry %d: its checksum is %s, here it is %s", r.Peer, r.Stored, r.Checksum, sum), nil
+	return fmt.Sprintf("%s stores another entry %d: its checksum is %s, here it is %s", r.Peer, r.LastStoredSeq, r.Checksum, sum), nil
 }
 
 // checksumAt returns the checksum of log up to seq. known is false if that entry was deleted.
@@ -73,27 +73,27 @@ func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (s
 
 // beginEpoch ends this region's current log and starts a new log, with an epoch higher than any that the region is
 // known to have used.
-func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recovery.Survey) error {
+func (w *Writer) beginEpoch(ctx context.Context, a recovery.WriterActions, peers recovery.PeerSurvey) error {
 	if err := w.ownLogRecovery.CheckNewEpoch(storedRecoveryFlags(w.session)); err != nil {
 		return err
 	}
 	from, account := w.session.Head(), w.session.EscrowAccount().Name
-	epoch := max(from.Origin.Epoch, w.ownLogRecovery.Rollback.Epoch)
+	epoch := max(from.Origin.Epoch, w.ownLogRecovery.Rollback.HighestKnownEpoch)
 	for origin := range w.session.Positions() {
 		if origin.Region == w.cfg.Region {
 			epoch = max(epoch, origin.Epoch)
 		}
 	}
 	for _, r := range peers.Records {
-		epoch = max(epoch, r.Epoch)
+		epoch = max(epoch, r.HighestKnownEpoch)
 	}
-	epoch = nextEpoch(epoch, peers.Complete, a.Unsynced)
+	epoch = nextEpoch(epoch, peers.AllPeersAccountedFor, a.MarkEpochUnsynced)
 	if err := w.session.BeginEpoch(ctx, epoch, a.Flags.Suspicion); err != nil {
 		return err
 	}
 	w.noteRecoveryEvent(recovery.EpochBegun, w.session)
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
-		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", a.NewEpoch)
+		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", a.NewEpochReason)
 	if w.session.EscrowAccount().Name != account && from.Format >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", account)
 	}

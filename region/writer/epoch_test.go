@@ -50,7 +50,7 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 func (r *rig) waitVerified(t *testing.T) *position.LocalState {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if !r.tracker.Local().OwnLogState.Permits(recovery.Append) {
+		if !r.tracker.Local().OwnLogState.Permits(recovery.MayAppendToLog) {
 			return "the log is not verified"
 		}
 		return ""
@@ -273,7 +273,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 		t.Helper()
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			r.claim(0, region.Checksum{})
-			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.OwnLogState.Permits(recovery.Append) {
+			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.OwnLogState.Permits(recovery.MayAppendToLog) {
 				return "the log is " + l.Origin.String()
 			}
 			return ""
@@ -370,7 +370,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	}
 	r.write(t) // takes six seconds
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if r.tracker.Local().OwnLogState.Permits(recovery.Append) {
+		if r.tracker.Local().OwnLogState.Permits(recovery.MayAppendToLog) {
 			return "the log is verified though nobody was asked"
 		}
 		return ""

@@ -17,20 +17,20 @@ import (
 func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
 	head, members := s.Head(), s.World().Regions
 	return recovery.LogInput{
-		Event: event, Stored: storedRecoveryFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
-		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
-		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
+		Event: event, StoredFlags: storedRecoveryFlags(s), Session: s.ID(), LastWriterSession: s.LastWriter(),
+		Progress: recovery.DatabaseProgress{Epoch: head.Origin.Epoch, CommitCount: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
+		RegionLeaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
 		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
 	}
 }
 
-func storedRecoveryFlags(s Session) recovery.Flags {
-	return recovery.Flags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.Synced()}
+func storedRecoveryFlags(s Session) recovery.PersistedFlags {
+	return recovery.PersistedFlags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.Synced()}
 }
 
 // noteRecoveryEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
 // Only the caller that passes SessionOpened needs to perform them.
-func (w *Writer) noteRecoveryEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
+func (w *Writer) noteRecoveryEvent(event recovery.LogEvent, s Session) (a recovery.WriterActions) {
 	w.ownLogRecovery, a = w.ownLogRecovery.Step(w.recoveryInput(event, s, w.tracker.View()))
 	return a
 }
@@ -52,7 +52,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 		}
 	}
 	next, actions := w.ownLogRecovery.Step(in)
-	if err := w.enterRecoveryState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
+	if err := w.enterRecoveryState(ctx, next, actions); err != nil || actions.NewEpochReason == "" {
 		return err
 	}
 	return w.beginEpoch(ctx, actions, view.PeerSurveyOfOwnLog())
@@ -61,8 +61,8 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 // enterRecoveryState moves the recovery state machine to the state next. It stores the recovery flags first, so that the region
 // never acts on a state that a crash could undo. The exception is a detected rollback: it takes effect in memory first,
 // so that a failed database write cannot hide it.
-func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
-	if a.StoreSuspicion {
+func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.LogMachine, a recovery.WriterActions) error {
+	if a.StoreRollbackSuspicion {
 		w.ownLogRecovery = next
 		if a.Flags.Suspicion == region.SuspectRollback {
 			w.tracker.RegisterAllPeers()
@@ -102,7 +102,7 @@ func storeFlagIfChanged(ctx context.Context, set func(context.Context, bool) err
 
 // mayAppend reports whether this process may append to the region's log, that is, whether the next sequence number is
 // known to be unused (I14).
-func (w *Writer) mayAppend() bool { return w.ownLogRecovery.State.Permits(recovery.Append) }
+func (w *Writer) mayAppend() bool { return w.ownLogRecovery.State.Permits(recovery.MayAppendToLog) }
 
 // detectProcessPause makes the writer check its log against the peers again after a long pause of this process. Another
 // process may have taken over the region and appended to the log meanwhile.

@@ -31,7 +31,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 		return err
 	}
 	w.markEscrowAccountInUse(nil)
-	if w.ownLogRecovery.Suspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
+	if w.ownLogRecovery.RollbackSuspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}
@@ -68,7 +68,7 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 		return nil
 	}
 	if !slices.Contains(world.Regions, w.cfg.Region) {
-		if err := w.stepRecovery(ctx, recovery.Removed); err != nil {
+		if err := w.stepRecovery(ctx, recovery.RegionRemoved); err != nil {
 			return err
 		}
 	}

@@ -42,7 +42,7 @@ type Writer struct {
 
 	// Only the goroutine of Run uses the remaining fields.
 	session               Session
-	ownLogRecovery        recovery.Log
+	ownLogRecovery        recovery.LogMachine
 	escrowAccountInUse    crdt.Origin                   // the latest escrow account that may have received stock through this database
 	hadSession            bool                          // whether this process has opened a session before
 	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
