@@ -59,7 +59,7 @@ func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
 	n.tracker.SetMembership(n.cfg.Topology.World())
 	n.election = election.New(election.Config{
-		Region: n.cfg.Region, Process: n.instance, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, ProcessID: n.instance, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
 	if guards.ReadinessOff() {
@@ -164,7 +164,7 @@ func (n *Node) openAPI() (err error) {
 // Once leaders for handles are elected, it refuses a peer whose build predates elections. That peer would ignore the
 // leaders, and grant handles as their fixed owner (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.election.UsesLeaders() && slices.Contains(n.tracker.View().PeersWithoutFeature(region.SupportsElections), peer) {
+	if n.election.UsesElectedLeaders() && slices.Contains(n.tracker.View().PeersWithoutFeature(region.SupportsElections), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetPeerRegistered(peer, true)

@@ -59,7 +59,7 @@ func (n *Node) WorldStatus() region.WorldStatus {
 	world := n.tracker.View().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, TopologyDigest: world.Digest,
-		RejectionReason: n.whyHandlesUnavailable(), Homes: n.election.Homes(),
+		RejectionReason: n.whyHandlesUnavailable(), Homes: n.election.HomeRegionStatuses(),
 	}
 	if a := n.election.Assignment(); a != nil {
 		s.OwnersElected, s.AssignmentVersion, s.Members = a.HasLeaders() && !a.NeedsUnanimity, a.Version, a.Members
@@ -87,7 +87,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 		Shards: n.topology.Load().Handles.Shards, OwnedShards: n.election.OwnedShards(), Durability: "peer", RejectionReason: n.whyHandlesUnavailable(),
 	}
 	s.AcceptsClaims = s.RejectionReason == ""
-	if n.tracker.View().NumRegisteredPeers() == 0 && !n.election.UsesLeaders() {
+	if n.tracker.View().NumRegisteredPeers() == 0 && !n.election.UsesElectedLeaders() {
 		s.Durability = "local"
 	}
 	return s
@@ -95,7 +95,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 
 // whyHandlesUnavailable returns why the region accepts no claims of handles, or "" if it accepts them.
 func (n *Node) whyHandlesUnavailable() string {
-	if n.election.UsesLeaders() {
+	if n.election.UsesElectedLeaders() {
 		return n.election.WhyUnavailable()
 	}
 	if why := n.tracker.WhyCannotOwnHandles(); why != "" || !n.tracker.View().Isolated() {

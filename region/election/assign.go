@@ -25,27 +25,27 @@ func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assign
 		return nil
 	// An operator has force-removed regions. This case comes first, because an unfinished membership change may be
 	// waiting for those regions forever.
-	case v.hasNewGeneration(a) && v.allVoteWithSameTopology():
+	case v.topologyGenerationRaised(a) && v.allVoteWithSameTopology():
 		return c.assignmentFromTopology(v, a)
 	case a.Reconfiguring():
-		if c.changeComplete(v, latest) {
+		if c.reconfigurationComplete(v, latest) {
 			next := a.NextVersion()
 			next.PreviousMembers, next.NeedsUnanimity, next.JoiningReplica = nil, false, ""
 			return next
 		}
-	case a.WorldDigest != v.World.Digest && v.allVoteWithSameTopology() && v.allHaveDecisions(a):
+	case a.WorldDigest != v.World.Digest && v.allVoteWithSameTopology() && v.allHaveHandleWrites(a):
 		return c.assignmentFromTopology(v, a)
 	}
 	return c.reassignLeaders(v, a)
 }
 
-// proposerStagger is how long a region delays its ballot for each eligible region whose name sorts before its own.
-const proposerStagger = time.Second
+// proposerStaggerDelay is how long a region delays its ballot for each eligible region whose name sorts before its own.
+const proposerStaggerDelay = time.Second
 
 // shouldPropose reports whether a ballot is needed and this region has waited for its turn. Regions take turns in name
 // order, because simultaneous proposers would preempt each other.
 func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
-	if v.self == region.Witness || c.desiredAssignment(v, latest) == nil && !v.hasStrandedVoter(latest) {
+	if v.self == region.Witness || c.desiredAssignment(v, latest) == nil && !v.voterPromisedHigherBallot(latest) {
 		c.ballotNeededSince = time.Time{}
 		return false
 	}
@@ -56,12 +56,12 @@ func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
 			before++
 		}
 	}
-	return time.Since(c.ballotNeededSince) >= time.Duration(before)*proposerStagger
+	return time.Since(c.ballotNeededSince) >= time.Duration(before)*proposerStaggerDelay
 }
 
-// hasStrandedVoter reports whether a reachable voter cannot accept the latest assignment because it has promised a
+// voterPromisedHigherBallot reports whether a reachable voter cannot accept the latest assignment because it has promised a
 // higher ballot. That ballot may have been abandoned, so the assignment must be proposed again in a new one.
-func (v *view) hasStrandedVoter(latest region.Vote) bool {
+func (v *view) voterPromisedHigherBallot(latest region.Vote) bool {
 	return slices.ContainsFunc(v.World.Voters(), func(name string) bool {
 		vote := &v.vote
 		if name != v.self {
@@ -76,13 +76,13 @@ func (v *view) hasStrandedVoter(latest region.Vote) bool {
 // and needs a majority of both sets (joint consensus).
 func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
-		Version: c.nextVersion(v, a), WorldDigest: v.World.Digest, TopologyGeneration: v.World.Generation,
+		Version: c.nextAssignmentVersion(v, a), WorldDigest: v.World.Digest, TopologyGeneration: v.World.Generation,
 		Members: v.World.Voters(), ShardCount: v.World.Shards, ShardsByHome: v.World.ShardsByHome,
 	}
-	next.NeedsUnanimity = !a.HasLeaders() || v.hasNewGeneration(a)
+	next.NeedsUnanimity = !a.HasLeaders() || v.topologyGenerationRaised(a)
 	switch {
-	case v.hasNewGeneration(a):
-		next.Version += generationGap
+	case v.topologyGenerationRaised(a):
+		next.Version += forcedRemovalBallotJump
 	case a.HasLeaders() && !slices.Equal(a.Members, next.Members):
 		next.PreviousMembers = a.Members
 	}
@@ -94,27 +94,29 @@ func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region
 	}
 	next.LeadersByHome = map[string]region.Leader{}
 	for home := range v.World.ShardsByHome {
-		next.LeadersByHome[home] = region.Leader{Region: home, ProcessID: v.processOf(home), Term: next.Version}
+		next.LeadersByHome[home] = region.Leader{Region: home, ProcessID: v.processIDOf(home), Term: next.Version}
 	}
 	return next
 }
 
-// changeComplete reports whether a reconfiguration can be finalized. A quorum and all required replicas must
+// reconfigurationComplete reports whether a reconfiguration can be finalized. A quorum and all required replicas must
 // have accepted the new assignment. Earlier handle claims must also be durable under it, or a new quorum could miss
 // them.
 //
 // The first elected assignment, or the first after a forced removal, needs every region to store the earlier claims,
 // because as few as two regions had each of them.
-func (c *Election) changeComplete(v *view, latest region.Vote) bool {
+func (c *Election) reconfigurationComplete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
 	if !v.isQuorum(a, accepted) || !accepted.containsAll(a.RequiredReplicas) {
 		return false
 	}
 	if c.barrier == nil || c.barrier.ballot != latest.Accepted {
-		c.barrier = &changeBarrier{latest.Accepted, v.storedByAny(accepted)}
+		c.barrier = &reconfigurationBarrier{latest.Accepted, v.entriesStoredByAny(accepted)}
 	}
-	informed := func(name string) bool { return name == region.Witness || v.storedBy(name).Covers(c.barrier.stored) }
+	informed := func(name string) bool {
+		return name == region.Witness || v.entriesStoredBy(name).Covers(c.barrier.entriesToReplicate)
+	}
 	done := a.HasDurabilityQuorum(informed)
 	if a.NeedsUnanimity {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
@@ -125,22 +127,22 @@ func (c *Election) changeComplete(v *view, latest region.Vote) bool {
 	return done
 }
 
-func (v *view) storedBy(name string) crdt.Vector {
+func (v *view) entriesStoredBy(name string) crdt.Vector {
 	if name == v.self {
 		return v.Local.Stored
 	}
 	return v.Peers[name].Stored
 }
 
-// A changeBarrier records the log entries that must be replicated before a reconfiguration is complete. They are the
+// A reconfigurationBarrier records the log entries that must be replicated before a reconfiguration is complete. They are the
 // entries that the ballot's acceptors stored when they first formed a quorum.
-type changeBarrier struct {
-	ballot region.Ballot
-	stored crdt.Vector
+type reconfigurationBarrier struct {
+	ballot             region.Ballot
+	entriesToReplicate crdt.Vector
 }
 
-// storedByAny returns a vector that covers every entry stored by this region or by one of regions.
-func (v *view) storedByAny(regions regionSet) crdt.Vector {
+// entriesStoredByAny returns a vector that covers every entry stored by this region or by one of regions.
+func (v *view) entriesStoredByAny(regions regionSet) crdt.Vector {
 	all := v.Local.Stored.Clone()
 	for name := range regions {
 		all.Join(v.Peers[name].Stored)
@@ -152,17 +154,17 @@ func (v *view) storedByAny(regions regionSet) crdt.Vector {
 // It returns nil if nothing needs to change.
 func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assignment {
 	next := a.NextVersion()
-	next.Version = c.nextVersion(v, a)
-	c.updateHolders(v, next)
+	next.Version = c.nextAssignmentVersion(v, a)
+	c.updateRequiredReplicas(v, next)
 	for home, leader := range a.LeadersByHome {
-		to := c.successor(v, next, home, leader.Region)
+		to := c.chooseNextLeader(v, next, home, leader.Region)
 		if a.NeedsUnanimity && to != leader.Region {
 			// No failover during the switch to elected leaders: the region that topology.yaml names as the owner may
 			// not have accepted the assignment yet, and may still grant handles.
 			continue
 		}
-		if c.isEligible(to) && (to != leader.Region || v.processOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
-			next.LeadersByHome[home] = region.Leader{Region: to, ProcessID: v.processOf(to), Term: next.Version}
+		if c.isEligible(to) && (to != leader.Region || v.processIDOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
+			next.LeadersByHome[home] = region.Leader{Region: to, ProcessID: v.processIDOf(to), Term: next.Version}
 		}
 	}
 	if maps.Equal(next.LeadersByHome, a.LeadersByHome) && slices.Equal(next.RequiredReplicas, a.RequiredReplicas) {
@@ -175,13 +177,13 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 // of its own handles.
 const failbackAfter = 30 * time.Second
 
-// successor returns the region that should lead the handles that topology.yaml gives to the region home. In order of
+// chooseNextLeader returns the region that should lead the handles that topology.yaml gives to the region home. In order of
 // preference:
 //
 //   - the home region, once it has been eligible for failbackAfter
 //   - the current leader, if it is eligible or only some links to it are down
 //   - the first eligible member in name order, starting at the home region
-func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
+func (c *Election) chooseNextLeader(v *view, a *region.Assignment, home, leader string) string {
 	since := c.eligibleSince[home]
 	switch {
 	case !since.IsZero() && time.Since(since) >= failbackAfter && a.CanLead(home):
@@ -200,7 +202,7 @@ func (c *Election) successor(v *view, a *region.Assignment, home, leader string)
 
 func (c *Election) hasResigned(v *view, home string, leader region.Leader) bool {
 	if leader.Region == v.self {
-		return leader.ProcessID == v.process && c.termHasEnded(home, leader)
+		return leader.ProcessID == v.processID && c.termHasEnded(home, leader)
 	}
 	return v.Peers[leader.Region].ResignedTerms[home] >= leader.Term
 }
@@ -212,24 +214,24 @@ const eligibilityGrace = time.Second
 // updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
 func (c *Election) updateEligibility(v *view) {
 	a := c.vote.Assignment
-	if v.Eligible && c.voting && (!a.HasLeaders() || a.HasQuorum(v.reachable)) {
-		c.lastEligible = time.Now()
+	if v.EligibleToLead && c.mayVote && (!a.HasLeaders() || a.HasQuorum(v.reachable)) {
+		c.lastEligibleAt = time.Now()
 	}
-	c.ineligible = time.Since(c.lastEligible) >= eligibilityGrace
+	c.ineligibleToLead = time.Since(c.lastEligibleAt) >= eligibilityGrace
 	c.mu.Lock()
-	leaves := c.leaving && c.hasSuccessor
+	leaves := c.resignRequested && c.hasSuccessor
 	c.mu.Unlock()
-	c.setEligible(v.self, c.voting && !leaves && !c.ineligible && v.self != region.Witness)
+	c.setEligible(v.self, c.mayVote && !leaves && !c.ineligibleToLead && v.self != region.Witness)
 	for name, p := range v.Peers {
 		c.setEligible(name, v.reachable(name) && p.EligibleToLead)
-		c.lastListed[name] = time.Now()
+		c.lastInTopologyAt[name] = time.Now()
 	}
-	for name := range c.lastListed {
+	for name := range c.lastInTopologyAt {
 		_, listed := v.Peers[name]
 		// The peer was removed from topology.yaml since the last step. Assume that it happened just now, so that any
 		// lease of that peer has time to expire.
 		if !listed && !c.removedPeers[name] {
-			c.lastListed[name] = time.Now()
+			c.lastInTopologyAt[name] = time.Now()
 		}
 		c.removedPeers[name] = !listed
 	}

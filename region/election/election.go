@@ -23,51 +23,51 @@ type Store interface {
 
 // Config identifies the voter.
 type Config struct {
-	Region  string       // name of the region, or region.Witness, which votes but never proposes or leads
-	Process string       // unique id of this process, the same as in its reports
-	Logger  *slog.Logger // defaults to discarding the log
+	Region    string       // name of the region, or region.Witness, which votes but never proposes or leads
+	ProcessID string       // unique id of this process, the same as in its reports
+	Logger    *slog.Logger // defaults to discarding the log
 }
 
 // Election is one voter's Paxos acceptor and proposer. It also holds the terms in which this process leads. Create it
 // with New, then call Run once.
 type Election struct {
-	cfg     Config
-	store   Store
-	tracker *position.Tracker
-	started time.Time
+	cfg       Config
+	store     Store
+	tracker   *position.Tracker
+	startedAt time.Time
 
 	// The following block of fields is accessed only by Run's goroutine.
-	voteRevision      int64                // revision of the stored vote; 0 if the vote must be read from the store again
-	nextSaveAt        time.Time            // earliest time for another attempt after a failed save
-	voteLost          bool                 // the database has no vote, or an outdated one
-	dbReplacements    uint64               // number of database rollbacks for which loadVote has already discarded the vote
-	ballot            region.Ballot        // ballot that this process is running as a proposer; zero if there is none
-	proposal          *region.Proposal     // value that this process proposes in its current ballot; nil until a quorum has promised
-	nextBallotAt      time.Time            // earliest time at which this process may start another ballot
-	recoveryTarget    crdt.Vector          // log entries to store before voting again, if the database lost its vote; nil until enough peers have reported
-	recoveryPeers     regionSet            // peers whose reports recoveryTarget was computed from
-	barrier           *changeBarrier       // entries that must be replicated before the current membership change is complete
-	eligibleSince     map[string]time.Time // for each eligible region, the time at which it became eligible
-	lastListed        map[string]time.Time // for each peer, an upper bound on the last time at which topology.yaml listed it
-	removedPeers      regionSet            // peers that topology.yaml no longer lists
-	ballotNeededSince time.Time            // when this region first saw the need for a new ballot; zero if it sees none
-	lastEligible      time.Time            // last time at which this region satisfied the conditions for leading
-	ineligible        bool                 // whether this region has been unfit to lead for at least eligibilityGrace
+	voteRevision       int64                   // revision of the stored vote; 0 if the vote must be read from the store again
+	nextVoteSaveAt     time.Time               // earliest time for another attempt after a failed save
+	voteLost           bool                    // the database has no vote, or an outdated one
+	dbRollbacksHandled uint64                  // number of database rollbacks for which loadVote has already discarded the vote
+	ballot             region.Ballot           // ballot that this process is running as a proposer; zero if there is none
+	proposal           *region.Proposal        // value that this process proposes in its current ballot; nil until a quorum has promised
+	nextBallotAt       time.Time               // earliest time at which this process may start another ballot
+	voteRecoveryTarget crdt.Vector             // log entries to store before voting again, if the database lost its vote; nil until enough peers have reported
+	voteRecoveryPeers  regionSet               // peers whose reports voteRecoveryTarget was computed from
+	barrier            *reconfigurationBarrier // entries that must be replicated before the current membership change is complete
+	eligibleSince      map[string]time.Time    // for each eligible region, the time at which it became eligible
+	lastInTopologyAt   map[string]time.Time    // for each peer, an upper bound on the last time at which topology.yaml listed it
+	removedPeers       regionSet               // peers that topology.yaml no longer lists
+	ballotNeededSince  time.Time               // when this region first saw the need for a new ballot; zero if it sees none
+	lastEligibleAt     time.Time               // last time at which this region satisfied the conditions for leading
+	ineligibleToLead   bool                    // whether this region has been unfit to lead for at least eligibilityGrace
 
 	durability atomic.Pointer[durabilityRule]
 
 	mu                sync.Mutex
 	vote              region.Vote
-	voting            bool   // the vote is loaded or recovered, so the region may act as an acceptor
-	chosen            bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
+	mayVote           bool   // the vote is loaded or recovered, so the region may act as an acceptor
+	assignmentChosen  bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
 	unavailableReason string // why this region cannot serve claims of handles (unique names) now; "" if it can
-	canElect          bool   // enough voters are reachable to elect a leader; true before the first step
+	canElectLeader    bool   // enough voters are reachable to elect a leader; true before the first step
 	hasSuccessor      bool   // another member is eligible to lead in place of this region
-	leaving           bool
+	resignRequested   bool
 	terms             map[string]*term  // this process's latest leadership term, keyed by the home region of the handles led
 	endedTerms        map[string]uint64 // the latest term from which this process has resigned, keyed by the handles' home region
 	observedTerms     map[string]uint64 // the highest term found in stored handles that exceeded the leader's, keyed by their home region
-	probes            []probe
+	leaseProbes       []leaseProbe
 	changed           chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
 	wake              chan struct{} // signals Run to take a step now
 }
@@ -76,9 +76,9 @@ type Election struct {
 func New(cfg Config, s Store, t *position.Tracker) *Election {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	c := &Election{
-		cfg: cfg, store: s, tracker: t, started: time.Now(),
-		eligibleSince: map[string]time.Time{}, lastListed: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
-		observedTerms: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElect: true,
+		cfg: cfg, store: s, tracker: t, startedAt: time.Now(),
+		eligibleSince: map[string]time.Time{}, lastInTopologyAt: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
+		observedTerms: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElectLeader: true,
 	}
 	c.durability.Store(&durabilityRule{})
 	return c
@@ -86,14 +86,14 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 
 const (
 	minStepInterval = 10 * time.Millisecond // minimum time between two iterations of the election loop
-	// busyInterval and idleInterval are the maximum time between two steps while the election is busy and idle. Run
+	// busyStepInterval and idleStepInterval are the maximum time between two steps while the election is busy and idle. Run
 	// needs a timer because no event signals that a peer has stopped reporting.
-	busyInterval, idleInterval = 100 * time.Millisecond, time.Second
-	// saveTimeout bounds a commit of the vote. A region whose database does not respond cannot vote.
-	saveTimeout = 5 * time.Second
-	// saveRetryDelay is the pause after a failed save. On a nearly full disk, each attempt uses up some of the
+	busyStepInterval, idleStepInterval = 100 * time.Millisecond, time.Second
+	// voteSaveTimeout bounds a commit of the vote. A region whose database does not respond cannot vote.
+	voteSaveTimeout = 5 * time.Second
+	// voteSaveRetryDelay is the pause after a failed save. On a nearly full disk, each attempt uses up some of the
 	// remaining space.
-	saveRetryDelay = time.Second
+	voteSaveRetryDelay = time.Second
 )
 
 // Run takes part in the election, driven by the peers' reports, until ctx is cancelled.
@@ -104,8 +104,8 @@ func (c *Election) Run(ctx context.Context) error {
 		if v.Local != nil {
 			c.step(ctx, v)
 		}
-		changed, wait := seen.Changed(), busyInterval
-		if !c.busy() {
+		changed, wait := seen.Changed(), busyStepInterval
+		if !c.changeInProgress() {
 			changed, wait = seen.StatusChanged(), c.idleTimeout(v)
 		}
 		select {
@@ -121,17 +121,17 @@ func (c *Election) Run(ctx context.Context) error {
 	return nil
 }
 
-// busy reports whether a vote recovery, a ballot, a takeover or a membership change is in progress. These can wait for
+// changeInProgress reports whether a vote recovery, a ballot, a takeover or a membership change is in progress. These can wait for
 // entries to be replicated, so Run must then wake on every change of log positions.
-func (c *Election) busy() bool {
+func (c *Election) changeInProgress() bool {
 	a := c.vote.Assignment
-	return !c.voting || !c.chosen || c.unavailableReason != "" || !c.ballotNeededSince.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Reconfiguring()
+	return !c.mayVote || !c.assignmentChosen || c.unavailableReason != "" || !c.ballotNeededSince.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Reconfiguring()
 }
 
 // idleTimeout returns how long an idle election may sleep: until the next peer would count as absent, and at most
-// idleInterval.
+// idleStepInterval.
 func (c *Election) idleTimeout(v *view) time.Duration {
-	wait := idleInterval
+	wait := idleStepInterval
 	for _, p := range v.Peers {
 		if p.SinceReport < position.FailoverTimeout {
 			wait = min(wait, position.FailoverTimeout-p.SinceReport)
@@ -161,22 +161,22 @@ func (c *Election) step(ctx context.Context, v *view) {
 	}
 	v.vote = c.vote
 	c.stepLeader(v)
-	why, canElect := c.diagnose(v)
+	why, canElect := c.diagnoseAvailability(v)
 	hasSuccessor := c.successorAvailable(v)
-	if why != c.unavailableReason || canElect != c.canElect || hasSuccessor != c.hasSuccessor {
-		c.update(func() { c.unavailableReason, c.canElect, c.hasSuccessor = why, canElect, hasSuccessor })
+	if why != c.unavailableReason || canElect != c.canElectLeader || hasSuccessor != c.hasSuccessor {
+		c.updateAndNotify(func() { c.unavailableReason, c.canElectLeader, c.hasSuccessor = why, canElect, hasSuccessor })
 	}
-	c.publishState(v, c.voting && c.voteRevision > 0)
+	c.publishState(v, c.mayVote && c.voteRevision > 0)
 }
 
 // saveVote stores next and, on success, makes it the current vote. A vote must be durable before it is reported, or an
 // acceptor could break its promise after a crash.
 func (c *Election) saveVote(ctx context.Context, next region.Vote) {
-	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	ctx, cancel := context.WithTimeout(ctx, voteSaveTimeout)
 	defer cancel()
 	if err := c.store.SaveVote(ctx, next, c.voteRevision); err != nil {
 		c.cfg.Logger.Debug("the vote cannot be saved", "err", err)
-		c.voteRevision, c.nextSaveAt = 0, time.Now().Add(saveRetryDelay) // the outcome is unknown, so read the vote again
+		c.voteRevision, c.nextVoteSaveAt = 0, time.Now().Add(voteSaveRetryDelay) // the outcome is unknown, so read the vote again
 		return
 	}
 	c.voteRevision++
@@ -184,12 +184,12 @@ func (c *Election) saveVote(ctx context.Context, next region.Vote) {
 		c.ballotNeededSince = time.Time{}
 		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", a.Version, "leaders", a.String())
 	}
-	c.setDurability(next.Assignment, false)
-	c.update(func() { c.vote = next })
+	c.setDurabilityRule(next.Assignment, false)
+	c.updateAndNotify(func() { c.vote = next })
 }
 
-// update calls change with mu held, and wakes all goroutines that wait on c.changed.
-func (c *Election) update(change func()) {
+// updateAndNotify calls change with mu held, and wakes all goroutines that wait on c.changed.
+func (c *Election) updateAndNotify(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	change()
@@ -203,5 +203,5 @@ func (c *Election) abandonBallot() { c.ballot, c.proposal = region.Ballot{}, nil
 // delayNextBallot delays this region's next ballot by a random time, so that another region's ballot can finish. Proposers that
 // keep outbidding each other would never succeed.
 func (c *Election) delayNextBallot() {
-	c.nextBallotAt = time.Now().Add(proposerStagger + rand.N(proposerStagger/2))
+	c.nextBallotAt = time.Now().Add(proposerStaggerDelay + rand.N(proposerStaggerDelay/2))
 }

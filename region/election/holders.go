@@ -16,26 +16,26 @@ import (
 // durabilityRule defines which regions must store a claim or release of a handle before the leader acknowledges it. The
 // write must be durable under both the assignment that this region has accepted and the last one known to be chosen.
 // Both are needed because an accepted assignment can still lose to another Paxos proposal.
-type durabilityRule struct{ accepted, chosen *region.Assignment }
+type durabilityRule struct{ acceptedAssignment, chosenAssignment *region.Assignment }
 
 func (r *durabilityRule) satisfiedBy(stores func(region string) bool) bool {
-	return r.accepted.HasDurabilityQuorum(stores) && (r.chosen == nil || r.chosen.HasDurabilityQuorum(stores))
+	return r.acceptedAssignment.HasDurabilityQuorum(stores) && (r.chosenAssignment == nil || r.chosenAssignment.HasDurabilityQuorum(stores))
 }
 
-// setDurability updates which regions must store a handle claim, after this region has accepted the assignment a.
+// setDurabilityRule updates which regions must store a handle claim, after this region has accepted the assignment a.
 // chosen says whether a quorum has accepted that assignment too.
-func (c *Election) setDurability(a *region.Assignment, chosen bool) {
-	next := durabilityRule{accepted: a, chosen: c.durability.Load().chosen}
+func (c *Election) setDurabilityRule(a *region.Assignment, chosen bool) {
+	next := durabilityRule{acceptedAssignment: a, chosenAssignment: c.durability.Load().chosenAssignment}
 	if chosen {
-		next.chosen = a
+		next.chosenAssignment = a
 	}
 	c.durability.Store(&next)
 }
 
-// updateHolders updates the required replicas in the assignment next, which are the regions that must store every
+// updateRequiredReplicas updates the required replicas in the assignment next, which are the regions that must store every
 // handle claim. It removes ineligible regions, or else adds one eligible region, which must then catch up. It always
 // keeps a region that has all claims.
-func (c *Election) updateHolders(v *view, next *region.Assignment) {
+func (c *Election) updateRequiredReplicas(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.RequiredReplicas), func(name string) bool { return !c.isEligible(name) })
 	switch {
 	case len(next.RequiredReplicas) == 0 || next.NeedsUnanimity:
@@ -55,16 +55,16 @@ func (c *Election) updateHolders(v *view, next *region.Assignment) {
 	}
 }
 
-// allHaveDecisions reports whether all members of the assignment a have every claim and release of a handle. Members
+// allHaveHandleWrites reports whether all members of the assignment a have every claim and release of a handle. Members
 // that topology.yaml no longer lists are ignored.
-func (v *view) allHaveDecisions(a *region.Assignment) bool {
+func (v *view) allHaveHandleWrites(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
-// holderUnavailable reports whether another region that must store every handle claim is unreachable or ineligible. New
+// requiredReplicaUnavailable reports whether another region that must store every handle claim is unreachable or ineligible. New
 // claims might then never become durable. The leaders therefore resign, so that one region can be elected as the only
 // required replica.
-func (c *Election) holderUnavailable(v *view) bool {
+func (c *Election) requiredReplicaUnavailable(v *view) bool {
 	a := v.vote.Assignment
 	return !a.NeedsUnanimity && slices.ContainsFunc(a.RequiredReplicas, func(name string) bool { return name != v.self && !c.isEligible(name) })
 }
@@ -75,6 +75,6 @@ func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitStoredByQuorum(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
 		rule := c.durability.Load()
-		return rule.accepted != nil && rule.satisfiedBy(stores)
+		return rule.acceptedAssignment != nil && rule.satisfiedBy(stores)
 	})
 }

@@ -146,7 +146,7 @@ func (w *world) start(name string, d *disk) {
 	m.ctx, m.kill = context.WithCancel(context.Background())
 	m.tracker.SetMembership(w.topology.World())
 	m.store(nil)
-	m.election = election.New(election.Config{Region: name, Process: process}, d, m.tracker)
+	m.election = election.New(election.Config{Region: name, ProcessID: process}, d, m.tracker)
 	w.mu.Lock()
 	w.members[name] = m
 	w.mu.Unlock()
@@ -322,7 +322,7 @@ func (w *world) whyUnavailable(owner func(home string) string) string {
 		if a := m.election.Assignment(); a == nil || a.NeedsUnanimity {
 			return by + " has not agreed yet"
 		}
-		homes := m.election.Homes()
+		homes := m.election.HomeRegionStatuses()
 		i := slices.IndexFunc(homes, func(h region.HomeStatus) bool { return h.Home == home })
 		if homes[i].Owner != by || homes[i].Term == 0 || m.election.WhyUnavailable() != "" {
 			return fmt.Sprintf("%s says %+v, %s", by, homes[i], m.election.WhyUnavailable())

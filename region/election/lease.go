@@ -18,13 +18,13 @@ var (
 	errTermEnded        = errors.New("this region's term as leader for the handle has ended")
 )
 
-// UsesLeaders reports whether handles (unique names) are owned by elected leaders, instead of the fixed owners in
+// UsesElectedLeaders reports whether handles (unique names) are owned by elected leaders, instead of the fixed owners in
 // topology.yaml. A region that has not loaded its stored vote yet cannot know, and returns true if there are enough
 // voters for elections.
-func (c *Election) UsesLeaders() bool {
+func (c *Election) UsesElectedLeaders() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.vote.Assignment.HasLeaders() || !c.voting && len(c.tracker.View().World().Voters()) >= minVoters
+	return c.vote.Assignment.HasLeaders() || !c.mayVote && len(c.tracker.View().World().Voters()) >= minVoters
 }
 
 // Assignment returns the last assignment that this region has accepted, or nil. The caller must not modify it.
@@ -37,7 +37,7 @@ func (c *Election) Assignment() *region.Assignment {
 // Leader returns the region that leads the named handle according to the accepted assignment, or "" if there is none.
 func (c *Election) Leader(name string) string {
 	a := c.Assignment()
-	return a.Leader(homeOf(a, name)).Region
+	return a.Leader(homeRegionOfHandle(a, name)).Region
 }
 
 // WaitLeaderChange waits until the named handle has a different leader, or until ctx ends. from is the region that led
@@ -47,7 +47,7 @@ func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
 		c.mu.Unlock()
-		if a.Leader(homeOf(a, name)).Region != from {
+		if a.Leader(homeRegionOfHandle(a, name)).Region != from {
 			return
 		}
 		select {
@@ -58,7 +58,7 @@ func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
 	}
 }
 
-func homeOf(a *region.Assignment, name string) string {
+func homeRegionOfHandle(a *region.Assignment, name string) string {
 	if a == nil {
 		return ""
 	}
@@ -69,16 +69,16 @@ func homeOf(a *region.Assignment, name string) string {
 // the request must call Confirm before it responds.
 type LeaseGuard struct {
 	Term uint64
-	// MustRewrite is true if the leader took over without catching up with every member. A missing member may store an
+	// MustRewriteOldClaims is true if the leader took over without catching up with every member. A missing member may store an
 	// unacknowledged claim or release from an earlier term, which could override the leader's data when it is merged.
 	// So a claim from an earlier term must be written again in this term before a client sees it.
-	MustRewrite bool
+	MustRewriteOldClaims bool
 
-	election       *Election
-	home           string
-	term           *term
-	acquiredAt     time.Time
-	dbReplacements uint64
+	election             *Election
+	homeRegion           string
+	term                 *term
+	acquiredAt           time.Time
+	dbRollbacksAtAcquire uint64
 }
 
 // Acquire returns a guard for the open term in which this region leads the named handle. It returns ErrNotLeader if
@@ -88,12 +88,12 @@ func (c *Election) Acquire(ctx context.Context, name string) (*LeaseGuard, error
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
-		home := homeOf(a, name)
+		home := homeRegionOfHandle(a, name)
 		leader, t := a.Leader(home), c.terms[home]
-		if t != nil && t.leader == leader && t.open && t.resigningSince.IsZero() && !t.ended.Load() {
+		if t != nil && t.leader == leader && t.openForRequests && t.resigningSince.IsZero() && !t.ended.Load() {
 			t.activeRequests++
 			c.mu.Unlock()
-			return &LeaseGuard{leader.Term, t.mustRewrite, c, home, t, time.Now(), c.tracker.DatabaseRollbackCount()}, nil
+			return &LeaseGuard{leader.Term, t.mustRewriteOldClaims, c, home, t, time.Now(), c.tracker.DatabaseRollbackCount()}, nil
 		}
 		c.mu.Unlock()
 		if leader.Region != "" && leader.Region != c.cfg.Region {
@@ -132,7 +132,7 @@ func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {
 		follows := func(r *region.Report) bool {
-			return r.Vote != nil && r.Vote.Assignment.Leader(s.home) == s.term.leader
+			return r.Vote != nil && r.Vote.Assignment.Leader(s.homeRegion) == s.term.leader
 		}
 		enough := func(stores func(string) bool) bool {
 			return s.term.ended.Load() || c.durability.Load().satisfiedBy(stores)
@@ -144,7 +144,7 @@ func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	if err := s.waitForLease(ctx); err != nil {
 		return err
 	}
-	if now := c.tracker.View(); now.DatabaseRollbackCount() != s.dbReplacements || !now.HasAllOwnHandleWrites() {
+	if now := c.tracker.View(); now.DatabaseRollbackCount() != s.dbRollbacksAtAcquire || !now.HasAllOwnHandleWrites() {
 		return errDatabaseReplaced
 	}
 	return nil
@@ -181,18 +181,18 @@ func (s *LeaseGuard) waitForLease(ctx context.Context) error {
 
 const (
 	probeInterval = 100 * time.Millisecond
-	// maxProbes is the number of recent lease-renewal probes whose send times are remembered.
-	maxProbes = 128
+	// maxRememberedProbes is the number of recent lease-renewal probes whose send times are remembered.
+	maxRememberedProbes = 128
 )
 
 // sendProbe asks the members to confirm this leader, at most once per probeInterval. The caller must hold mu.
 func (c *Election) sendProbe() {
-	if n := len(c.probes); n > 0 && time.Since(c.probes[n-1].SentAt) < probeInterval {
+	if n := len(c.leaseProbes); n > 0 && time.Since(c.leaseProbes[n-1].SentAt) < probeInterval {
 		return
 	}
-	if len(c.probes) == maxProbes {
-		c.probes = c.probes[1:]
+	if len(c.leaseProbes) == maxRememberedProbes {
+		c.leaseProbes = c.leaseProbes[1:]
 	}
 	at := sinceBoot()
-	c.probes = append(c.probes, probe{c.tracker.SendProbe(), at})
+	c.leaseProbes = append(c.leaseProbes, leaseProbe{c.tracker.SendProbe(), at})
 }

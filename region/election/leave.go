@@ -15,7 +15,7 @@ func (c *Election) Resign(ctx context.Context) {
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return !c.isNeeded() || !c.hasSuccessor
+		return !c.isLeaderOrRequiredReplica() || !c.hasSuccessor
 	})
 }
 
@@ -32,12 +32,12 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 	lastPossible := begun // last time at which a quorum still seemed possible
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
-		voting, vote, needed := c.voting, c.vote, c.isNeeded()
+		voting, vote, needed := c.mayVote, c.vote, c.isLeaderOrRequiredReplica()
 		c.mu.Unlock()
 		v := &view{vote: vote}
 		c.refreshView(v)
 		waited := time.Since(begun)
-		if !v.needsRemovedPeer(world, voting) {
+		if !v.quorumNeedsRemovedPeer(world, voting) {
 			lastPossible = time.Now()
 		} else if time.Since(lastPossible) >= leaveTimeout {
 			return true
@@ -54,17 +54,17 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		}
 		// Stay while the regions may be about to vote on an earlier change of topology.yaml, because they would need
 		// this region's vote. Their status reports can take 2 s to show that they have the new file.
-		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveDecisions(a))
+		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveHandleWrites(a))
 		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }
 
-// needsRemovedPeer reports whether the election is stuck on a peer that is also being removed, and that is unreachable
+// quorumNeedsRemovedPeer reports whether the election is stuck on a peer that is also being removed, and that is unreachable
 // or not voting. world is the new membership.
 //
 // voting says whether this region has loaded its stored vote. If not, any such peer counts, because recovering a lost
 // vote may take a status report from every peer.
-func (v *view) needsRemovedPeer(world region.World, voting bool) bool {
+func (v *view) quorumNeedsRemovedPeer(world region.World, voting bool) bool {
 	gone := func(name string) bool {
 		return name != v.self && !isVoterIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
 	}
@@ -100,7 +100,7 @@ func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
 }
 
 func (c *Election) resignUntil(ctx context.Context, done func() bool) {
-	c.update(func() { c.leaving = true })
+	c.updateAndNotify(func() { c.resignRequested = true })
 	c.triggerStep()
 	for ctx.Err() == nil {
 		c.mu.Lock()
@@ -111,21 +111,21 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 		}
 		select {
 		case <-changed:
-		case <-time.After(idleInterval):
+		case <-time.After(idleStepInterval):
 		case <-ctx.Done():
 		}
 	}
 }
 
-// isNeeded reports whether this region is a leader or a required replica for handles. It also returns true while no
+// isLeaderOrRequiredReplica reports whether this region is a leader or a required replica for handles. It also returns true while no
 // quorum has accepted the assignment, because the roles are then uncertain. The caller must hold mu.
-func (c *Election) isNeeded() bool {
+func (c *Election) isLeaderOrRequiredReplica() bool {
 	a := c.vote.Assignment
-	if !c.chosen || a != nil && slices.Contains(a.RequiredReplicas, c.cfg.Region) {
+	if !c.assignmentChosen || a != nil && slices.Contains(a.RequiredReplicas, c.cfg.Region) {
 		return true
 	}
 	for _, leader := range leadersOf(a) {
-		if leader.Region == c.cfg.Region && leader.ProcessID == c.cfg.Process {
+		if leader.Region == c.cfg.Region && leader.ProcessID == c.cfg.ProcessID {
 			return true
 		}
 	}

@@ -13,14 +13,14 @@ import (
 // acceptors remember their promises. So if the stored vote is missing or outdated, the region abstains until
 // recoverVote has rebuilt the vote from the peers.
 func (c *Election) loadVote(ctx context.Context, v *view) bool {
-	if v.DBReplacements != c.dbReplacements {
-		c.dbReplacements = v.DBReplacements
+	if v.DBRollbackCount != c.dbRollbacksHandled {
+		c.dbRollbacksHandled = v.DBRollbackCount
 		c.discardVote()
 	}
-	if c.voting && c.voteRevision > 0 {
+	if c.mayVote && c.voteRevision > 0 {
 		return true
 	}
-	if !v.HasOwnDecisions || !v.acknowledgedByPeer() || time.Now().Before(c.nextSaveAt) {
+	if !v.HasAllOwnHandleWrites || !v.acknowledgedByPeer() || time.Now().Before(c.nextVoteSaveAt) {
 		return false
 	}
 	vote, revision, err := c.store.Vote(ctx)
@@ -37,7 +37,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	c.saveVote(ctx, vote) // makes the vote durable, and fences off any other process that has read this revision
 	if c.voteRevision > 0 {
 		c.voteLost = false
-		c.update(func() { c.voting = true })
+		c.updateAndNotify(func() { c.mayVote = true })
 	}
 	return c.voteRevision > 0
 }
@@ -46,12 +46,12 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 // rolled back. It also ends this process's leadership terms, because handle claims granted in them may be lost.
 func (c *Election) discardVote() {
 	c.voteRevision, c.ballot, c.proposal = 0, region.Ballot{}, nil
-	if !c.voting {
+	if !c.mayVote {
 		return
 	}
-	c.recoveryTarget = nil
-	c.update(func() {
-		c.voting = false
+	c.voteRecoveryTarget = nil
+	c.updateAndNotify(func() {
+		c.mayVote = false
 		for home, t := range c.terms {
 			c.endTerm(home, t)
 		}
@@ -95,13 +95,13 @@ func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 		vote.Promised = slices.MaxFunc(append(promised, vote.Promised), region.Ballot.Compare)
 	}
 	if !v.intersectsAllQuorums(vote.Assignment, voters) && (withheld || len(responders) < len(v.Peers)) {
-		c.recoveryTarget = nil
+		c.voteRecoveryTarget = nil
 		return false
 	}
-	if c.recoveryTarget == nil || !responders.isSupersetOf(c.recoveryPeers) {
-		c.recoveryTarget, c.recoveryPeers = v.storedByAny(responders), responders
+	if c.voteRecoveryTarget == nil || !responders.isSupersetOf(c.voteRecoveryPeers) {
+		c.voteRecoveryTarget, c.voteRecoveryPeers = v.entriesStoredByAny(responders), responders
 	}
-	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLostEntries(c.recoveryTarget))
+	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.View().WithoutLostEntries(c.voteRecoveryTarget))
 }
 
 // intersectsAllQuorums reports whether voters contains a member of every majority that this region may have voted in.

@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// diagnose returns why this region cannot serve claims of handles (unique names) now, or "" if it can. canElect says
+// diagnoseAvailability returns why this region cannot serve claims of handles (unique names) now, or "" if it can. canElectLeader says
 // whether enough voters are reachable for an election to resolve the problem.
-func (c *Election) diagnose(v *view) (why string, canElect bool) {
+func (c *Election) diagnoseAvailability(v *view) (why string, canElect bool) {
 	a := v.vote.Assignment
-	if !c.voting {
+	if !c.mayVote {
 		if slices.ContainsFunc(v.World.Voters(), func(name string) bool { return !v.reachable(name) }) {
 			return "the database may lack decisions, and too few regions are reachable to check that", v.noPeerTimedOut()
 		}
@@ -47,7 +47,7 @@ func (c *Election) termIsOpen(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.terms[home]
-	return t != nil && t.leader == leader && t.open && !t.ended.Load()
+	return t != nil && t.leader == leader && t.openForRequests && !t.ended.Load()
 }
 
 // WhyUnavailable returns why this region cannot serve claims of handles now, or "" if it can.
@@ -61,13 +61,13 @@ func (c *Election) WhyUnavailable() string {
 func (c *Election) CanElect() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.canElect
+	return c.canElectLeader
 }
 
 // OwnedShards returns the handle shards that this region currently owns, as comma-separated ranges.
 func (c *Election) OwnedShards() string {
 	var owned []string
-	for _, home := range c.Homes() {
+	for _, home := range c.HomeRegionStatuses() {
 		if home.Owner == c.cfg.Region {
 			owned = append(owned, home.Shards)
 		}
@@ -75,9 +75,9 @@ func (c *Election) OwnedShards() string {
 	return strings.Join(owned, ",")
 }
 
-// Homes returns one status for each home region, sorted by name. A status has the handle shards that topology.yaml
+// HomeRegionStatuses returns one status for each home region, sorted by name. A status has the handle shards that topology.yaml
 // gives to that region, the region that currently owns them, and that owner's term.
-func (c *Election) Homes() []region.HomeStatus {
+func (c *Election) HomeRegionStatuses() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.View().World().ShardsByHome
 	if a.HasLeaders() {

@@ -15,28 +15,28 @@ import (
 // never resumes after it has ended, because peers that see the resignation accept a successor without waiting for the
 // lease to expire.
 type term struct {
-	leader              region.Leader
-	catchUpTarget       crdt.Vector   // log entries to apply before serving as leader; nil until a quorum follows this leader
-	catchUpPeers        regionSet     // followers whose reports catchUpTarget was computed from
-	open                bool          // the leader has caught up and may serve requests
-	mustRewrite         bool          // whether claims from earlier terms must be written again, because a member was missing at the takeover
-	resigningSince      time.Time     // when the leader began to resign and stopped admitting requests; zero before that
-	ended               atomic.Bool   // the term has ended permanently
-	activeRequests      int           // number of lease guards that have not been released
-	leaseStart          time.Time     // send time of the latest lease-renewal probe that a quorum has acknowledged
-	leaseStartSinceBoot time.Duration // the start of the lease on the boot clock, which keeps running during a suspend
+	leader               region.Leader
+	catchUpTarget        crdt.Vector   // log entries to apply before serving as leader; nil until a quorum follows this leader
+	catchUpPeers         regionSet     // followers whose reports catchUpTarget was computed from
+	openForRequests      bool          // the leader has caught up and may serve requests
+	mustRewriteOldClaims bool          // whether claims from earlier terms must be written again, because a member was missing at the takeover
+	resigningSince       time.Time     // when the leader began to resign and stopped admitting requests; zero before that
+	ended                atomic.Bool   // the term has ended permanently
+	activeRequests       int           // number of lease guards that have not been released
+	leaseStart           time.Time     // send time of the latest lease-renewal probe that a quorum has acknowledged
+	leaseStartSinceBoot  time.Duration // the start of the lease on the boot clock, which keeps running during a suspend
 }
 
 // A probe is a heartbeat that asks the members to confirm the leader, in order to renew its lease. Its send time is
 // also recorded on the boot clock, which keeps running during a suspend.
-type probe struct {
+type leaseProbe struct {
 	position.Probe
 	sentSinceBoot time.Duration
 }
 
-// term returns the state of the given leader's term for the handles of the region home, and creates it if necessary.
+// getOrCreateTerm returns the state of the given leader's term for the handles of the region home, and creates it if necessary.
 // The caller must hold mu.
-func (c *Election) term(home string, leader region.Leader) *term {
+func (c *Election) getOrCreateTerm(home string, leader region.Leader) *term {
 	t := c.terms[home]
 	if t == nil || t.leader != leader {
 		t = &term{leader: leader}
@@ -52,12 +52,12 @@ const drainTimeout = 500 * time.Millisecond
 // admitting requests, and ends the term once they have drained or drainTimeout has passed. A term held by an earlier
 // process of this region counts as ended.
 func (c *Election) resign(home string, leader region.Leader) bool {
-	if leader.ProcessID != c.cfg.Process {
+	if leader.ProcessID != c.cfg.ProcessID {
 		return true
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := c.term(home, leader)
+	t := c.getOrCreateTerm(home, leader)
 	if t.resigningSince.IsZero() {
 		t.resigningSince = time.Now()
 	}
@@ -79,13 +79,13 @@ func (c *Election) endTerm(home string, t *term) {
 func (c *Election) isResigning(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !c.term(home, leader).resigningSince.IsZero()
+	return !c.getOrCreateTerm(home, leader).resigningSince.IsZero()
 }
 
 func (c *Election) termHasEnded(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.term(home, leader).ended.Load()
+	return c.getOrCreateTerm(home, leader).ended.Load()
 }
 
 // stepLeader records whether a quorum has accepted this region's leader assignment. For each term that the assignment
@@ -94,16 +94,16 @@ func (c *Election) stepLeader(v *view) {
 	if a := v.vote.Assignment; a != nil {
 		accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
 		chosen := v.isQuorum(a, accepted)
-		c.setDurability(a, chosen)
-		if chosen != c.chosen {
-			c.update(func() { c.chosen = chosen })
+		c.setDurabilityRule(a, chosen)
+		if chosen != c.assignmentChosen {
+			c.updateAndNotify(func() { c.assignmentChosen = chosen })
 		}
 	}
 	for home, leader := range leadersOf(v.vote.Assignment) {
-		if leader.Region != v.self || leader.ProcessID != v.process {
+		if leader.Region != v.self || leader.ProcessID != v.processID {
 			continue
 		}
-		if (c.ineligible || c.holderUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
+		if (c.ineligibleToLead || c.requiredReplicaUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
 			continue // The term has ended. Until then the lease is still renewed below, for requests in progress.
 		}
 		followers := v.votersMatching(func(o *region.Vote) bool { return o.Assignment.Leader(home) == leader })
@@ -113,7 +113,7 @@ func (c *Election) stepLeader(v *view) {
 		}
 		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
 		// number to another leader.
-		if a := v.vote.Assignment; c.chosen && (!a.NeedsUnanimity || followers.containsAll(a.Members)) {
+		if a := v.vote.Assignment; c.assignmentChosen && (!a.NeedsUnanimity || followers.containsAll(a.Members)) {
 			c.tryOpenTerm(v, home, leader, followers)
 		}
 		c.renewLease(v, home, leader, followers)
@@ -127,18 +127,20 @@ func (c *Election) stepLeader(v *view) {
 // follower drops out, because that follower may have the only copy of an entry, and the remaining quorum suffices.
 func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
-	t := c.term(home, leader)
+	t := c.getOrCreateTerm(home, leader)
 	c.mu.Unlock()
-	if t.open || t.ended.Load() {
+	if t.openForRequests || t.ended.Load() {
 		return
 	}
 	if t.catchUpTarget == nil || !followers.isSupersetOf(t.catchUpPeers) {
-		t.catchUpTarget, t.catchUpPeers = v.storedByAny(followers), followers
+		t.catchUpTarget, t.catchUpPeers = v.entriesStoredByAny(followers), followers
 	}
 	c.tracker.RequestEarlyRelay(t.catchUpTarget)
 	if v.Local.Applied.Covers(t.catchUpTarget) || v.Local.Applied.Covers(c.tracker.View().WithoutLostEntries(t.catchUpTarget)) {
 		c.tracker.RequestEarlyRelay(nil)
-		c.update(func() { t.open, t.mustRewrite = true, !followers.containsAll(v.vote.Assignment.Members) })
+		c.updateAndNotify(func() {
+			t.openForRequests, t.mustRewriteOldClaims = true, !followers.containsAll(v.vote.Assignment.Members)
+		})
 	}
 }
 
@@ -147,7 +149,7 @@ func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, follo
 // follower accepts another leader.
 func (c *Election) renewLease(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
-	probes, leaseStart := c.probes, c.term(home, leader).leaseStart
+	probes, leaseStart := c.leaseProbes, c.getOrCreateTerm(home, leader).leaseStart
 	c.mu.Unlock()
 	for _, q := range slices.Backward(probes) {
 		echoed := func(name string) bool {
@@ -157,7 +159,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 			return
 		}
 		if v.vote.Assignment.HasQuorum(echoed) {
-			c.update(func() { c.terms[home].leaseStart, c.terms[home].leaseStartSinceBoot = q.SentAt, q.sentSinceBoot })
+			c.updateAndNotify(func() { c.terms[home].leaseStart, c.terms[home].leaseStartSinceBoot = q.SentAt, q.sentSinceBoot })
 			return
 		}
 	}

@@ -9,7 +9,7 @@ import "github.com/pangea-db/pangea/region"
 // have restarted too low, and the handle cannot change until they are raised (I10).
 func (s *LeaseGuard) ReportLaterTerm(term uint64) {
 	c := s.election
-	c.update(func() { c.observedTerms[s.home] = max(c.observedTerms[s.home], term) })
+	c.updateAndNotify(func() { c.observedTerms[s.homeRegion] = max(c.observedTerms[s.homeRegion], term) })
 	c.triggerStep()
 }
 
@@ -21,10 +21,10 @@ func (c *Election) sawLaterTerm(home string, leader region.Leader) bool {
 	return c.observedTerms[home] > leader.Term
 }
 
-// nextVersion returns the version number for the next leader assignment. It is higher than the version of the current
+// nextAssignmentVersion returns the version number for the next leader assignment. It is higher than the version of the current
 // assignment a, which may be nil. It is also higher than every term known to have been used, because it becomes the
 // term of new leaders. That matters only after all stored votes were lost.
-func (c *Election) nextVersion(v *view, a *region.Assignment) uint64 {
+func (c *Election) nextAssignmentVersion(v *view, a *region.Assignment) uint64 {
 	var last uint64
 	if a != nil {
 		last = a.Version

@@ -11,25 +11,25 @@ import (
 
 // A view is the input of one election step: the state of this region, and the latest report of every other voter.
 type view struct {
-	Local           *position.LocalState // the committed state of this region's database; nil before the database is open
-	Eligible        bool                 // whether the region may lead: it is ready, can commit, and has lost none of its handle claims
-	HasOwnDecisions bool                 // whether the database has every claim and release of a handle that this region has written
-	DBReplacements  uint64               // number of times that the database was replaced while this process ran
-	World           region.World
-	Peers           map[string]position.VoterReport
+	Local                 *position.LocalState // the committed state of this region's database; nil before the database is open
+	EligibleToLead        bool                 // whether the region may lead: it is ready, can commit, and has lost none of its handle claims
+	HasAllOwnHandleWrites bool                 // whether the database has every claim and release of a handle that this region has written
+	DBRollbackCount       uint64               // number of times that the database was replaced while this process ran
+	World                 region.World
+	Peers                 map[string]position.VoterReport
 
-	self, process string
-	vote          region.Vote
+	self, processID string
+	vote            region.Vote
 }
 
 // refreshView fills v from the tracker's current view, and returns the tracker's view.
 func (c *Election) refreshView(v *view) position.View {
 	ready, _ := c.tracker.Ready()
 	seen := c.tracker.View()
-	v.self, v.process = c.cfg.Region, c.cfg.Process
+	v.self, v.processID = c.cfg.Region, c.cfg.ProcessID
 	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.VoterReports()
-	v.HasOwnDecisions, v.DBReplacements = seen.HasAllOwnHandleWrites(), seen.DatabaseRollbackCount()
-	v.Eligible = ready && v.HasOwnDecisions && seen.CanCommit()
+	v.HasAllOwnHandleWrites, v.DBRollbackCount = seen.HasAllOwnHandleWrites(), seen.DatabaseRollbackCount()
+	v.EligibleToLead = ready && v.HasAllOwnHandleWrites && seen.CanCommit()
 	return seen
 }
 
@@ -61,7 +61,7 @@ func (v *view) votersMatching(matches func(*region.Vote) bool) regionSet {
 	}
 	for name := range voters {
 		for other := range voters {
-			if echo, ok := v.Peers[other].Echoes[name]; ok && name != other && v.reachable(other) && echo.Instance != v.processOf(name) {
+			if echo, ok := v.Peers[other].Echoes[name]; ok && name != other && v.reachable(other) && echo.Instance != v.processIDOf(name) {
 				delete(voters, name)
 			}
 		}
@@ -69,9 +69,9 @@ func (v *view) votersMatching(matches func(*region.Vote) bool) regionSet {
 	return voters
 }
 
-func (v *view) processOf(name string) string {
+func (v *view) processIDOf(name string) string {
 	if name == v.self {
-		return v.process
+		return v.processID
 	}
 	return v.Peers[name].Instance
 }
@@ -120,7 +120,7 @@ const (
 
 // mayReplaceLeader reports whether this region can accept a successor to leader without violating a lease. That is the
 // case if the leader has restarted, has resigned, has accepted a successor itself, or has not reported for
-// followerTimeout. For a leader that was removed from topology.yaml, the timeout counts from lastListed.
+// followerTimeout. For a leader that was removed from topology.yaml, the timeout counts from lastInTopologyAt.
 func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed time.Time) bool {
 	p, known := v.Peers[leader.Region]
 	switch {

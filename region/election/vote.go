@@ -13,7 +13,7 @@ import (
 // from any report, not only from the proposer's, so they spread around a broken link.
 func (c *Election) stepAcceptor(v *view) region.Vote {
 	next := v.vote
-	for _, p := range c.proposals(v) {
+	for _, p := range c.knownProposals(v) {
 		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.tryEndReplacedTerms(v, next.Assignment, p.Assignment) {
 			next = region.Vote{Promised: p.Ballot, Accepted: p.Ballot, Assignment: p.Assignment}
 		}
@@ -27,8 +27,8 @@ func (c *Election) stepAcceptor(v *view) region.Vote {
 	return next
 }
 
-// proposals returns this region's proposal and all that peers have proposed or accepted, highest ballot first.
-func (c *Election) proposals(v *view) (all []region.Proposal) {
+// knownProposals returns this region's proposal and all that peers have proposed or accepted, highest ballot first.
+func (c *Election) knownProposals(v *view) (all []region.Proposal) {
 	if c.proposal != nil {
 		all = append(all, *c.proposal)
 	}
@@ -55,7 +55,7 @@ func (c *Election) tryEndReplacedTerms(v *view, a, next *region.Assignment) bool
 		case leader.Region == v.self:
 			all = c.resign(home, leader) && all
 		default:
-			all = all && v.mayReplaceLeader(home, leader, cmp.Or(c.lastListed[leader.Region], c.started))
+			all = all && v.mayReplaceLeader(home, leader, cmp.Or(c.lastInTopologyAt[leader.Region], c.startedAt))
 		}
 	}
 	return all
@@ -76,9 +76,9 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 	switch {
 	case c.ballot == region.Ballot{}:
 		if time.Now().After(c.nextBallotAt) && c.shouldPropose(v, next) {
-			c.ballot = region.Ballot{N: next.Promised.N + 1, Proposer: v.process}
-			if v.hasNewGeneration(next.Assignment) {
-				c.ballot.N += generationGap
+			c.ballot = region.Ballot{N: next.Promised.N + 1, Proposer: v.processID}
+			if v.topologyGenerationRaised(next.Assignment) {
+				c.ballot.N += forcedRemovalBallotJump
 			}
 			next.Promised = c.ballot
 		}
@@ -113,13 +113,13 @@ func (c *Election) stepProposer(v *view, next region.Vote) region.Vote {
 	return next
 }
 
-// generationGap is added to ballot and term numbers when regions are force-removed. If those regions are in fact still
+// forcedRemovalBallotJump is added to ballot and term numbers when regions are force-removed. If those regions are in fact still
 // running, the numbers that they use remain lower.
-const generationGap = 1 << 20
+const forcedRemovalBallotJump = 1 << 20
 
-// hasNewGeneration reports whether an operator has raised the generation number in topology.yaml since the assignment a
+// topologyGenerationRaised reports whether an operator has raised the generation number in topology.yaml since the assignment a
 // was made. That is how an operator declares members permanently lost and forces their removal.
-func (v *view) hasNewGeneration(a *region.Assignment) bool {
+func (v *view) topologyGenerationRaised(a *region.Assignment) bool {
 	return a != nil && v.World.Generation > a.TopologyGeneration
 }
 
@@ -129,7 +129,7 @@ func (v *view) hasNewGeneration(a *region.Assignment) bool {
 // The first election needs every voter listed in topology.yaml, because a region that is left out would keep granting
 // handles as their fixed owner. The first election after a forced removal of regions needs them all too.
 func (v *view) isQuorum(a *region.Assignment, voters regionSet) bool {
-	if !a.HasLeaders() || v.hasNewGeneration(a) {
+	if !a.HasLeaders() || v.topologyGenerationRaised(a) {
 		a = &region.Assignment{Members: v.World.Voters(), NeedsUnanimity: true}
 	}
 	return a.IsChosen(func(name string) bool {

@@ -18,7 +18,7 @@ func seen() *view {
 		return position.VoterReport{Report: r}
 	}
 	return &view{
-		self: "us", process: "us1",
+		self: "us", processID: "us1",
 		World: region.World{Regions: []string{"ap", "eu", "us"}}, Peers: map[string]position.VoterReport{
 			"ap": received("ap1", "eu1", "us1"), "eu": received("eu1", "ap1", "us1"),
 		},
@@ -56,7 +56,7 @@ func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 		ap := v.Peers["ap"]
 		ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 3}, Assignment: ledBy("us1", 3)}
 		v.Peers["ap"] = ap
-		next := New(Config{Region: "us", Process: "us1"}, nil, nil).stepAcceptor(v)
+		next := New(Config{Region: "us", ProcessID: "us1"}, nil, nil).stepAcceptor(v)
 		if accepts := next.Accepted.N == 3; accepts != c.wants {
 			t.Errorf("%s: another leader is accepted: %t", name, accepts)
 		}
@@ -70,7 +70,7 @@ func TestFollow_KeepsAPromise(t *testing.T) {
 	ap := v.Peers["ap"]
 	ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 4}, Assignment: ledBy("eu1", 1)}
 	v.Peers["ap"] = ap
-	c := New(Config{Region: "us", Process: "us1"}, nil, nil)
+	c := New(Config{Region: "us", ProcessID: "us1"}, nil, nil)
 	if next := c.stepAcceptor(v); next != v.vote {
 		t.Errorf("after a promise of %+v it accepts %+v", v.vote.Promised, next)
 	}

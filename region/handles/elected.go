@@ -25,7 +25,7 @@ func (l electedOwners) whyOwnerUnknown() string {
 
 func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, w.Key, peers, func(guard *election.LeaseGuard) (region.Result, error) {
-		w.Handle.Term, w.Handle.RewriteInCurrentTerm = guard.Term, guard.MustRewrite
+		w.Handle.Term, w.Handle.RewriteInCurrentTerm = guard.Term, guard.MustRewriteOldClaims
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
@@ -35,7 +35,7 @@ func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (
 		held, err := l.readAsOwner(ctx, name)
 		// Write the claim again in this term, so that an unacknowledged write of an earlier leader cannot override it
 		// later.
-		if err == nil && guard.MustRewrite && held.Value != "" {
+		if err == nil && guard.MustRewriteOldClaims && held.Value != "" {
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, RewriteInCurrentTerm: true}})
 			held.Outcome = region.HandleAlreadyHeld
 		}

@@ -32,7 +32,7 @@ func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers A
 	result, err := f.parts.Writer.Do(ctx, w)
 	// The handle was last written in a higher term, from an election whose stored votes were lost. Retry with that
 	// term.
-	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesLeaders() {
+	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesElectedLeaders() {
 		w.Handle.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}

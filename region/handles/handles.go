@@ -89,7 +89,7 @@ type Config struct {
 
 // Election provides the elected leaders. It is implemented by election.Election.
 type Election interface {
-	UsesLeaders() bool
+	UsesElectedLeaders() bool
 	Assignment() *region.Assignment
 	WhyUnavailable() string
 	CanElect() bool
@@ -138,7 +138,7 @@ type ownershipPolicy interface {
 }
 
 func (h *Handles) policy() ownershipPolicy {
-	if c := h.parts.Election; c != nil && c.UsesLeaders() {
+	if c := h.parts.Election; c != nil && c.UsesElectedLeaders() {
 		return electedOwners{h}
 	}
 	return fixedOwners{h}

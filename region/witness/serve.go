@@ -30,7 +30,7 @@ func writeJSON(out http.ResponseWriter, page any) {
 
 func (w *Witness) worldStatus() region.WorldStatus {
 	world := w.voter.tracker.View().World()
-	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), TopologyDigest: world.Digest, RejectionReason: w.voter.election.WhyUnavailable(), Homes: w.voter.election.Homes()}
+	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), TopologyDigest: world.Digest, RejectionReason: w.voter.election.WhyUnavailable(), Homes: w.voter.election.HomeRegionStatuses()}
 	if a := w.voter.election.Assignment(); a != nil {
 		s.OwnersElected, s.AssignmentVersion, s.Members = a.HasLeaders() && !a.NeedsUnanimity, a.Version, a.Members
 	}

@@ -44,7 +44,7 @@ type Voter struct {
 func NewVoter(p Parts) *Voter {
 	process := uuid.NewString()
 	v := &Voter{parts: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]Peer{}}
-	v.election = election.New(election.Config{Region: region.Witness, Process: process, Logger: p.Logger}, p.Store, v.tracker)
+	v.election = election.New(election.Config{Region: region.Witness, ProcessID: process, Logger: p.Logger}, p.Store, v.tracker)
 	return v
 }
 
