@@ -175,5 +175,5 @@ func (k *monitor) abortAbandonedReservations(ctx context.Context) error {
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().NewestAppliedFormat < format.Atomic || !view.AcknowledgedByAllRegisteredPeers() {
 		return nil
 	}
-	return k.node.handles.AbortAbandoned(ctx)
+	return k.node.handles.AbortAbandonedReservations(ctx)
 }

@@ -137,12 +137,12 @@ func (n *Node) peerAddress(name string) string {
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
 		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.peerDialer(), Registerer: n.registry},
-		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
+		handles.Dependencies{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		EnsureRemovedFromStream: n.shipper.Expunge, TombstonesCollectedUpTo: n.gc.CollectedUpTo,
 	})
-	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
+	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.CallRegion}, n.registry)
 	n.api = api.New(api.Config{
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,

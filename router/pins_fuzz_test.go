@@ -70,7 +70,7 @@ func mayLeave(f *proxyRequest) bool {
 
 func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
 	m, present := fakeregion.New("us"), func() *topology.Topology { return world }
-	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Parts{Writer: m, Reader: m, Positions: m})
+	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	api.New(api.Config{Region: "us", Topology: present}, api.Backends{
 		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w data.WorldStatus) { return w },
 		Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,

@@ -43,7 +43,7 @@ func assemble(t testing.TB, m *fakeregion.Region, cfg api.Config, snapshot func(
 // build makes an API of m, but for what change changes.
 func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.Backends)) *api.API {
 	t.Helper()
-	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: m, Reader: m, Positions: m})
+	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	reg := prometheus.NewRegistry()
 	cfg.Region, cfg.Registerer, cfg.Gatherer = "us", reg, reg
 	if cfg.Topology == nil {

@@ -125,7 +125,7 @@ func (b *batch) checkHome() error {
 
 func (b *batch) commitAtomic(all region.Write) (region.Result, error) {
 	if all.HasHandles() {
-		return b.api.Handles.Commit(b.ctx, all, handles.AckOptions{All: b.options.ack == ackAll, Wait: b.options.ackWait})
+		return b.api.Handles.CommitBatch(b.ctx, all, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackWait})
 	}
 	return b.api.Writer.Do(b.ctx, all)
 }

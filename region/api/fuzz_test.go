@@ -50,7 +50,7 @@ func FuzzRequest(f *testing.F) {
 		req.Request.Header.Set("Prefer", "wait=0")
 		req.Request.SetBodyStream(strings.NewReader(body), len(body))
 		m := fakeregion.New("us")
-		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: m, Reader: m, Positions: m})
+		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
 			Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
 			Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,

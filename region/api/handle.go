@@ -21,7 +21,7 @@ func (c *call) getHandle(query url.Values) error {
 		if err := c.resolveHandleName(c.key); err != nil {
 			return err
 		}
-		held, err := c.api.Handles.Peek(c.ctx, c.key)
+		held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
 		return c.failIfRolledBack(c.respondHandle(held, err))
 	case "", "strong":
 		return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
@@ -87,7 +87,7 @@ func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error
 // resolveHandleName rewrites the request to use the spelling under which the handle (unique name) is stored, usually
 // its normalized form. All spellings of a name thus get the same owning region and the same idempotency hash.
 func (c *call) resolveHandleName(asked string) error {
-	name, err := c.api.Handles.RowName(c.ctx, asked)
+	name, err := c.api.Handles.StoredSpelling(c.ctx, asked)
 	if err != nil || name == c.key {
 		return err
 	}
@@ -104,14 +104,14 @@ func (c *call) resolveHandleName(asked string) error {
 // owning region. A request that was already forwarded is passed on only if its sender asked this region to act as a
 // relay.
 func (c *call) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
-	onward := forwarded && c.req.Request.Header.Peek(handles.OnwardHeader) != nil
+	onward := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
 		return c.forward(onward)
 	}
 	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
-	result, err := serve(handles.AckOptions{All: c.options.ack == ackAll, Wait: c.options.ackWait})
+	result, err := serve(handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackWait})
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
@@ -133,7 +133,7 @@ func (c *call) forward(onward bool) error {
 
 // forwardedRequest returns a copy of the request to send to another region.
 func (c *call) forwardedRequest(onward bool) handles.ForwardedRequest {
-	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), SecondHop: onward}
+	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), AlreadyForwarded: onward}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
 			request.Header.Add(name, string(value))
@@ -143,7 +143,7 @@ func (c *call) forwardedRequest(onward bool) handles.ForwardedRequest {
 }
 
 // relay responds with the status, the body and the named headers of another region's reply.
-func (c *call) relay(reply handles.Reply, headers ...string) {
+func (c *call) relay(reply handles.OwnerResponse, headers ...string) {
 	c.req.SetStatusCode(reply.Status)
 	for _, name := range headers {
 		if values := reply.Header[name]; values != nil {

@@ -30,7 +30,7 @@ func newInstantAPI(b *testing.B) *api.API {
 			{Region: "us", Epoch: 1}: 3_456_789 + seq, {Region: "eu", Epoch: 1}: 2_345_678, {Region: "ap", Epoch: 1}: 1_234_567,
 		})
 	}
-	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Parts{Writer: i, Reader: i, Positions: i})
+	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: i, Reader: i, Positions: i})
 	return api.New(api.Config{Region: "us", Topology: world, Registerer: prometheus.NewRegistry()}, api.Backends{
 		Writer: i, Reader: i, Positions: i, Handles: h, Audit: i, Log: i.Log, Snapshot: i.Snapshot, Status: i.Status, Escrow: i.Rights(),
 	})

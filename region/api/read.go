@@ -92,7 +92,7 @@ func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error
 			continue
 		}
 		if l.Class == region.Handle {
-			if l.Key, err = c.api.Handles.RowName(c.ctx, l.Key); err != nil {
+			if l.Key, err = c.api.Handles.StoredSpelling(c.ctx, l.Key); err != nil {
 				return nil, err
 			}
 		}

@@ -12,7 +12,7 @@ import (
 // uses it to reserve handles (unique names) that this region owns.
 func (c *call) reserve() error {
 	return servePeer(c, func(request handles.ReserveRequest) (any, error) {
-		unfit := func(w handles.Intent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
+		unfit := func(w handles.ReserveIntent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
 		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
 			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
 		}
@@ -27,7 +27,7 @@ func (c *call) settle() error {
 		if err := checkKey(q.Name); err != nil {
 			return nil, err
 		}
-		return c.api.Handles.Settle(c.ctx, q)
+		return c.api.Handles.SettleReservation(c.ctx, q)
 	})
 }
 
@@ -35,7 +35,7 @@ func (c *call) settle() error {
 // to a third region.
 func servePeer[T any](c *call, serve func(T) (any, error)) error {
 	if to := string(c.req.QueryArgs().Peek("to")); to != "" && to != c.api.cfg.Region {
-		if c.req.Request.Header.Peek(handles.OnwardHeader) == nil {
+		if c.req.Request.Header.Peek(handles.ForwardOnwardHeader) == nil {
 			return problemOtherRegion.withDetail("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
 		}
 		reply, err := c.api.Handles.Send(c.ctx, c.forwardedRequest(true), to)

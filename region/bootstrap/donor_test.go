@@ -27,7 +27,7 @@ type give func(ctx context.Context, w io.Writer) error
 func serve(t *testing.T, l net.Listener, topo *topology.Topology, name string, give give) {
 	t.Helper()
 	m := fakeregion.New(name)
-	h := handles.New(handles.Config{Region: name, Topology: func() *topology.Topology { return topo }}, handles.Parts{Writer: m, Reader: m, Positions: m})
+	h := handles.New(handles.Config{Region: name, Topology: func() *topology.Topology { return topo }}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }, ChunkTimeout: 5 * time.Second}, api.Backends{
 		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, Log: m.Log, Status: m.Status,
 		Snapshot: func(ctx context.Context, _ string, w io.Writer) error { return give(ctx, w) },

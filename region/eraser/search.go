@@ -156,7 +156,7 @@ func (s *erasureSearch) removalWrites(class region.Class, page []region.ErasureM
 // The exception is a handle whose name or holder has a pinned prefix. Only this region knows that it is being erased,
 // so this region releases it through the shard's owner. Rejected releases are retried in the next round.
 func (s *erasureSearch) releaseHandles(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Wait: handleReleaseTimeout}
+	pins, peers := s.Tracker.View().Pins(), handles.AckOptions{Timeout: handleReleaseTimeout}
 	var all errgroup.Group
 	all.SetLimit(maxConcurrentHandleReleases)
 	for _, w := range writes {
@@ -165,7 +165,7 @@ func (s *erasureSearch) releaseHandles(ctx context.Context, writes []region.Writ
 			case s.Handles.Owns(w.Key):
 				_, _ = s.Handles.ClaimOrRelease(ctx, w, peers)
 			case w.Value != "" && (pins.IsPinned(region.Profile, w.Key) || pins.IsPinned(region.Profile, w.Value+"/")):
-				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.AtomicBatch, BatchWrites: []region.Write{w}}, peers)
+				_, _ = s.Handles.CommitBatch(ctx, region.Write{Op: region.AtomicBatch, BatchWrites: []region.Write{w}}, peers)
 			}
 			return nil
 		})

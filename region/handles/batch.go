@@ -12,16 +12,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Commit writes an atomic batch that claims or releases handles (unique names), as the coordinator of a two-phase
+// CommitBatch writes an atomic batch that claims or releases handles (unique names), as the coordinator of a two-phase
 // commit (I15). First the owning regions reserve the handles. Then this region commits all of the batch's writes in one
 // log entry, so every region applies all of them or none.
 //
 // If one write is refused, the error is a *region.BatchLineError. The elements of batch.Lines are modified.
-func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptions) (region.Result, error) {
-	if older := h.parts.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
+func (h *Handles) CommitBatch(ctx context.Context, batch region.Write, peers AckOptions) (region.Result, error) {
+	if older := h.deps.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
-	if !h.parts.Positions.CanSettle() { // refuse early: reservations that this region could neither commit nor abort would block the handles
+	if !h.deps.Positions.CanSettle() { // refuse early: reservations that this region could neither commit nor abort would block the handles
 		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
@@ -29,7 +29,7 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 		if err != nil {
 			return region.Result{}, err
 		}
-		result, err := h.tryCommit(ctx, id, batch, names, peers)
+		result, err := h.tryCommitBatch(ctx, id, batch, names, peers)
 		if err == nil {
 			return result, h.waitReplicated(ctx, result.Position, names, peers)
 		}
@@ -39,15 +39,15 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers AckOptio
 	}
 }
 
-// tryCommit reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
+// tryCommitBatch reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
 // idempotent replay.
-func (h *Handles) tryCommit(ctx context.Context, id region.BatchID, batch region.Write, names []*batchHandle, peers AckOptions) (result region.Result, err error) {
+func (h *Handles) tryCommitBatch(ctx context.Context, id region.BatchID, batch region.Write, names []*batchHandle, peers AckOptions) (result region.Result, err error) {
 	defer h.batches.begin(id)()
-	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
+	if err = h.reserveAll(ctx, id, names, peers.Timeout); err == nil {
 		attachReservations(batch.BatchWrites, names)
-		result, err = h.parts.Writer.Do(ctx, batch)
+		result, err = h.deps.Writer.Do(ctx, batch)
 	} else if batch.Idempotency.Key != "" { // the batch may be a retry: the writer then returns the saved result, and otherwise commits nothing
-		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
+		if earlier, why := h.deps.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
 			result, err = earlier, why
 		}
 	}
@@ -67,17 +67,17 @@ func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*ba
 		if len(missing) == 0 {
 			break
 		}
-		first := slices.MinFunc(missing, func(a, b *batchHandle) int { return a.errorRank() - b.errorRank() })
+		first := slices.MinFunc(missing, func(a, b *batchHandle) int { return a.errorReportingOrder() - b.errorReportingOrder() })
 		if first.denied() {
 			return h.denialError(ctx, first)
 		}
 		if !h.WaitToRetry(ctx, first.err, since) {
-			return &region.BatchLineError{Line: first.refusedLine(), Err: first.err}
+			return &region.BatchLineError{Line: first.refusedLineIndex(), Err: first.err}
 		}
 	}
 	applying, cancel := context.WithTimeout(ctx, h.cfg.OwnerTimeout)
 	defer cancel()
-	if err := h.parts.Positions.WaitApplied(applying, reservationVector(names)); err != nil {
+	if err := h.deps.Positions.WaitApplied(applying, reservationVector(names)); err != nil {
 		return fmt.Errorf("%w: its log does not arrive: %w", ErrOwnerUnavailable, err)
 	}
 	return nil
@@ -86,26 +86,26 @@ func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*ba
 // denialError returns the error for a batch that claims a taken handle or releases a free one. It first waits briefly
 // for the entry that caused the denial, so that the client's next local read agrees with the error.
 func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
-	h.catchUp(ctx, n.At.Vector())
-	result := region.Result{Outcome: region.HandleTaken, Value: n.Holder, Position: n.At}
+	h.waitAppliedBriefly(ctx, n.Position.Vector())
+	result := region.Result{Outcome: region.HandleTaken, Value: n.Holder, Position: n.Position}
 	if n.Outcome == Free {
 		result.Outcome = region.HandleFree
 	}
-	return &region.BatchLineError{Line: n.refusedLine(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
+	return &region.BatchLineError{Line: n.refusedLineIndex(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
 }
 
 // abortReservations aborts the handle reservations of a batch. That is safe even if the batch may have committed,
-// because aborting a reservation that no longer exists has no effect. If an abort fails here, AbortAbandoned repeats it
+// because aborting a reservation that no longer exists has no effect. If an abort fails here, AbortAbandonedReservations repeats it
 // later.
 func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
 	var writes []region.Write
 	for _, n := range names {
 		if n.reserved() {
-			writes = append(writes, newAbortWrite(n.Name, n.At))
+			writes = append(writes, newAbortWrite(n.Name, n.Position))
 		}
 	}
-	h.catchUp(ctx, reservationVector(names))
-	h.parts.Writer.DoAll(ctx, writes)
+	h.waitAppliedBriefly(ctx, reservationVector(names))
+	h.deps.Writer.DoAll(ctx, writes)
 }
 
 // waitReplicated waits until the loss of a region cannot undo the batch's entry, and then briefly until the owners have
@@ -117,12 +117,12 @@ func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, nam
 	}
 	var owners []string
 	for _, n := range names {
-		if n.reserved() && !slices.Contains(owners, n.owner) {
-			owners = append(owners, n.owner)
+		if n.reserved() && !slices.Contains(owners, n.ownerRegion) {
+			owners = append(owners, n.ownerRegion)
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.CatchUpTimeout)
 	defer cancel()
-	_ = h.parts.Positions.WaitAppliedBy(ctx, entry.Vector(), owners)
+	_ = h.deps.Positions.WaitAppliedBy(ctx, entry.Vector(), owners)
 	return nil
 }

@@ -10,10 +10,10 @@ import (
 
 // batchHandle is the coordinator's state for one handle in a batch.
 type batchHandle struct {
-	Intent
-	firstLine, lastLine int    // indexes of the batch's first and last write to this handle
-	finalClaimant       string // who holds the handle after the whole batch; "" if the batch releases it
-	owner               string // region that was last asked to reserve the handle
+	ReserveIntent
+	firstLineIndex, lastLineIndex int    // indexes of the batch's first and last write to this handle
+	finalClaimant                 string // who holds the handle after the whole batch; "" if the batch releases it
+	ownerRegion                   string // region that was last asked to reserve the handle
 	ReserveResult
 	err error // the error of the last reservation attempt; nil if the owner granted or denied the reservation
 }
@@ -28,24 +28,24 @@ func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (nam
 		if w.Class() != region.Handle {
 			continue
 		}
-		if w.Key, err = h.RowName(ctx, w.Key); err != nil {
+		if w.Key, err = h.StoredSpelling(ctx, w.Key); err != nil {
 			return nil, fmt.Errorf("%w: %w", region.ErrUnavailable, err)
 		}
-		before, after := claimants(w)
+		before, after := claimantsBeforeAndAfter(w)
 		if n := byRow[w.Key]; n == nil {
-			byRow[w.Key] = &batchHandle{Intent: Intent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLine: i}
+			byRow[w.Key] = &batchHandle{ReserveIntent: ReserveIntent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLineIndex: i}
 			names = append(names, byRow[w.Key])
 		} else if n.finalClaimant != before {
 			return nil, &region.BatchLineError{Line: i, Err: region.ErrBatchHandleConflict}
 		}
-		w.Handle.Reservation, byRow[w.Key].lastLine, byRow[w.Key].finalClaimant = region.Position{}, i, after
+		w.Handle.Reservation, byRow[w.Key].lastLineIndex, byRow[w.Key].finalClaimant = region.Position{}, i, after
 	}
 	return names, nil
 }
 
-// claimants returns who must hold the handle before the write w, and who holds it afterwards. "" means that the handle
+// claimantsBeforeAndAfter returns who must hold the handle before the write w, and who holds it afterwards. "" means that the handle
 // is free.
-func claimants(w *region.Write) (before, after string) {
+func claimantsBeforeAndAfter(w *region.Write) (before, after string) {
 	if w.Op == region.ReleaseHandle {
 		return w.Value, ""
 	}
@@ -61,20 +61,20 @@ func (n *batchHandle) alreadyTransferred() bool {
 	return n.denied() && n.Release && n.finalClaimant != "" && n.Holder == n.finalClaimant
 }
 
-// refusedLine returns the index of the write in the batch that is reported as failed if this handle cannot be reserved.
-func (n *batchHandle) refusedLine() int {
+// refusedLineIndex returns the index of the write in the batch that is reported as failed if this handle cannot be reserved.
+func (n *batchHandle) refusedLineIndex() int {
 	if n.alreadyTransferred() {
-		return n.lastLine
+		return n.lastLineIndex
 	}
-	return n.firstLine
+	return n.firstLineIndex
 }
 
-// errorRank orders the failed handles of a batch. The client gets the error with the lowest rank: failed claims come
+// errorReportingOrder orders the failed handles of a batch. The client gets the error with the lowest rank: failed claims come
 // first, then transfers, then releases.
 //
 // The order helps a client that retries a batch that has already committed. A refused claim or transfer names the
 // current holder, which shows the client that its first attempt succeeded. A refused release does not.
-func (n *batchHandle) errorRank() int {
+func (n *batchHandle) errorReportingOrder() int {
 	switch {
 	case !n.Release && n.denied():
 		return 0
@@ -93,7 +93,7 @@ func (n *batchHandle) errorRank() int {
 func attachReservations(lines []region.Write, names []*batchHandle) {
 	at := make(map[string]region.Position, len(names))
 	for _, n := range names {
-		at[n.Name] = n.At
+		at[n.Name] = n.Position
 	}
 	for i := range lines {
 		if lines[i].Class() == region.Handle {
@@ -107,7 +107,7 @@ func reservationVector(names []*batchHandle) crdt.Vector {
 	v := crdt.Vector{}
 	for _, n := range names {
 		if n.reserved() {
-			v.Join(n.At.Vector())
+			v.Join(n.Position.Vector())
 		}
 	}
 	return v

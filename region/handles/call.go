@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// Call sends a JSON POST request to another region, through a third region if the direct link is down. The parameter to
+// CallRegion sends a JSON POST request to another region, through a third region if the direct link is down. The parameter to
 // names the region, in is the request body, and out receives the decoded response. wait is how long the called region
 // may wait for its own peers.
-func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration, in, out any) error {
+func (h *Handles) CallRegion(ctx context.Context, to, path string, wait time.Duration, in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
 		return err
@@ -30,10 +30,10 @@ func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration,
 
 // Send sends the request r to the named region. Every error wraps ErrOwnerUnavailable, even if the request may have
 // arrived, so the request must be safe to repeat.
-func (h *Handles) Send(ctx context.Context, r ForwardedRequest, to string) (Reply, error) {
-	reply, _, err := h.sendViaAny(ctx, r, h.nextHops(r, to), to)
+func (h *Handles) Send(ctx context.Context, r ForwardedRequest, to string) (OwnerResponse, error) {
+	reply, _, err := h.sendViaAnyHop(ctx, r, h.nextHops(r, to), to)
 	if err != nil {
-		return Reply{}, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, to, err)
+		return OwnerResponse{}, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, to, err)
 	}
 	return reply, nil
 }

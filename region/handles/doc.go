@@ -31,7 +31,7 @@
 //   - The link breaks after the request was sent: region.ErrUnknownOutcome for a write, ErrOwnerUnavailable for a read.
 //   - Too few peers store the entry in time: ErrNotAcknowledged. The claim may have taken effect.
 //   - The handle is reserved and the coordinator is unreachable: *region.Reservation, with no effect.
-//   - A forwarded request reaches a region that is not the owner: ErrNotOwner, unless the request has OnwardHeader.
+//   - A forwarded request reaches a region that is not the owner: ErrNotOwner, unless the request has ForwardOnwardHeader.
 //
 // With elected owners, the caller retries after an error that had no effect: see WaitToRetry.
 package handles

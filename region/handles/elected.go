@@ -11,52 +11,52 @@ import (
 	"github.com/pangea-db/pangea/region/election"
 )
 
-// electedOwners is the ownership policy under which the elected leader owns a handle.
-type electedOwners struct{ *Handles }
+// electedOwnerPolicy is the ownership policy under which the elected leader owns a handle.
+type electedOwnerPolicy struct{ *Handles }
 
-func (l electedOwners) owner(name string) string { return l.parts.Election.Leader(name) }
+func (l electedOwnerPolicy) owner(name string) string { return l.deps.Election.Leader(name) }
 
-func (l electedOwners) whyOwnerUnknown() string {
-	if l.parts.Election.Assignment() == nil {
-		return l.parts.Election.WhyUnavailable()
+func (l electedOwnerPolicy) whyOwnerUnknown() string {
+	if l.deps.Election.Assignment() == nil {
+		return l.deps.Election.WhyUnavailable()
 	}
 	return ""
 }
 
-func (l electedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+func (l electedOwnerPolicy) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, w.Key, peers, func(guard *election.LeaseGuard) (region.Result, error) {
 		w.Handle.Term, w.Handle.RewriteInCurrentTerm = guard.Term, guard.MustRewriteOldClaims
-		return l.parts.Writer.Do(ctx, w)
+		return l.deps.Writer.Do(ctx, w)
 	})
 }
 
-func (l electedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
+func (l electedOwnerPolicy) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	return l.withLease(ctx, name, peers, func(guard *election.LeaseGuard) (region.Result, error) {
 		held, err := l.readAsOwner(ctx, name)
 		// Write the claim again in this term, so that an unacknowledged write of an earlier leader cannot override it
 		// later.
 		if err == nil && guard.MustRewriteOldClaims && held.Value != "" {
-			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, RewriteInCurrentTerm: true}})
+			held, err = l.deps.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: guard.Term, OnlyIfHeld: true, RewriteInCurrentTerm: true}})
 			held.Outcome = region.HandleAlreadyHeld
 		}
 		return held, err
 	})
 }
 
-// acquireTimeout is how long a request waits for this region to be elected and to catch up as the handle's leader.
-const acquireTimeout = time.Second
+// leaseAcquireTimeout is how long a request waits for this region to be elected and to catch up as the handle's leader.
+const leaseAcquireTimeout = time.Second
 
 // withLease runs op as the leader for the named handle. It confirms the leadership afterwards, before it returns
 // success, because this region may have been deposed without knowing it.
-func (l electedOwners) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.LeaseGuard) (region.Result, error)) (region.Result, error) {
-	waiting, cancel := context.WithTimeout(ctx, acquireTimeout)
+func (l electedOwnerPolicy) withLease(ctx context.Context, name string, peers AckOptions, op func(*election.LeaseGuard) (region.Result, error)) (region.Result, error) {
+	waiting, cancel := context.WithTimeout(ctx, leaseAcquireTimeout)
 	defer cancel()
-	guard, err := l.parts.Election.Acquire(waiting, name)
+	guard, err := l.deps.Election.Acquire(waiting, name)
 	switch {
 	case errors.Is(err, election.ErrNotLeader):
 		return region.Result{}, ErrNotOwner
 	case err != nil:
-		return region.Result{}, &UnavailableError{cmp.Or(l.parts.Election.WhyUnavailable(), err.Error())}
+		return region.Result{}, &UnavailableError{cmp.Or(l.deps.Election.WhyUnavailable(), err.Error())}
 	}
 	defer guard.Release()
 	result, err := op(guard)
@@ -67,10 +67,10 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 	if err != nil {
 		return region.Result{}, err
 	}
-	ctx, cancel = context.WithTimeout(ctx, peers.Wait)
+	ctx, cancel = context.WithTimeout(ctx, peers.Timeout)
 	defer cancel()
 	if err = guard.Confirm(ctx, result.Position); err == nil {
-		err = l.waitAllPeers(ctx, result.Position, peers)
+		err = l.waitStoredByAllPeers(ctx, result.Position, peers)
 	}
 	switch {
 	case err == nil:
@@ -82,19 +82,19 @@ func (l electedOwners) withLease(ctx context.Context, name string, peers AckOpti
 	}
 }
 
-func (l electedOwners) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
-	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
+func (l electedOwnerPolicy) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
+	ctx, cancel := context.WithTimeout(ctx, peers.Timeout)
 	defer cancel()
-	if err := cmp.Or(l.parts.Election.WaitDurable(ctx, p), l.waitAllPeers(ctx, p, peers)); err != nil {
+	if err := cmp.Or(l.deps.Election.WaitDurable(ctx, p), l.waitStoredByAllPeers(ctx, p, peers)); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil
 }
 
-// waitAllPeers waits until all peers store an entry, if the client has asked for that.
-func (l electedOwners) waitAllPeers(ctx context.Context, p region.Position, peers AckOptions) error {
-	if !peers.All || p.Seq == 0 {
+// waitStoredByAllPeers waits until all peers store an entry, if the client has asked for that.
+func (l electedOwnerPolicy) waitStoredByAllPeers(ctx context.Context, p region.Position, peers AckOptions) error {
+	if !peers.AllPeers || p.Seq == 0 {
 		return nil
 	}
-	return l.parts.Positions.WaitStored(ctx, p.Vector(), true)
+	return l.deps.Positions.WaitStored(ctx, p.Vector(), true)
 }

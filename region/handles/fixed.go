@@ -8,33 +8,33 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// fixedOwners is the ownership policy without elections: topology.yaml names the owner of each handle, and there is no
+// fixedOwnerPolicy is the ownership policy without elections: topology.yaml names the owner of each handle, and there is no
 // failover.
-type fixedOwners struct{ *Handles }
+type fixedOwnerPolicy struct{ *Handles }
 
-func (f fixedOwners) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
+func (f fixedOwnerPolicy) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
 
-func (f fixedOwners) whyOwnerUnknown() string { return f.parts.Positions.TopologyMismatch() }
+func (f fixedOwnerPolicy) whyOwnerUnknown() string { return f.deps.Positions.TopologyMismatch() }
 
-func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
+func (f fixedOwnerPolicy) claimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
 	// Read the topology's digest before checking ownership. If topology.yaml is reloaded after the check, the digest no
 	// longer matches and the writer refuses the write.
 	w.Handle.WorldDigest = f.cfg.Topology().World().Digest
-	if c := f.parts.Election; c != nil && c.Assignment() != nil {
+	if c := f.deps.Election; c != nil && c.Assignment() != nil {
 		w.Handle.Term = c.Assignment().Version // use a term above those of all earlier elected leaders, so that this write supersedes theirs
 	}
 	if err := f.checkOwner(w.Key); err != nil {
 		return region.Result{}, err
 	}
-	if err := f.checkConfirmable(ctx, w); err != nil {
+	if err := f.refuseChangeIfIsolated(ctx, w); err != nil {
 		return region.Result{}, err
 	}
-	result, err := f.parts.Writer.Do(ctx, w)
+	result, err := f.deps.Writer.Do(ctx, w)
 	// The handle was last written in a higher term, from an election whose stored votes were lost. Retry with that
 	// term.
-	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.parts.Election.UsesElectedLeaders() {
+	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.deps.Election.UsesElectedLeaders() {
 		w.Handle.Term = later.Term
-		result, err = f.parts.Writer.Do(ctx, w)
+		result, err = f.deps.Writer.Do(ctx, w)
 	}
 	if err != nil {
 		return region.Result{}, err
@@ -42,13 +42,13 @@ func (f fixedOwners) claimOrRelease(ctx context.Context, w region.Write, peers A
 	return result, f.waitDurable(ctx, result.Position, peers)
 }
 
-// checkConfirmable refuses a write that would change a handle while no peer is reachable to store it, because the loss
+// refuseChangeIfIsolated refuses a write that would change a handle while no peer is reachable to store it, because the loss
 // of this region would undo the change (I10). A write that leaves the handle unchanged is allowed.
-func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error {
-	if !f.parts.Positions.Isolated() {
+func (f fixedOwnerPolicy) refuseChangeIfIsolated(ctx context.Context, w region.Write) error {
+	if !f.deps.Positions.Isolated() {
 		return nil
 	}
-	held, err := f.Peek(ctx, w.Key)
+	held, err := f.ReadLocal(ctx, w.Key)
 	if err != nil {
 		return err
 	}
@@ -59,8 +59,8 @@ func (f fixedOwners) checkConfirmable(ctx context.Context, w region.Write) error
 }
 
 // checkOwner returns an error unless this region owns the named handle and may currently act as its owner (I10).
-func (f fixedOwners) checkOwner(name string) error {
-	if why := f.parts.Positions.WhyCannotOwnHandles(); why != "" {
+func (f fixedOwnerPolicy) checkOwner(name string) error {
+	if why := f.deps.Positions.WhyCannotOwnHandles(); why != "" {
 		return &UnavailableError{why}
 	}
 	if f.owner(name) != f.cfg.Region {
@@ -71,7 +71,7 @@ func (f fixedOwners) checkOwner(name string) error {
 
 // get reads the named handle. It calls checkOwner both before and after the read, because the database may be rolled
 // back in between.
-func (f fixedOwners) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
+func (f fixedOwnerPolicy) get(ctx context.Context, name string, peers AckOptions) (region.Result, error) {
 	if err := f.checkOwner(name); err != nil {
 		return region.Result{}, err
 	}
@@ -87,13 +87,13 @@ func (f fixedOwners) get(ctx context.Context, name string, peers AckOptions) (re
 
 // waitDurable waits until peers store the entry at p, so that the loss of this region cannot undo
 // it. If no peer is registered, there is none to wait for.
-func (f fixedOwners) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
-	if p == (region.Position{}) || f.parts.Positions.NumRegistered() == 0 {
+func (f fixedOwnerPolicy) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
+	if p == (region.Position{}) || f.deps.Positions.NumRegistered() == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
+	ctx, cancel := context.WithTimeout(ctx, peers.Timeout)
 	defer cancel()
-	if err := f.parts.Positions.WaitStoredWithSameTopology(ctx, p.Vector(), peers.All); err != nil {
+	if err := f.deps.Positions.WaitStoredWithSameTopology(ctx, p.Vector(), peers.AllPeers); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil

@@ -24,8 +24,8 @@ import (
 const (
 	// ForwardedHeader names the region that forwarded a request.
 	ForwardedHeader = "X-Forwarded-Region"
-	// OnwardHeader asks a region that does not own the handle to forward the request once more.
-	OnwardHeader = "X-Forward-Onward"
+	// ForwardOnwardHeader asks a region that does not own the handle to forward the request once more.
+	ForwardOnwardHeader = "X-Forward-Onward"
 	// PositionHeader identifies the log entry that the response depends on, as a version vector with one origin.
 	PositionHeader = "X-Position"
 )
@@ -41,26 +41,26 @@ func ForwardedHeaders() []string {
 
 // ForwardedRequest is a request that this region sends to another region, usually on behalf of a client.
 type ForwardedRequest struct {
-	Method    string
-	URI       string      // path and query, exactly as the client sent them
-	Header    http.Header // the headers named by ForwardedHeaders
-	Body      []byte
-	SecondHop bool // the request was already forwarded once, and this region is only the intermediate hop
+	Method           string
+	URI              string      // path and query, exactly as the client sent them
+	Header           http.Header // the headers named by ForwardedHeaders
+	Body             []byte
+	AlreadyForwarded bool // the request was already forwarded once, and this region is only the intermediate hop
 }
 
-// Reply is an owner's response, which is relayed to the client unchanged.
-type Reply struct {
+// OwnerResponse is an owner's response, which is relayed to the client unchanged.
+type OwnerResponse struct {
 	Status int
 	Header http.Header
 	Body   []byte
 }
 
-// outcome determines whether the owner's response is relayed to the client. A 503 has three cases:
+// forwardOutcome determines whether the owner's response is relayed to the client. A 503 has three cases:
 //
 //   - It concerns the client's minimum version or a reserved handle. It is relayed.
 //   - It says that the owner is unavailable. It is not relayed, because the client would blame this region.
 //   - It comes from a proxy, which may have delivered the request. The outcome is unknown.
-func (r Reply) outcome() string {
+func (r OwnerResponse) forwardOutcome() string {
 	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
 		return outcomeUnavailable
 	}
@@ -95,33 +95,33 @@ const handoverGrace = 500 * time.Millisecond
 
 // Forward sends a client's request to the owner of the named handle, through a third region if the direct link is down.
 // wait is how long the client allows the owner to wait for its peers.
-func (h *Handles) Forward(ctx context.Context, r ForwardedRequest, name string, wait time.Duration) (Reply, error) {
+func (h *Handles) Forward(ctx context.Context, r ForwardedRequest, name string, wait time.Duration) (OwnerResponse, error) {
 	policy := h.policy()
 	if why := policy.whyOwnerUnknown(); why != "" {
-		return Reply{}, &UnavailableError{why}
+		return OwnerResponse{}, &UnavailableError{why}
 	}
 	owner := policy.owner(name)
-	asking, cancel := h.ownerContext(ctx, name, owner, wait)
+	asking, cancel := h.ownerRequestContext(ctx, name, owner, wait)
 	defer cancel()
-	reply, outcome, err := h.sendViaAny(asking, r, h.nextHops(r, owner), owner)
-	h.forwards.WithLabelValues(owner, outcome).Inc()
+	reply, outcome, err := h.sendViaAnyHop(asking, r, h.nextHops(r, owner), owner)
+	h.forwardedRequests.WithLabelValues(owner, outcome).Inc()
 	if err != nil {
-		return Reply{}, forwardError(owner, outcome, r.Method, err)
+		return OwnerResponse{}, forwardError(owner, outcome, r.Method, err)
 	}
-	if v, err := crdt.ParseVector(reply.Header.Get(PositionHeader)); err == nil && !r.SecondHop {
-		h.catchUp(ctx, v)
+	if v, err := crdt.ParseVector(reply.Header.Get(PositionHeader)); err == nil && !r.AlreadyForwarded {
+		h.waitAppliedBriefly(ctx, v)
 	}
 	return reply, nil
 }
 
-// ownerContext returns a context for a request to owner. It ends after wait plus Config.OwnerTimeout, or shortly after
+// ownerRequestContext returns a context for a request to owner. It ends after wait plus Config.OwnerTimeout, or shortly after
 // another region takes over the handle, because the old owner may never respond.
-func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
+func (h *Handles) ownerRequestContext(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.OwnerTimeout)
-	if _, elected := h.policy().(electedOwners); elected {
+	if _, elected := h.policy().(electedOwnerPolicy); elected {
 		go func() {
 			defer cancel()
-			h.parts.Election.WaitLeaderChange(ctx, name, owner)
+			h.deps.Election.WaitLeaderChange(ctx, name, owner)
 			poll.Sleep(ctx, handoverGrace)
 		}()
 	}
@@ -131,16 +131,16 @@ func (h *Handles) ownerContext(ctx context.Context, name, owner string, wait tim
 // nextHops returns the regions through which the request r can reach the region owner. A request that was already
 // forwarded may only go directly to the owner, which prevents loops.
 func (h *Handles) nextHops(r ForwardedRequest, owner string) []string {
-	hops := h.parts.Positions.RoutesTo(owner)
-	if r.SecondHop {
+	hops := h.deps.Positions.RoutesTo(owner)
+	if r.AlreadyForwarded {
 		hops = slices.DeleteFunc(hops, func(hop string) bool { return hop != owner })
 	}
 	return hops
 }
 
-// sendViaAny tries each of hops in order until the owner responds. It does not resend a write that may have reached the
+// sendViaAnyHop tries each of hops in order until the owner responds. It does not resend a write that may have reached the
 // owner, because the write could then take effect twice.
-func (h *Handles) sendViaAny(ctx context.Context, r ForwardedRequest, hops []string, owner string) (reply Reply, outcome string, err error) {
+func (h *Handles) sendViaAnyHop(ctx context.Context, r ForwardedRequest, hops []string, owner string) (reply OwnerResponse, outcome string, err error) {
 	outcome, err = outcomeUnavailable, errors.New("it has not reported recently")
 	for _, hop := range hops {
 		reply, outcome, err = h.sendVia(ctx, r, hop, owner)
@@ -165,20 +165,20 @@ func forwardError(owner, outcome, method string, err error) error {
 
 // sendVia sends r to hop, which is the owner or a region that forwards to the owner. It returns the reply, its outcome,
 // and an error unless the reply can be relayed.
-func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner string) (Reply, string, error) {
+func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner string) (OwnerResponse, string, error) {
 	out, err := h.newRequest(ctx, r, hop)
 	if err != nil {
-		return Reply{}, outcomeUnavailable, err
+		return OwnerResponse{}, outcomeUnavailable, err
 	}
 	if hop != owner {
-		out.Header.Set(OnwardHeader, "1")
+		out.Header.Set(ForwardOnwardHeader, "1")
 	}
 	resp, err := h.client.Do(out)
 	if err != nil {
 		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.IsCertRejected(err) {
-			return Reply{}, outcomeUnavailable, err
+			return OwnerResponse{}, outcomeUnavailable, err
 		}
-		return Reply{}, outcomeUnknown, err
+		return OwnerResponse{}, outcomeUnknown, err
 	}
 	defer resp.Body.Close()
 	respBody, err := io.ReadAll(io.LimitReader(resp.Body, maxReplyBytes+1))
@@ -186,11 +186,11 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 		err = fmt.Errorf("a response of more than %d bytes", maxReplyBytes)
 	}
 	if err != nil {
-		return Reply{}, outcomeUnknown, err
+		return OwnerResponse{}, outcomeUnknown, err
 	}
-	reply := Reply{Status: resp.StatusCode, Header: resp.Header, Body: respBody}
-	outcome := reply.outcome()
-	if _, elected := h.policy().(electedOwners); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
+	reply := OwnerResponse{Status: resp.StatusCode, Header: resp.Header, Body: respBody}
+	outcome := reply.forwardOutcome()
+	if _, elected := h.policy().(electedOwnerPolicy); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
 		outcome = outcomeUnavailable // the handle has another owner by now, or an older build does not pass the request on
 	}
 	if outcome != outcomeRelayed {
@@ -223,13 +223,13 @@ func (h *Handles) newRequest(ctx context.Context, r ForwardedRequest, to string)
 	return out, nil
 }
 
-// catchUp waits until this region has applied the version vector v, so that a client can read locally what the handle's
+// waitAppliedBriefly waits until this region has applied the version vector v, so that a client can read locally what the handle's
 // owner has returned. It gives up after Config.CatchUpTimeout, because the response is correct either way.
-func (h *Handles) catchUp(ctx context.Context, v crdt.Vector) {
+func (h *Handles) waitAppliedBriefly(ctx context.Context, v crdt.Vector) {
 	if len(v) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.CatchUpTimeout)
 	defer cancel()
-	_ = h.parts.Positions.WaitApplied(ctx, v)
+	_ = h.deps.Positions.WaitApplied(ctx, v)
 }

@@ -99,8 +99,8 @@ type Election interface {
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 
-// Parts holds the dependencies of Handles.
-type Parts struct {
+// Dependencies holds the dependencies of Handles.
+type Dependencies struct {
 	Election  Election // if nil, topology.yaml always names the owners
 	Writer    Writer
 	Reader    Reader
@@ -109,25 +109,25 @@ type Parts struct {
 
 // Handles serves requests for the handles that this region owns, and forwards other requests to their owners.
 type Handles struct {
-	cfg      Config
-	parts    Parts
-	client   *http.Client
-	forwards *prometheus.CounterVec
-	batches  activeBatches
+	cfg               Config
+	deps              Dependencies
+	client            *http.Client
+	forwardedRequests *prometheus.CounterVec
+	batches           activeBatches
 }
 
 // New returns a Handles and registers its metrics. It starts no goroutines.
-func New(cfg Config, parts Parts) *Handles {
+func New(cfg Config, parts Dependencies) *Handles {
 	cfg.CatchUpTimeout = cmp.Or(cfg.CatchUpTimeout, time.Second)
 	cfg.OwnerTimeout = cmp.Or(cfg.OwnerTimeout, 3*time.Second)
 	if cfg.Dial == nil {
 		cfg.Dial = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
 	}
-	return &Handles{cfg: cfg, parts: parts, client: newClient(cfg), forwards: newForwardCounter(cfg)}
+	return &Handles{cfg: cfg, deps: parts, client: newClient(cfg), forwardedRequests: newForwardCounter(cfg)}
 }
 
 // An ownershipPolicy determines which region owns a handle, and what the owner must check before it responds. The
-// implementations are electedOwners and fixedOwners.
+// implementations are electedOwnerPolicy and fixedOwnerPolicy.
 type ownershipPolicy interface {
 	owner(name string) string
 	whyOwnerUnknown() string // returns why the owner cannot be determined, or "" if it can
@@ -138,10 +138,10 @@ type ownershipPolicy interface {
 }
 
 func (h *Handles) policy() ownershipPolicy {
-	if c := h.parts.Election; c != nil && c.UsesElectedLeaders() {
-		return electedOwners{h}
+	if c := h.deps.Election; c != nil && c.UsesElectedLeaders() {
+		return electedOwnerPolicy{h}
 	}
-	return fixedOwners{h}
+	return fixedOwnerPolicy{h}
 }
 
 // Owner returns the region that currently owns the named handle, as far as this region knows.
@@ -155,14 +155,14 @@ func (h *Handles) Close() { h.client.CloseIdleConnections() }
 
 // AckOptions specifies which peers must store the entry that a response depends on.
 type AckOptions struct {
-	All  bool          // whether to wait for every registered peer, instead of only as many as durability requires
-	Wait time.Duration // timeout for the peers' acknowledgements
+	AllPeers bool          // whether to wait for every registered peer, instead of only as many as durability requires
+	Timeout  time.Duration // timeout for the peers' acknowledgements
 }
 
 // ClaimOrRelease executes the claim or release w on a handle that this region owns. The result's Value is who holds the
 // handle afterwards.
 func (h *Handles) ClaimOrRelease(ctx context.Context, w region.Write, peers AckOptions) (region.Result, error) {
-	w.Handle.OnlyIfHeld = w.Key != region.NormalizeHandleName(w.Key) && h.allPeersFoldNames()
+	w.Handle.OnlyIfHeld = w.Key != region.NormalizeHandleName(w.Key) && h.allPeersNormalizeNames()
 	return h.retryWhileReserved(ctx, w.Handle.ReserveFor, func(r ownershipPolicy) (region.Result, error) { return r.claimOrRelease(ctx, w, peers) })
 }
 
@@ -171,12 +171,12 @@ func (h *Handles) Get(ctx context.Context, name string, peers AckOptions) (regio
 	return h.retryWhileReserved(ctx, "", func(r ownershipPolicy) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
-// checkPolicyChange returns ErrNotAcknowledged if the regions have switched from fixed owners to elected leaders during
+// checkOwnershipPolicyUnchanged returns ErrNotAcknowledged if the regions have switched from fixed owners to elected leaders during
 // a request that has run for over a second. Such a request holds no lease, and another region may have been elected
 // meanwhile.
-func (h *Handles) checkPolicyChange(began ownershipPolicy, at time.Time) error {
-	_, now := h.policy().(electedOwners)
-	if _, then := began.(fixedOwners); then && now && time.Since(at) > time.Second {
+func (h *Handles) checkOwnershipPolicyUnchanged(began ownershipPolicy, at time.Time) error {
+	_, now := h.policy().(electedOwnerPolicy)
+	if _, then := began.(fixedOwnerPolicy); then && now && time.Since(at) > time.Second {
 		return ErrNotAcknowledged
 	}
 	return nil
@@ -189,16 +189,16 @@ func (e *UnavailableError) Error() string { return "no decision about handles: "
 
 func (e *UnavailableError) Unwrap() error { return region.ErrUnavailable }
 
-// Peek reads a handle from the local database, which may be stale if another region owns the handle. The outcome is
+// ReadLocal reads a handle from the local database, which may be stale if another region owns the handle. The outcome is
 // region.HandleAlreadyHeld if the handle is claimed, and region.HandleFree if not.
-func (h *Handles) Peek(ctx context.Context, name string) (region.Result, error) {
-	result, _, err := h.peek(ctx, name)
+func (h *Handles) ReadLocal(ctx context.Context, name string) (region.Result, error) {
+	result, _, err := h.readLocalWithReservation(ctx, name)
 	return result, err
 }
 
-func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region.Reservation, error) {
-	result := region.Result{Outcome: region.HandleFree, Vector: h.parts.Positions.Vector()}
-	held, err := h.parts.Reader.Handle(ctx, name)
+func (h *Handles) readLocalWithReservation(ctx context.Context, name string) (region.Result, *region.Reservation, error) {
+	result := region.Result{Outcome: region.HandleFree, Vector: h.deps.Positions.Vector()}
+	held, err := h.deps.Reader.Handle(ctx, name)
 	if err != nil {
 		return region.Result{}, nil, fmt.Errorf("read handle %q: %w", name, err)
 	}
@@ -211,7 +211,7 @@ func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region
 // readAsOwner reads a handle from the local database. If an atomic batch has reserved the handle, it returns the
 // reservation as an error. The batch may already have committed in another region, so the local row cannot be trusted.
 func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, error) {
-	result, reserved, err := h.peek(ctx, name)
+	result, reserved, err := h.readLocalWithReservation(ctx, name)
 	if reserved != nil {
 		return region.Result{}, reserved
 	}
@@ -222,9 +222,9 @@ func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, 
 // the case if the request had no effect, an election can provide an owner, and less than Config.OwnerTimeout has
 // passed. since is the request's arrival time.
 func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) bool {
-	_, elected := h.policy().(electedOwners)
+	_, elected := h.policy().(electedOwnerPolicy)
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !elected || reserved || !h.parts.Election.CanElect() || time.Since(since) > h.cfg.OwnerTimeout ||
+	if !elected || reserved || !h.deps.Election.CanElect() || time.Since(since) > h.cfg.OwnerTimeout ||
 		!errors.Is(err, ErrOwnerUnavailable) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}

@@ -66,7 +66,7 @@ func start(t *testing.T, topo *topology.Topology, name string, l net.Listener) *
 	h := handles.New(handles.Config{
 		Region: name, Topology: func() *topology.Topology { return topo }, Registerer: reg,
 		CatchUpTimeout: 50 * time.Millisecond, OwnerTimeout: 300 * time.Millisecond,
-	}, handles.Parts{Writer: m, Reader: m, Positions: m})
+	}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }}, api.Backends{
 		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status,
 	})

@@ -14,13 +14,13 @@ import (
 
 // ReserveRequest is the body of POST /reserve. It lists the handles that a batch needs from one owner.
 type ReserveRequest struct {
-	Batch   region.BatchID `json:"for"`
-	Intents []Intent       `json:"names"`
+	Batch   region.BatchID  `json:"for"`
+	Intents []ReserveIntent `json:"names"`
 }
 
-// Intent describes the first operation, a claim or a release, that an atomic batch performs on one handle. The owner
+// ReserveIntent describes the first operation, a claim or a release, that an atomic batch performs on one handle. The owner
 // reserves the handle only if that operation would succeed.
-type Intent struct {
+type ReserveIntent struct {
 	Name     string `json:"name"`
 	Claimant string `json:"claimant"`
 	Release  bool   `json:"release,omitempty"`
@@ -34,36 +34,36 @@ type ReserveResponse struct {
 
 // ReserveResult is the owning region's response to a request to reserve one handle.
 type ReserveResult struct {
-	Outcome Outcome         `json:"outcome"`
-	At      region.Position `json:"at,omitzero"`      // the log entry that the result depends on
-	Holder  string          `json:"holder,omitempty"` // who holds the handle if it is taken, or the ID of the other batch that has reserved it
+	Outcome  ReserveOutcome  `json:"outcome"`
+	Position region.Position `json:"at,omitzero"`      // the log entry that the result depends on
+	Holder   string          `json:"holder,omitempty"` // who holds the handle if it is taken, or the ID of the other batch that has reserved it
 }
 
-// Outcome says whether an owner has reserved a handle, or why it has not.
-type Outcome string
+// ReserveOutcome says whether an owner has reserved a handle, or why it has not.
+type ReserveOutcome string
 
 const (
-	Reserved    Outcome = "reserved" // the handle is reserved, and the reservation is as durable as a claim
-	Taken       Outcome = "taken"
-	Free        Outcome = "free"    // the handle has no claimant, so it cannot be released
-	Blocked     Outcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
-	Erased      Outcome = "erased"  // a data erasure in progress covers the handle's name or its claimant
-	Unavailable Outcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
+	Reserved             ReserveOutcome = "reserved" // the handle is reserved, and the reservation is as durable as a claim
+	Taken                ReserveOutcome = "taken"
+	Free                 ReserveOutcome = "free"    // the handle has no claimant, so it cannot be released
+	ReservedByOtherBatch ReserveOutcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
+	Erased               ReserveOutcome = "erased"  // a data erasure in progress covers the handle's name or its claimant
+	Unavailable          ReserveOutcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
 )
 
 // reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
 func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) {
 	policy, owned := h.policy(), map[string][]*batchHandle{}
 	for _, n := range names {
-		n.owner = policy.owner(n.Name)
-		owned[n.owner] = append(owned[n.owner], n)
+		n.ownerRegion = policy.owner(n.Name)
+		owned[n.ownerRegion] = append(owned[n.ownerRegion], n)
 	}
 	var asking sync.WaitGroup
 	for owner, names := range owned {
 		asking.Go(func() {
 			request := ReserveRequest{Batch: id}
 			for _, n := range names {
-				request.Intents = append(request.Intents, n.Intent)
+				request.Intents = append(request.Intents, n.ReserveIntent)
 			}
 			response, err := h.reserveAtOwner(ctx, owner, request, wait)
 			for i, n := range names {
@@ -81,10 +81,10 @@ func (n *batchHandle) setResult(a ReserveResult) {
 	case Reserved, Taken, Free:
 	case Erased:
 		n.err = region.ErrErased
-	case Blocked:
-		n.err = &region.Reservation{Name: n.Name, Batch: region.BatchID(a.Holder), ReservedAt: a.At}
+	case ReservedByOtherBatch:
+		n.err = &region.Reservation{Name: n.Name, Batch: region.BatchID(a.Holder), ReservedAt: a.Position}
 	default:
-		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerUnavailable, n.owner, n.Name)
+		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerUnavailable, n.ownerRegion, n.Name)
 	}
 }
 
@@ -97,9 +97,9 @@ func (h *Handles) reserveAtOwner(ctx context.Context, owner string, request Rese
 	if owner == h.cfg.Region {
 		return h.Reserve(ctx, request, wait), nil
 	}
-	ctx, cancel := h.ownerContext(ctx, request.Intents[0].Name, owner, wait)
+	ctx, cancel := h.ownerRequestContext(ctx, request.Intents[0].Name, owner, wait)
 	defer cancel()
-	if err := h.Call(ctx, owner, "/reserve", wait, request, &response); err != nil {
+	if err := h.CallRegion(ctx, owner, "/reserve", wait, request, &response); err != nil {
 		return response, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, owner, err)
 	}
 	if len(response.Results) != len(request.Intents) {
@@ -128,30 +128,30 @@ func (h *Handles) Reserve(ctx context.Context, request ReserveRequest, wait time
 	return response
 }
 
-func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent Intent, wait time.Duration) ReserveResult {
+func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent ReserveIntent, wait time.Duration) ReserveResult {
 	// Refuse a batch whose coordinating region is not in topology.yaml, because this region could never ask it whether
 	// the batch has committed.
 	_, unknown := h.cfg.Topology().Region(id.Region())
-	if row, err := h.RowName(ctx, intent.Name); err != nil || row != intent.Name || unknown != nil {
+	if row, err := h.StoredSpelling(ctx, intent.Name); err != nil || row != intent.Name || unknown != nil {
 		return ReserveResult{Outcome: Unavailable}
 	}
 	w := region.Write{Op: region.ClaimHandle, Key: intent.Name, Value: intent.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
 	if intent.Release {
 		w.Op = region.ReleaseHandle
 	}
-	result, err := h.ClaimOrRelease(ctx, w, AckOptions{Wait: wait})
+	result, err := h.ClaimOrRelease(ctx, w, AckOptions{Timeout: wait})
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
 	case blocked:
-		return ReserveResult{Outcome: Blocked, At: other.ReservedAt, Holder: string(other.Batch)}
+		return ReserveResult{Outcome: ReservedByOtherBatch, Position: other.ReservedAt, Holder: string(other.Batch)}
 	case errors.Is(err, region.ErrErased):
 		return ReserveResult{Outcome: Erased}
 	case err != nil:
 		return ReserveResult{Outcome: Unavailable}
 	case result.Outcome == region.HandleTaken:
-		return ReserveResult{Outcome: Taken, At: result.Position, Holder: result.Value}
+		return ReserveResult{Outcome: Taken, Position: result.Position, Holder: result.Value}
 	case result.Outcome == region.HandleFree:
-		return ReserveResult{Outcome: Free, At: result.Position}
+		return ReserveResult{Outcome: Free, Position: result.Position}
 	}
-	return ReserveResult{Outcome: Reserved, At: result.Position}
+	return ReserveResult{Outcome: Reserved, Position: result.Position}
 }
