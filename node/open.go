@@ -142,7 +142,7 @@ func (n *Node) openAPI() (err error) {
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		EnsureRemovedFromStream: n.shipper.Expunge, TombstonesCollectedUpTo: n.gc.CollectedUpTo,
 	})
-	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.CallRegion}, n.registry)
+	stock := escrow.New(escrow.Dependencies{Reader: n.store, Positions: positions{n.tracker}, CallRegion: n.handles.CallRegion}, n.registry)
 	n.api = api.New(api.Config{
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,

@@ -136,7 +136,7 @@ func (c *call) transferStock() error {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
-		if q.Account.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Account.Region {
+		if q.RecipientAccount.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.RecipientAccount.Region {
 			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Escrow.GrantTransfer(c.ctx, q, c.api.Writer.Do)

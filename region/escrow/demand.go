@@ -12,15 +12,15 @@ const (
 	// salesWindow is the minimum period over which a stock's recent sales are measured. While purchases keep arriving,
 	// the period is at most twice as long.
 	salesWindow = 5 * time.Second
-	// generationKeys is the maximum number of stock keys in each of the two generations of the salesHistory cache.
-	generationKeys = 2048
+	// maxKeysPerCacheGeneration is the maximum number of stock keys in each of the two generations of the salesHistory cache.
+	maxKeysPerCacheGeneration = 2048
 )
 
 // salesHistory caches earlier totals of recently sold stocks. The difference from the current totals is each escrow
 // account's recent sales.
 type salesHistory struct {
-	mu         sync.Mutex
-	young, old map[string]*salesSamples // two cache generations, by stock key; when the young one is full, it replaces the old one
+	mu                             sync.Mutex
+	youngGeneration, oldGeneration map[string]*salesSamples // two cache generations, by stock key; when the young one is full, it replaces the old one
 }
 
 type salesSamples struct {
@@ -30,28 +30,28 @@ type salesSamples struct {
 
 // fillRecentSales records in each region's share of a stock how many units that region has sold recently. The numbers
 // are 0 if no earlier sample of the stock is cached.
-func (d *salesHistory) fillRecentSales(key string, s *shares, now time.Time) {
-	then := d.baseline(key, s.stock, now)
+func (d *salesHistory) fillRecentSales(key string, s *stockShares, now time.Time) {
+	then := d.stockAtWindowStart(key, s.stock, now)
 	s.own.recentSales = max(0, s.stock.Sales(s.own.account)-then.Sales(s.own.account))
 	for i, peer := range s.peers {
 		s.peers[i].recentSales = max(0, s.stock.Sales(peer.account)-then.Sales(peer.account))
 	}
 }
 
-// baseline returns an earlier sample of the stock with the given key, against which recent sales are measured. Once per
+// stockAtWindowStart returns an earlier sample of the stock with the given key, against which recent sales are measured. Once per
 // salesWindow, it saves the current value stock as a new sample.
-func (d *salesHistory) baseline(key string, stock crdt.Stock, now time.Time) crdt.Stock {
+func (d *salesHistory) stockAtWindowStart(key string, stock crdt.Stock, now time.Time) crdt.Stock {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	e := d.young[key]
+	e := d.youngGeneration[key]
 	if e == nil {
-		if e = d.old[key]; e == nil {
+		if e = d.oldGeneration[key]; e == nil {
 			e = &salesSamples{stock, stock, now}
 		}
-		if d.young == nil || len(d.young) == generationKeys {
-			d.young, d.old = map[string]*salesSamples{}, d.young
+		if d.youngGeneration == nil || len(d.youngGeneration) == maxKeysPerCacheGeneration {
+			d.youngGeneration, d.oldGeneration = map[string]*salesSamples{}, d.youngGeneration
 		}
-		d.young[strings.Clone(key)] = e
+		d.youngGeneration[strings.Clone(key)] = e
 	}
 	if now.Sub(e.sampledAt) >= salesWindow {
 		*e = salesSamples{e.newer, stock, now}

@@ -13,7 +13,7 @@ import (
 // The requests are spelled as on the wire, where released builds read the least number of units from "takes".
 func TestGrantTransfer_KeepsUnitsForLocalTakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := New(Parts{Reader: healed{}, Positions: healed{}, Call: func(context.Context, string, string, time.Duration, any, any) error { return nil }}, nil)
+		r := New(Dependencies{Reader: healed{}, Positions: healed{}, CallRegion: func(context.Context, string, string, time.Duration, any, any) error { return nil }}, nil)
 		gives := func(body string, least, most int64) {
 			t.Helper()
 			var q TransferRequest

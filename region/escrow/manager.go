@@ -26,37 +26,37 @@ type Positions interface {
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 }
 
-// Parts holds the dependencies of a Manager.
-type Parts struct {
+// Dependencies holds the dependencies of a Manager.
+type Dependencies struct {
 	Reader    Reader
 	Positions Positions
-	// Call sends a JSON request to another region, and decodes the response into out.
-	Call func(ctx context.Context, to, path string, wait time.Duration, in, out any) error
+	// CallRegion sends a JSON request to another region, and decodes the response into out.
+	CallRegion func(ctx context.Context, to, path string, wait time.Duration, in, out any) error
 }
 
 // A Manager obtains units of stock from peers for the purchases in this region, and serves the peers' requests for
 // units.
 type Manager struct {
-	Parts
-	waitSeconds   prometheus.Histogram
-	requestsTotal *prometheus.CounterVec
+	Dependencies
+	transferWaitSeconds   prometheus.Histogram
+	transferRequestsTotal *prometheus.CounterVec
 
 	sales salesHistory
 
-	mu         sync.Mutex
-	queues     map[string]*takeQueue // the purchases waiting for units, by stock key
-	numPending int                   // number of transfer requests in progress, over all stocks
+	mu                  sync.Mutex
+	queues              map[string]*purchaseQueue // the purchases waiting for units, by stock key
+	numPendingTransfers int                       // number of transfer requests in progress, over all stocks
 }
 
 // New returns a Manager and registers its metrics. It starts no goroutines.
-func New(parts Parts, metrics prometheus.Registerer) *Manager {
+func New(parts Dependencies, metrics prometheus.Registerer) *Manager {
 	return &Manager{
-		Parts: parts, queues: map[string]*takeQueue{},
-		waitSeconds: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
+		Dependencies: parts, queues: map[string]*purchaseQueue{},
+		transferWaitSeconds: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
 			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for transfers of stock from other regions. Those that did not wait are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.025, 2, 9),
 		}),
-		requestsTotal: metric.CounterVec(metrics, "pangea_stock_requests_total",
+		transferRequestsTotal: metric.CounterVec(metrics, "pangea_stock_requests_total",
 			"Requests for transfers of stock, by the region that was asked, and by outcome: given, empty or failed.", "peer", "outcome"),
 	}
 }
@@ -74,13 +74,13 @@ func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time
 	}
 	for waited := time.Duration(0); ; {
 		var err error
-		took, queueFull := r.acquireAndCommit(ctx, needed, deadline, func() { err = commit() })
+		took, queueFull := r.acquireUnitsAndCommit(ctx, needed, deadline, func() { err = commit() })
 		waited += took
 		if len(writes) > 1 {
 			r.recomputeShortage(ctx, err, needed)
 		}
 		if queueFull || !r.shouldRetry(ctx, err, deadline) {
-			r.afterSale(ctx, needed, waited)
+			r.recordWaitAndRefill(ctx, needed, waited)
 			return err
 		}
 	}
@@ -92,8 +92,8 @@ func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline 
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
 	needed := r.satisfiableUnits(ctx, writes)
-	waited, queueFull := r.acquireAndCommit(ctx, needed, deadline, func() { results, errs = commit(ctx, writes) })
-	r.afterSale(ctx, needed, waited)
+	waited, queueFull := r.acquireUnitsAndCommit(ctx, needed, deadline, func() { results, errs = commit(ctx, writes) })
+	r.recordWaitAndRefill(ctx, needed, waited)
 	var again []region.Write
 	var places []int
 	for i, err := range errs {
@@ -154,18 +154,18 @@ func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[s
 	}
 }
 
-// acquireAndCommit waits until this region holds the needed units of each stock, or cannot get them by deadline, and
+// acquireUnitsAndCommit waits until this region holds the needed units of each stock, or cannot get them by deadline, and
 // then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full.
 //
 // The purchases remain queued until commit returns, so that the units are not transferred away again before they are
 // sold.
-func (r *Manager) acquireAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
+func (r *Manager) acquireUnitsAndCommit(ctx context.Context, needed map[string]int64, deadline time.Time, commit func()) (waited time.Duration, queueFull bool) {
 	var joined map[string]int64
 	for key, want := range needed {
 		switch s := r.readShares(ctx, key); {
 		case !s.needsTransfer(want):
-		case r.enqueue(key, want, s):
-			defer r.dequeue(key, want)
+		case r.enqueuePurchase(key, want, s):
+			defer r.dequeuePurchase(key, want)
 			if joined == nil {
 				joined = map[string]int64{}
 			}
@@ -184,13 +184,13 @@ func (r *Manager) acquireAndCommit(ctx context.Context, needed map[string]int64,
 		if len(changes) == 0 {
 			break
 		}
-		waited += waitForAll(ctx, changes, deadline)
+		waited += measureWaitForChannels(ctx, changes, deadline)
 	}
 	commit()
 	return waited, queueFull
 }
 
-func waitForAll(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
+func measureWaitForChannels(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
 	begun := time.Now()
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -210,12 +210,12 @@ func (r *Manager) shouldRetry(ctx context.Context, err error, deadline time.Time
 	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.readShares(ctx, short.Key).totalUnits >= short.Requested
 }
 
-// afterSale records the waiting time, and starts background refills for the stocks that are running low.
-func (r *Manager) afterSale(ctx context.Context, needed map[string]int64, waited time.Duration) {
+// recordWaitAndRefill records the waiting time, and starts background refills for the stocks that are running low.
+func (r *Manager) recordWaitAndRefill(ctx context.Context, needed map[string]int64, waited time.Duration) {
 	if waited > 0 {
-		r.waitSeconds.Observe(waited.Seconds())
+		r.transferWaitSeconds.Observe(waited.Seconds())
 	}
 	for key, want := range needed {
-		r.refill(key, max(1, want), r.readShares(ctx, key))
+		r.refillLocalShare(key, max(1, want), r.readShares(ctx, key))
 	}
 }

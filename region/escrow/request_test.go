@@ -31,15 +31,15 @@ func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
 
 func TestSell_OnlyTakesThatMayGetUnitsWait(t *testing.T) {
 	for reply, want := range map[string]int{
-		`{"given":false,"limit":5}`:  spareTakes,
-		`{"given":true,"limit":105}`: spareTakes + 100,
-		`{"given":true}`:             spareTakes + 1000, // an older build
+		`{"given":false,"limit":5}`:  maxExcessQueuedPurchases,
+		`{"given":true,"limit":105}`: maxExcessQueuedPurchases + 100,
+		`{"given":true}`:             maxExcessQueuedPurchases + 1000, // an older build
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			call := func(_ context.Context, _, _ string, _ time.Duration, _, out any) error {
 				return json.Unmarshal([]byte(reply), out)
 			}
-			r := New(Parts{Reader: healed{}, Positions: healed{}, Call: call}, nil)
+			r := New(Dependencies{Reader: healed{}, Positions: healed{}, CallRegion: call}, nil)
 			var takes sync.WaitGroup
 			for range 1200 {
 				takes.Go(func() {
@@ -50,14 +50,14 @@ func TestSell_OnlyTakesThatMayGetUnitsWait(t *testing.T) {
 				synctest.Wait()
 			}
 			r.mu.Lock()
-			if got := r.queues["lamp"].takes; got != int64(want) || r.numPending != 1 {
-				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", reply, got, r.numPending, want)
+			if got := r.queues["lamp"].numPurchases; got != int64(want) || r.numPendingTransfers != 1 {
+				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", reply, got, r.numPendingTransfers, want)
 			}
 			r.mu.Unlock()
 			takes.Wait()
 			time.Sleep(2 * transferTimeout)
-			if synctest.Wait(); len(r.queues) > 0 || r.numPending > 0 {
-				t.Errorf("%d queues and %d requests are left", len(r.queues), r.numPending)
+			if synctest.Wait(); len(r.queues) > 0 || r.numPendingTransfers > 0 {
+				t.Errorf("%d queues and %d requests are left", len(r.queues), r.numPendingTransfers)
 			}
 		})
 	}
@@ -86,7 +86,7 @@ func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
 			askedOfEU.Store(in.(TransferRequest).MinUnits)
 			return nil
 		}
-		r := New(Parts{Reader: threeRegions{}, Positions: threeRegions{}, Call: call}, nil)
+		r := New(Dependencies{Reader: threeRegions{}, Positions: threeRegions{}, CallRegion: call}, nil)
 		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", Amount: 80}}, time.Now().Add(time.Second), func() error {
 			if n := askedOfEU.Load(); n != 80 {
 				t.Errorf("eu was asked for %d units, want 80", n)

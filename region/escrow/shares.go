@@ -10,15 +10,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// shares describes how the units of one stock are divided among this region and its reachable peers.
-type shares struct {
+// stockShares describes how the units of one stock are divided among this region and its reachable peers.
+type stockShares struct {
 	stock      crdt.Stock
-	own        share
-	peers      []share // the balances of the reachable peers that hold units of the stock, largest first
-	totalUnits int64   // the units held by this region and its reachable peers together
+	own        stockShare
+	peers      []stockShare // the balances of the reachable peers that hold units of the stock, largest first
+	totalUnits int64        // the units held by this region and its reachable peers together
 }
 
-type share struct {
+type stockShare struct {
 	account     crdt.Origin
 	units       int64
 	recentSales int64 // units sold recently; set by salesHistory.fillRecentSales
@@ -29,32 +29,34 @@ type share struct {
 //
 // Peers are omitted until this region's log has passed the rollback check. Before that, the region may still switch to
 // a new escrow account, and units transferred to the old account could not be sold.
-func (r *Manager) readShares(ctx context.Context, key string) shares {
+func (r *Manager) readShares(ctx context.Context, key string) stockShares {
 	stock, _ := r.Reader.Stock(ctx, key)
 	accounts, units := r.Positions.EscrowAccounts(), stock.Units()
-	s := shares{stock: stock, own: share{account: accounts.Own, units: units[accounts.Own]}, totalUnits: units[accounts.Own]}
+	s := stockShares{stock: stock, own: stockShare{account: accounts.Own, units: units[accounts.Own]}, totalUnits: units[accounts.Own]}
 	for _, peer := range accounts.Peers {
 		if n := units[peer.Name]; peer.Available && accounts.LogVerified && n > 0 {
-			s.peers, s.totalUnits = append(s.peers, share{account: peer.Name, units: n}), s.totalUnits+n
+			s.peers, s.totalUnits = append(s.peers, stockShare{account: peer.Name, units: n}), s.totalUnits+n
 		}
 	}
-	slices.SortStableFunc(s.peers, func(a, b share) int { return cmp.Compare(b.units, a.units) })
+	slices.SortStableFunc(s.peers, func(a, b stockShare) int { return cmp.Compare(b.units, a.units) })
 	return s
 }
 
 // needsTransfer reports whether this region holds too few units for a purchase of want units, and reachable peers hold
 // the remainder.
-func (s shares) needsTransfer(want int64) bool { return s.own.units < want && want <= s.totalUnits }
+func (s stockShares) needsTransfer(want int64) bool {
+	return s.own.units < want && want <= s.totalUnits
+}
 
 // chooseDonors yields the peers to ask for the lacking units, and how many to ask of each, in proportion to what each
 // holds. It uses the fewest peers that can cover the need with half of their units, or all peers if that is impossible.
-func chooseDonors(lacking int64, near []share) iter.Seq2[share, int64] {
+func chooseDonors(lacking int64, near []stockShare) iter.Seq2[stockShare, int64] {
 	var n int
 	var halves, all int64
 	for ; halves < lacking && n < len(near); n++ {
 		halves, all = halves+max(1, near[n].units/2), all+near[n].units
 	}
-	return func(yield func(share, int64) bool) {
+	return func(yield func(stockShare, int64) bool) {
 		for _, d := range near[:n] {
 			if !yield(d, int64(math.Ceil(float64(d.units)*min(1, float64(lacking)/float64(all))))) {
 				return
@@ -63,22 +65,22 @@ func chooseDonors(lacking int64, near []share) iter.Seq2[share, int64] {
 	}
 }
 
-// assumedTakes smooths the estimate of sales rates, because a few sales predict little. Each region is treated as
+// salesRateSmoothingCount smooths the estimate of sales rates, because a few sales predict little. Each region is treated as
 // having served this many additional purchases of the same size as the current purchase.
-const assumedTakes = 8
+const salesRateSmoothingCount = 8
 
-// outlasts reports whether a peer's share of a stock will last clearly longer than this region's share own, at recent
+// sellsOutLaterThan reports whether a peer's share of a stock will last clearly longer than this region's share own, at recent
 // sales rates. It must last an eighth longer if both regions sell a lot, and four times as long if they sell little.
 // The margin keeps units from moving back and forth.
-func (d share) outlasts(own share, take int64) bool {
-	assumed := assumedTakes * float64(take)
+func (d stockShare) sellsOutLaterThan(own stockShare, take int64) bool {
+	assumed := salesRateSmoothingCount * float64(take)
 	return d.units > 1 && float64(d.units)*(float64(own.recentSales)+assumed) > float64(own.units)*(float64(d.recentSales)*9/8+4*assumed)
 }
 
-// surplus returns how many units must move from a peer's share of a stock to this region's share own, so that both sell
+// surplusUnits returns how many units must move from a peer's share of a stock to this region's share own, so that both sell
 // out at the same time. The result is at least 1.
-func (d share) surplus(own share, take int64) int64 {
-	assumed := assumedTakes * float64(take)
+func (d stockShare) surplusUnits(own stockShare, take int64) int64 {
+	assumed := salesRateSmoothingCount * float64(take)
 	part := (float64(own.recentSales) + assumed) / (float64(own.recentSales+d.recentSales) + 2*assumed)
 	return max(1, int64(math.Round(part*float64(own.units+d.units)))-own.units)
 }

@@ -13,36 +13,36 @@ var us, eu = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoc
 
 func TestShares_FollowTheSales(t *testing.T) {
 	for name, c := range map[string]struct {
-		own, other share
+		own, other stockShare
 		take, asks int64
 	}{
-		"few sales, a third":         {share{units: 10}, share{units: 30}, 1, 0},
-		"few sales, a fifth":         {share{units: 10}, share{units: 50}, 1, 20},
-		"one large take":             {share{units: 200, recentSales: 100}, share{units: 300}, 100, 0},
-		"the last unit remains":      {share{recentSales: 900}, share{units: 1}, 1, 0},
-		"the busy one, equal shares": {share{units: 5000, recentSales: 8992}, share{units: 5000, recentSales: 992}, 1, 4000},
-		"the busy one, its part":     {share{units: 8900, recentSales: 8992}, share{units: 1100, recentSales: 992}, 1, 0},
-		"the quiet one, its part":    {share{units: 950, recentSales: 992}, share{units: 9050, recentSales: 8992}, 1, 0},
-		"the quiet one, too little":  {share{units: 500, recentSales: 992}, share{units: 9500, recentSales: 8992}, 1, 500},
-		"the quiet one, nothing":     {share{}, share{units: 20, recentSales: 8992}, 1, 1},
-		"the greatest totals":        {share{recentSales: 1 << 52}, share{units: 1 << 52, recentSales: 1 << 52}, 1e12, 1 << 51},
+		"few sales, a third":         {stockShare{units: 10}, stockShare{units: 30}, 1, 0},
+		"few sales, a fifth":         {stockShare{units: 10}, stockShare{units: 50}, 1, 20},
+		"one large take":             {stockShare{units: 200, recentSales: 100}, stockShare{units: 300}, 100, 0},
+		"the last unit remains":      {stockShare{recentSales: 900}, stockShare{units: 1}, 1, 0},
+		"the busy one, equal shares": {stockShare{units: 5000, recentSales: 8992}, stockShare{units: 5000, recentSales: 992}, 1, 4000},
+		"the busy one, its part":     {stockShare{units: 8900, recentSales: 8992}, stockShare{units: 1100, recentSales: 992}, 1, 0},
+		"the quiet one, its part":    {stockShare{units: 950, recentSales: 992}, stockShare{units: 9050, recentSales: 8992}, 1, 0},
+		"the quiet one, too little":  {stockShare{units: 500, recentSales: 992}, stockShare{units: 9500, recentSales: 8992}, 1, 500},
+		"the quiet one, nothing":     {stockShare{}, stockShare{units: 20, recentSales: 8992}, 1, 1},
+		"the greatest totals":        {stockShare{recentSales: 1 << 52}, stockShare{units: 1 << 52, recentSales: 1 << 52}, 1e12, 1 << 51},
 	} {
 		asks := int64(0)
-		if c.other.outlasts(c.own, c.take) {
-			asks = c.other.surplus(c.own, c.take)
+		if c.other.sellsOutLaterThan(c.own, c.take) {
+			asks = c.other.surplusUnits(c.own, c.take)
 		}
 		if asks != c.asks {
 			t.Errorf("%s: asks for %d units, want %d", name, asks, c.asks)
 		}
-		if c.own.units, c.other.units = c.own.units+asks, c.other.units-asks; asks > 1 && c.own.outlasts(c.other, c.take) {
+		if c.own.units, c.other.units = c.own.units+asks, c.other.units-asks; asks > 1 && c.own.sellsOutLaterThan(c.other, c.take) {
 			t.Errorf("%s: the donor asks for units back", name)
 		}
 	}
 }
 
-func soldSoFar(n int64) *shares {
+func soldSoFar(n int64) *stockShares {
 	stock := crdt.Stock{{Till: us, Move: crdt.Taken, Log: us}: n, {Till: eu, Move: crdt.Taken, Log: eu}: 2 * n, {Till: eu, Move: crdt.Added, Log: eu}: 9 * n}
-	return &shares{stock: stock, own: share{account: us}, peers: []share{{account: eu}}}
+	return &stockShares{stock: stock, own: stockShare{account: us}, peers: []stockShare{{account: eu}}}
 }
 
 func TestDemand_IsThatOfTheLastSeconds(t *testing.T) {
@@ -57,11 +57,11 @@ func TestDemand_IsThatOfTheLastSeconds(t *testing.T) {
 
 func TestDemand_KeepsTheStocksInUse(t *testing.T) {
 	var d salesHistory
-	for n := range int64(3 * generationKeys) {
+	for n := range int64(3 * maxKeysPerCacheGeneration) {
 		d.fillRecentSales(strconv.FormatInt(n, 10), soldSoFar(1), time.Time{})
 		s := soldSoFar(n)
-		if d.fillRecentSales("lamp", s, time.Time{}); s.own.recentSales != n || len(d.young)+len(d.old) > 2*generationKeys {
-			t.Fatalf("after %d stocks: %d sold, and %d are remembered", n, s.own.recentSales, len(d.young)+len(d.old))
+		if d.fillRecentSales("lamp", s, time.Time{}); s.own.recentSales != n || len(d.youngGeneration)+len(d.oldGeneration) > 2*maxKeysPerCacheGeneration {
+			t.Fatalf("after %d stocks: %d sold, and %d are remembered", n, s.own.recentSales, len(d.youngGeneration)+len(d.oldGeneration))
 		}
 	}
 }
@@ -69,7 +69,7 @@ func TestDemand_KeepsTheStocksInUse(t *testing.T) {
 func TestDonors_AreAsFewAsKeepHalf(t *testing.T) {
 	for lacking, want := range map[int64][]int64{0: nil, 1: {1}, 300: {300}, 400: {300, 100}, 601: {451, 151}, 800: {600, 200}, 1 << 60: {600, 200}} {
 		var parts []int64
-		for _, part := range chooseDonors(lacking, []share{{units: 600}, {units: 200}}) {
+		for _, part := range chooseDonors(lacking, []stockShare{{units: 600}, {units: 200}}) {
 			parts = append(parts, part)
 		}
 		if !slices.Equal(parts, want) {

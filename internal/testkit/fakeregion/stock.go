@@ -16,7 +16,7 @@ func (r *Region) Rights() *escrow.Manager {
 	unreachable := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
 	}
-	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unreachable}, nil)
+	return escrow.New(escrow.Dependencies{Reader: r, Positions: r, CallRegion: unreachable}, nil)
 }
 
 // EscrowAccounts returns the escrow accounts of r and of Faults.StockPeers.
