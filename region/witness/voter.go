@@ -18,32 +18,32 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Parts holds the dependencies of a Voter.
-type Parts struct {
+// Dependencies holds the dependencies of a Voter.
+type Dependencies struct {
 	Store   election.Store
 	Now     func() time.Time
-	Dial    func(stream.PeerConfig) (Peer, error)
+	Dial    func(stream.PeerConfig) (PeerConnection, error)
 	Logger  *slog.Logger
 	Reloads *topology.ReloadFeed // records that a reloaded topology.yaml was refused; may be nil
 }
 
-// Peer is a connection on which a region's reports arrive.
-type Peer interface{ Close() }
+// PeerConnection is a connection on which a region's reports arrive.
+type PeerConnection interface{ Close() }
 
 // Voter receives the regions' reports and votes. It is the witness's logic without disk or network, so the simulation
 // can run it.
 type Voter struct {
-	parts    Parts
+	deps     Dependencies
 	topology *topology.Topology
 	tracker  *position.Tracker
 	election *election.Election
-	peers    map[string]Peer
+	peers    map[string]PeerConnection
 }
 
 // NewVoter returns a voter without connections. Call ApplyTopology to connect it to the regions.
-func NewVoter(p Parts) *Voter {
+func NewVoter(p Dependencies) *Voter {
 	process := uuid.NewString()
-	v := &Voter{parts: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]Peer{}}
+	v := &Voter{deps: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]PeerConnection{}}
 	v.election = election.New(election.Config{Region: region.Witness, ProcessID: process, Logger: p.Logger}, p.Store, v.tracker)
 	return v
 }
@@ -63,11 +63,11 @@ func (v *Voter) ApplyTopology(t *topology.Topology) error {
 		if v.peers[name] != nil {
 			continue
 		}
-		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.ObserveReport, Logger: v.parts.Logger}
+		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.ObserveReport, Logger: v.deps.Logger}
 		if cluster, ok := t.Cluster(name); ok {
 			c.World, c.Credentials = cluster.NamePrefix, cluster.Credentials
 		}
-		p, err := v.parts.Dial(c)
+		p, err := v.deps.Dial(c)
 		if err != nil {
 			return err
 		}
@@ -101,7 +101,7 @@ func (v *Voter) Run(ctx context.Context, to position.ReportPublisher, changes <-
 				v.tracker.RecordWriterHeartbeat()
 			case next := <-changes:
 				if err := v.ApplyTopology(next); err != nil {
-					v.parts.Reloads.RecordRefusal(v.parts.Logger, err)
+					v.deps.Reloads.RecordRefusal(v.deps.Logger, err)
 				}
 			}
 		}

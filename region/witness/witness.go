@@ -47,7 +47,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	if w.trust, err = trust.Open(credentials); err != nil {
 		return nil, err
 	}
-	w.voter = NewVoter(Parts{Store: voteFile(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger, Reloads: cfg.Reloads})
+	w.voter = NewVoter(Dependencies{Store: voteFile(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger, Reloads: cfg.Reloads})
 	defer func() {
 		if err != nil {
 			w.close()
@@ -67,7 +67,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	return w, w.voter.ApplyTopology(cfg.Topology)
 }
 
-func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
+func (w *Witness) dial(cfg stream.PeerConfig) (PeerConnection, error) {
 	cfg.Trust = w.trust
 	return stream.Dial(cfg)
 }
