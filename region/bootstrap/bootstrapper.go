@@ -30,12 +30,12 @@ type Bootstrapper struct {
 	metrics      *metrics
 	loggedErrors map[string]string // last error logged for each donor; accessed only by Run
 
-	mu            sync.Mutex
-	needReason    string     // why a snapshot is needed; "" if none is
-	current       *attempt   // the installation in progress, or nil
-	earlierTotals readTotals // rows and bytes read in earlier attempts
-	lastError     string     // error message of the last attempt; "" if it succeeded
-	lastResult    *region.BootstrapResult
+	mu                    sync.Mutex
+	whySnapshotNeeded     string          // why a snapshot is needed; "" if none is
+	currentAttempt        *installAttempt // the installation in progress, or nil
+	readInEarlierAttempts downloadTotals  // rows and bytes read in earlier attempts
+	lastError             string          // error message of the last attempt; "" if it succeeded
+	lastResult            *region.BootstrapResult
 }
 
 // New returns a Bootstrapper. Call Run to start it.
@@ -52,8 +52,8 @@ func New(cfg Config, tracker *position.Tracker, writer Writer) (*Bootstrapper, e
 	return s, nil
 }
 
-// idlePollFactor multiplies Config.PollInterval while the region is ready and needs no snapshot.
-const idlePollFactor = 10
+// idlePollIntervalMultiplier multiplies Config.PollInterval while the region is ready and needs no snapshot.
+const idlePollIntervalMultiplier = 10
 
 // Run installs snapshots as they are needed, until ctx is cancelled.
 func (s *Bootstrapper) Run(ctx context.Context) error {
@@ -61,11 +61,11 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 	for {
 		wait := s.cfg.PollInterval
 		why, donors := s.tracker.WhySnapshotNeeded()
-		s.recordNeed(why, donors)
+		s.recordSnapshotNeed(why, donors)
 		if why == "" {
 			pause = s.cfg.RetryMin
 			if ready, _ := s.tracker.Ready(); ready {
-				wait *= idlePollFactor
+				wait *= idlePollIntervalMultiplier
 			}
 		}
 		if len(donors) > 0 {
@@ -132,10 +132,10 @@ func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error 
 }
 
 // install passes the snapshot to the writer, and logs the progress until the writer returns.
-func (s *Bootstrapper) install(ctx context.Context, a *attempt) error {
+func (s *Bootstrapper) install(ctx context.Context, a *installAttempt) error {
 	joined := make(chan error, 1)
 	go func() { joined <- s.writer.InstallSnapshot(ctx, a.snapshot) }()
-	tick := time.NewTicker(s.cfg.ProgressEvery)
+	tick := time.NewTicker(s.cfg.ProgressLogInterval)
 	defer tick.Stop()
 	for {
 		select {

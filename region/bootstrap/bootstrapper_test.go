@@ -132,7 +132,7 @@ func TestBootstrapper_ReportsProgress(t *testing.T) {
 		_, err := w.Write(stream[len(stream)/2:])
 		return err
 	}
-	w := begin(t, bootstrap.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
+	w := begin(t, bootstrap.Config{ProgressLogInterval: 20 * time.Millisecond}, eu, whole("ap"))
 	eventually(t, func() string {
 		s := w.bootstrapper.Status()
 		if s == nil || s.Donor != "eu" || s.RowsReceived < rows/4 || s.TotalRows != rows || s.BytesReceived < int64(len(stream)/4) || s.ElapsedSeconds <= 0 || s.SecondsLeft <= 0 || s.Reason == "" {

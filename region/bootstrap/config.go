@@ -24,8 +24,8 @@ type Config struct {
 	ResponseTimeout time.Duration
 	// IdleTimeout is how long a snapshot download may stall. Defaults to 30s.
 	IdleTimeout time.Duration
-	// ProgressEvery is the interval between progress log lines while a snapshot is installed. Defaults to 10s.
-	ProgressEvery time.Duration
+	// ProgressLogInterval is the interval between progress log lines while a snapshot is installed. Defaults to 10s.
+	ProgressLogInterval time.Duration
 	// RetryMin and RetryMax bound the exponential backoff after all donors have failed. They default to 200ms and 5s.
 	RetryMin, RetryMax time.Duration
 	// Dial connects to donors. Defaults to a TCP dialer with a timeout of 5s.
@@ -40,7 +40,7 @@ func (c Config) withDefaults() Config {
 	c.PollInterval = cmp.Or(c.PollInterval, 200*time.Millisecond)
 	c.ResponseTimeout = cmp.Or(c.ResponseTimeout, 10*time.Second)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 30*time.Second)
-	c.ProgressEvery = cmp.Or(c.ProgressEvery, 10*time.Second)
+	c.ProgressLogInterval = cmp.Or(c.ProgressLogInterval, 10*time.Second)
 	c.RetryMin = cmp.Or(c.RetryMin, 200*time.Millisecond)
 	c.RetryMax = cmp.Or(c.RetryMax, 5*time.Second)
 	if c.Dial == nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/internal/metric"
 )
 
-type metrics struct{ installed, failed prometheus.Counter }
+type metrics struct{ installedSnapshots, failedAttempts prometheus.Counter }
 
 func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	joins := metric.CounterVec(reg, "pangea_seed_joins_total",
@@ -16,10 +16,10 @@ func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	metric.CounterFunc(reg, "pangea_seed_bytes_total", "Bytes read from peers' snapshots, including failed attempts.",
 		s.withLock(func() float64 { return float64(s.totalRead().bytes) }))
 	metric.GaugeFunc(reg, "pangea_seed_needed", "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
-		s.withLock(func() float64 { return metric.Bool(s.needReason != "") }))
+		s.withLock(func() float64 { return metric.Bool(s.whySnapshotNeeded != "") }))
 	metric.GaugeFunc(reg, "pangea_seed_active", "1 while a peer's snapshot is being installed.",
-		s.withLock(func() float64 { return metric.Bool(s.current != nil) }))
-	return &metrics{installed: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
+		s.withLock(func() float64 { return metric.Bool(s.currentAttempt != nil) }))
+	return &metrics{installedSnapshots: joins.WithLabelValues("joined"), failedAttempts: joins.WithLabelValues("failed")}
 }
 
 // withLock returns a function that calls value with s.mu held.

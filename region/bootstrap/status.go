@@ -7,15 +7,15 @@ import (
 	"github.com/pangea-db/pangea/region/snapshot"
 )
 
-// attempt describes a snapshot installation in progress.
-type attempt struct {
+// installAttempt describes a snapshot installation in progress.
+type installAttempt struct {
 	donor    string
 	start    time.Time
 	snapshot *snapshot.Reader
 }
 
 // status returns the progress so far, and an estimate of the remaining time.
-func (a *attempt) status() region.BootstrapStatus {
+func (a *installAttempt) status() region.BootstrapStatus {
 	rows, bytes := a.snapshot.Progress()
 	took, of, left := time.Since(a.start).Seconds(), max(rows, a.snapshot.Header.EstimatedRows), -1.0
 	if rows > 0 {
@@ -25,7 +25,7 @@ func (a *attempt) status() region.BootstrapStatus {
 }
 
 // logAttrs returns the attempt's progress as log attributes.
-func (a *attempt) logAttrs() []any {
+func (a *installAttempt) logAttrs() []any {
 	s := a.status()
 	left := "unknown"
 	if s.SecondsLeft >= 0 {
@@ -39,57 +39,57 @@ func (a *attempt) logAttrs() []any {
 
 func secondsToDuration(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// recordNeed records why a snapshot is needed. It logs a warning if the reason has changed and no peer can provide a
+// recordSnapshotNeed records why a snapshot is needed. It logs a warning if the reason has changed and no peer can provide a
 // snapshot.
-func (s *Bootstrapper) recordNeed(why string, donors []string) {
+func (s *Bootstrapper) recordSnapshotNeed(why string, donors []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if why != "" && why != s.needReason && len(donors) == 0 {
+	if why != "" && why != s.whySnapshotNeeded && len(donors) == 0 {
 		s.cfg.Logger.Warn("a snapshot is needed: waiting for a peer that can give one, and that serves meanwhile", "why", why)
 	}
-	if s.needReason = why; why == "" {
+	if s.whySnapshotNeeded = why; why == "" {
 		s.lastError = ""
 	}
 }
 
 // beginAttempt records and logs that donor has begun to send snap.
-func (s *Bootstrapper) beginAttempt(donor string, snap *snapshot.Reader) *attempt {
+func (s *Bootstrapper) beginAttempt(donor string, snap *snapshot.Reader) *installAttempt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.current = &attempt{donor: donor, start: time.Now(), snapshot: snap}
-	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.EstimatedRows, "at", snap.Header.Vector(), "why", s.needReason)
-	return s.current
+	s.currentAttempt = &installAttempt{donor: donor, start: time.Now(), snapshot: snap}
+	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.EstimatedRows, "at", snap.Header.Vector(), "why", s.whySnapshotNeeded)
+	return s.currentAttempt
 }
 
 // finishAttempt records the result of an attempt. err is nil if the snapshot was installed.
 func (s *Bootstrapper) finishAttempt(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	joined := s.current
-	s.earlierTotals, s.current = s.totalRead(), nil
+	joined := s.currentAttempt
+	s.readInEarlierAttempts, s.currentAttempt = s.totalRead(), nil
 	if err != nil {
 		s.lastError = err.Error()
-		s.metrics.failed.Inc()
+		s.metrics.failedAttempts.Inc()
 		return
 	}
 	is := joined.status()
-	s.needReason, s.lastError = "", ""
+	s.whySnapshotNeeded, s.lastError = "", ""
 	s.lastResult = &region.BootstrapResult{Donor: is.Donor, Rows: is.RowsReceived, Seconds: is.ElapsedSeconds, FinishedAt: time.Now()}
-	s.metrics.installed.Inc()
+	s.metrics.installedSnapshots.Inc()
 	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.RowsReceived, "mb", is.BytesReceived>>20, "took", secondsToDuration(is.ElapsedSeconds).Round(time.Millisecond))
 }
 
-// readTotals counts the rows and bytes read from snapshots.
-type readTotals struct{ rows, bytes int64 }
+// downloadTotals counts the rows and bytes read from snapshots.
+type downloadTotals struct{ rows, bytes int64 }
 
 // totalRead returns the rows and bytes of snapshots read since the process started, including the current download. The
 // caller must hold mu.
-func (s *Bootstrapper) totalRead() readTotals {
-	if s.current == nil {
-		return s.earlierTotals
+func (s *Bootstrapper) totalRead() downloadTotals {
+	if s.currentAttempt == nil {
+		return s.readInEarlierAttempts
 	}
-	rows, bytes := s.current.snapshot.Progress()
-	return readTotals{s.earlierTotals.rows + rows, s.earlierTotals.bytes + bytes}
+	rows, bytes := s.currentAttempt.snapshot.Progress()
+	return downloadTotals{s.readInEarlierAttempts.rows + rows, s.readInEarlierAttempts.bytes + bytes}
 }
 
 // Status returns the state of bootstrapping for /status. It is nil if no snapshot is needed and this process has
@@ -97,15 +97,15 @@ func (s *Bootstrapper) totalRead() readTotals {
 func (s *Bootstrapper) Status() *region.BootstrapStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.needReason == "" && s.lastResult == nil {
+	if s.whySnapshotNeeded == "" && s.lastResult == nil {
 		return nil
 	}
 	var is region.BootstrapStatus
-	if s.current != nil {
-		is = s.current.status()
-	} else if s.needReason != "" {
+	if s.currentAttempt != nil {
+		is = s.currentAttempt.status()
+	} else if s.whySnapshotNeeded != "" {
 		is.SecondsLeft = -1
 	}
-	is.Reason, is.Failure, is.LastResult = s.needReason, s.lastError, s.lastResult
+	is.Reason, is.Failure, is.LastResult = s.whySnapshotNeeded, s.lastError, s.lastResult
 	return &is
 }
