@@ -13,12 +13,12 @@ import (
 
 const skewReloadInterval = 200 * time.Millisecond // minimum time between two reads of the skew file
 
-// clock is the machine's clock plus a skew, for experiments. The skew is kept in a file, so that it can change at run
+// skewedClock is the machine's clock plus a skew, for experiments. The skew is kept in a file, so that it can change at run
 // time, survives a restart, and cannot be set by API clients.
-type clock struct {
+type skewedClock struct {
 	systemNow   func() time.Time
 	defaultSkew time.Duration // skew that applies while the file is missing or empty
-	file        string
+	skewFile    string
 	log         *slog.Logger
 
 	skew        atomic.Int64
@@ -27,18 +27,18 @@ type clock struct {
 	lastReload  time.Time
 }
 
-func newClock(cfg Config) *clock {
-	c := &clock{systemNow: cfg.Machine.Now, defaultSkew: cfg.ClockSkew, file: cfg.ClockSkewFile, log: cfg.Logger}
+func newClock(cfg Config) *skewedClock {
+	c := &skewedClock{systemNow: cfg.Machine.Now, defaultSkew: cfg.ClockSkew, skewFile: cfg.ClockSkewFile, log: cfg.Logger}
 	c.skew.Store(int64(c.defaultSkew))
 	c.reloadMu.Lock()
 	c.reloadSkew()
 	return c
 }
 
-func (c *clock) now() time.Time { return c.systemNow().Add(c.currentSkew()) }
+func (c *skewedClock) now() time.Time { return c.systemNow().Add(c.currentSkew()) }
 
-func (c *clock) currentSkew() time.Duration {
-	if c.file != "" && c.reloadMu.TryLock() {
+func (c *skewedClock) currentSkew() time.Duration {
+	if c.skewFile != "" && c.reloadMu.TryLock() {
 		if time.Since(c.lastReload) > skewReloadInterval {
 			go c.reloadSkew() // read the file in the background, because callers may hold a lock
 		} else {
@@ -50,10 +50,10 @@ func (c *clock) currentSkew() time.Duration {
 
 // reloadSkew sets the skew from the file. The caller must hold reloadMu, which reloadSkew unlocks. An unreadable or
 // invalid file changes nothing.
-func (c *clock) reloadSkew() {
+func (c *skewedClock) reloadSkew() {
 	defer c.reloadMu.Unlock()
 	c.lastReload = time.Now()
-	content, err := os.ReadFile(c.file)
+	content, err := os.ReadFile(c.skewFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
@@ -65,7 +65,7 @@ func (c *clock) reloadSkew() {
 	skew := c.defaultSkew
 	if text != "" {
 		if skew, err = time.ParseDuration(text); err != nil {
-			c.log.Warn("invalid clock-skew file", "file", c.file, "err", err)
+			c.log.Warn("invalid clock-skew file", "file", c.skewFile, "err", err)
 			return
 		}
 	}

@@ -14,9 +14,9 @@ import (
 
 // Config describes a region's process.
 type Config struct {
-	Region   string // name of this region, which Topology must list
-	Topology *topology.Topology
-	Reloads  *topology.ReloadFeed // delivers reloaded versions of topology.yaml. Defaults to no reloads
+	Region          string // name of this region, which Topology must list
+	Topology        *topology.Topology
+	TopologyReloads *topology.ReloadFeed // delivers reloaded versions of topology.yaml. Defaults to no reloads
 
 	DSN          string // connection string of the region's database
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
@@ -28,19 +28,19 @@ type Config struct {
 	// read five times a second.
 	ClockSkewFile string
 
-	Writer           writer.Config // the writer's intervals and limits; New sets its other fields
-	MonitorInterval  time.Duration // time between two runs of the periodic maintenance loop. Defaults to 1 s
-	Heartbeat        time.Duration // heartbeat interval of the change feed. Defaults to 5 s
-	PartitionEntries uint64        // log entries per table partition; 0 selects the default of package store
-	Machine          Machine       // provides the database, streams, network and clock. Defaults to Postgres, JetStream and the system's own
-	Dial             applier.Dial  // connects to other regions. Defaults to a TCP dialer
-	Logger           *slog.Logger  // defaults to discarding the log
+	Writer                 writer.Config // the writer's intervals and limits; New sets its other fields
+	MonitorInterval        time.Duration // time between two runs of the periodic maintenance loop. Defaults to 1 s
+	FeedHeartbeatInterval  time.Duration // heartbeat interval of the change feed. Defaults to 5 s
+	LogEntriesPerPartition uint64        // log entries per table partition; 0 selects the default of package store
+	Machine                Machine       // provides the database, streams, network and clock. Defaults to Postgres, JetStream and the system's own
+	Dial                   applier.Dial  // connects to other regions. Defaults to a TCP dialer
+	Logger                 *slog.Logger  // defaults to discarding the log
 }
 
 func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.MonitorInterval = cmp.Or(c.MonitorInterval, time.Second)
-	c.Reloads = cmp.Or(c.Reloads, &topology.ReloadFeed{})
+	c.TopologyReloads = cmp.Or(c.TopologyReloads, &topology.ReloadFeed{})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Machine == nil {
 		c.Machine = realMachine{}

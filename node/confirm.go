@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// instanceConfirmer returns a function that checks a process ID against the ID that the peer returns from GET /status.
+// peerProcessIDChecker returns a function that checks a process ID against the ID that the peer returns from GET /status.
 // Older builds return no ID, and pass the check.
-func (n *Node) instanceConfirmer(peer string) func(ctx context.Context, instance string) error {
+func (n *Node) peerProcessIDChecker(peer string) func(ctx context.Context, instance string) error {
 	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // no timeout, because ctx has a deadline
 	return func(ctx context.Context, instance string) error {
 		var s region.Status

@@ -94,7 +94,7 @@ func (w *watcher) until(want string) {
 func TestFeed_ReportsEveryChange(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
-		c.Heartbeat = 200 * time.Millisecond
+		c.FeedHeartbeatInterval = 200 * time.Millisecond
 	}})
 	router := route(t, w.Topology)
 	t.Run("each class", func(t *testing.T) { reportsEachClass(t, w) })

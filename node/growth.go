@@ -2,8 +2,8 @@ package node
 
 import "time"
 
-// growthSamples is the number of measurements from which a growth rate is computed. They span five minutes.
-const growthSamples = 30
+// maxGrowthSamples is the number of measurements from which a growth rate is computed. They span five minutes.
+const maxGrowthSamples = 30
 
 // growthWindow is a sliding window of size measurements.
 type growthWindow struct {
@@ -11,10 +11,10 @@ type growthWindow struct {
 	sizes []int64
 }
 
-// add records a measurement, and returns the growth per second over the window. It returns 0 for the first measurement.
-func (g *growthWindow) add(at time.Time, size int64) float64 {
+// recordAndGetRate records a measurement, and returns the growth per second over the window. It returns 0 for the first measurement.
+func (g *growthWindow) recordAndGetRate(at time.Time, size int64) float64 {
 	g.times, g.sizes = append(g.times, at), append(g.sizes, size)
-	if len(g.times) > growthSamples {
+	if len(g.times) > maxGrowthSamples {
 		g.times, g.sizes = g.times[1:], g.sizes[1:]
 	}
 	span := at.Sub(g.times[0]).Seconds()
@@ -40,9 +40,9 @@ type backlogGrowth struct {
 	lastSize      int64
 }
 
-// add records the current size of the backlog, and returns its growth in bytes per second.
-func (b *backlogGrowth) add(at time.Time, held int64) float64 {
+// recordAndGetRate records the current size of the backlog, and returns its growth in bytes per second.
+func (b *backlogGrowth) recordAndGetRate(at time.Time, held int64) float64 {
 	b.totalIncrease += max(0, held-b.lastSize)
 	b.lastSize = held
-	return b.window.add(at, b.totalIncrease)
+	return b.window.recordAndGetRate(at, b.totalIncrease)
 }

@@ -10,7 +10,7 @@ func TestGrowth_ForecastsFromTheLastMeasurements(t *testing.T) {
 	g, at := growthWindow{}, time.Unix(0, 0)
 	add := func(size int64) float64 {
 		at = at.Add(10 * time.Second)
-		return g.add(at, size)
+		return g.recordAndGetRate(at, size)
 	}
 	if rate := add(1_000_000); rate != 0 || secondsUntilFull(500, rate) != -1 {
 		t.Errorf("after one measurement the rate is %v", rate)
@@ -19,7 +19,7 @@ func TestGrowth_ForecastsFromTheLastMeasurements(t *testing.T) {
 		t.Errorf("the rate is %v, and 500 are full in %v s", rate, secondsUntilFull(500, rate))
 	}
 	rate := 0.0
-	for range growthSamples {
+	for range maxGrowthSamples {
 		rate = add(2_000_000)
 	}
 	if rate != 0 {
@@ -36,14 +36,14 @@ func TestBacklog_CountsWhatComes(t *testing.T) {
 	rate := 0.0
 	for _, held := range []int64{10_000, 10_500, 11_000, 2000, 2500} {
 		at = at.Add(10 * time.Second)
-		rate = b.add(at, held)
+		rate = b.recordAndGetRate(at, held)
 	}
 	if rate != 1500.0/40 {
 		t.Errorf("%v bytes/s are said to come, want %v", rate, 1500.0/40)
 	}
-	for range growthSamples {
+	for range maxGrowthSamples {
 		at = at.Add(10 * time.Second)
-		rate = b.add(at, 2500)
+		rate = b.recordAndGetRate(at, 2500)
 	}
 	if rate != 0 {
 		t.Errorf("%v bytes/s are said to come when nothing does", rate)

@@ -21,7 +21,7 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	view := n.tracker.View()
 	add("merge", view.WhyMergeStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
 	add("topology", view.TopologyMismatch(), "Give all regions and routers the same topology.yaml, and reload them.")
-	detail, remedy := n.pinProblem(view)
+	detail, remedy := n.unlistedPinProblem(view)
 	add("pins", detail, remedy)
 	for _, l := range n.peerLinks() {
 		if l.applier != nil {
@@ -31,9 +31,9 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	return problems
 }
 
-// pinProblem describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
+// unlistedPinProblem describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
 // list it. It returns empty strings if there is none.
-func (n *Node) pinProblem(view position.View) (detail, remedy string) {
+func (n *Node) unlistedPinProblem(view position.View) (detail, remedy string) {
 	unlisted := view.PinsNotInTopology()
 	if len(unlisted) == 0 {
 		return "", ""
@@ -47,9 +47,9 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	return detail, fmt.Sprintf("If the pin is intended, add %q: %s to pins in topology.yaml. If it was a mistake or is to end, add it to unpin in all regions. Then reload.", prefix, home)
 }
 
-// pinnedTopology returns the current topology with all pins (key prefixes confined to one region) that this region
+// topologyWithAllPins returns the current topology with all pins (key prefixes confined to one region) that this region
 // enforces, including those that topology.yaml does not list.
-func (n *Node) pinnedTopology() *topology.Topology {
+func (n *Node) topologyWithAllPins() *topology.Topology {
 	view := n.tracker.View()
 	if len(view.Pins()) == 0 {
 		return n.topology.Load()

@@ -15,7 +15,7 @@ import (
 
 // A link is the connection to a peer, with the applier that reads the peer's log. The link to the witness has no
 // applier.
-type link struct {
+type peerLink struct {
 	Peer
 	endpoint  streamEndpoint
 	applier   *applier.Applier
@@ -27,9 +27,9 @@ type link struct {
 
 // streamEndpoint holds the address and credentials for a peer's stream.
 type streamEndpoint struct {
-	name, address      string
-	world, credentials string // namespace and credentials file, if the peer uses a NATS cluster
-	clustered          bool
+	name, address          string
+	namespace, credentials string // namespace and credentials file, if the peer uses a NATS cluster
+	usesNATSCluster        bool
 }
 
 func (n *Node) streamEndpoints(t *topology.Topology) (all []streamEndpoint) {
@@ -45,30 +45,30 @@ func (n *Node) streamEndpoints(t *topology.Topology) (all []streamEndpoint) {
 func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoint {
 	r := streamEndpoint{name: name, address: t.Address(n.cfg.Region, name, topology.NATS)}
 	if c, ok := t.Cluster(name); ok {
-		r.world, r.credentials, r.clustered = c.NamePrefix, c.Credentials, true
+		r.namespace, r.credentials, r.usesNATSCluster = c.NamePrefix, c.Credentials, true
 	}
 	return r
 }
 
 // connect creates a link to the peer at the endpoint r. The connection is established in the background.
-func (n *Node) connect(r streamEndpoint) (*link, error) {
+func (n *Node) connect(r streamEndpoint) (*peerLink, error) {
 	c := stream.PeerConfig{
-		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,
+		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.namespace, Credentials: r.credentials,
 		Trust: n.trust, OnReport: n.tracker.ObserveReport, Logger: n.cfg.Logger,
 	}
-	if r.clustered {
-		c.ConfirmInstance = n.instanceConfirmer(r.name)
+	if r.usesNATSCluster {
+		c.ConfirmInstance = n.peerProcessIDChecker(r.name)
 	}
 	peer, err := n.cfg.Machine.DialPeer(c)
 	if err != nil {
 		return nil, err
 	}
-	l := &link{Peer: peer, endpoint: r, metrics: prometheus.NewRegistry()}
+	l := &peerLink{Peer: peer, endpoint: r, metrics: prometheus.NewRegistry()}
 	if r.name == region.Witness {
 		return l, nil
 	}
 	l.applier, err = applier.New(applier.Config{
-		Peer: r.name, Address: n.peerAddress, Head: positions{n.tracker}.PeerHead, Dial: n.peerDialer(), Logger: n.cfg.Logger,
+		Peer: r.name, Address: n.peerAddress, Head: trackerAdapter{n.tracker}.PeerHead, Dial: n.peerDialer(), Logger: n.cfg.Logger,
 	}, peer, n.writer, l.metrics)
 	if err != nil {
 		peer.Close()
@@ -78,7 +78,7 @@ func (n *Node) connect(r streamEndpoint) (*link, error) {
 }
 
 // start runs the link's applier, unless it is already running. Close stops it.
-func (l *link) start(ctx context.Context) {
+func (l *peerLink) start(ctx context.Context) {
 	if l.stop != nil || l.applier == nil {
 		return
 	}
@@ -91,7 +91,7 @@ func (l *link) start(ctx context.Context) {
 }
 
 // Close stops the applier, waits for it, and closes the connection.
-func (l *link) Close() {
+func (l *peerLink) Close() {
 	if l.stop != nil {
 		l.stop()
 		<-l.stopped

@@ -14,14 +14,14 @@ var us, eu = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoc
 
 // measured is at us: of its own log 100 to 199 are kept, of eu's 1 to 100, each entry of
 // 10 bytes.
-func measured(peers ...position.PeerState) *measurement {
-	m := &measurement{
-		ownLog: us, stored: crdt.Vector{us: 199, eu: 100}, floors: crdt.Vector{us: 100, eu: 1},
+func measured(peers ...position.PeerState) *storageMeasurement {
+	m := &storageMeasurement{
+		ownLog: us, stored: crdt.Vector{us: 199, eu: 100}, firstRetained: crdt.Vector{us: 100, eu: 1},
 		logBytes: map[crdt.Origin]int64{us: 1000, eu: 1000}, peers: peers,
-		heldBytes: map[string]int64{}, heldGrowth: map[string]float64{},
+		retainedBytesByPeer: map[string]int64{}, retainedBytesGrowthRate: map[string]float64{},
 	}
 	for _, p := range peers {
-		m.heldBytes[p.Region] = m.retainedBytes(p.Applied)
+		m.retainedBytesByPeer[p.Region] = m.retainedBytes(p.Applied)
 	}
 	return m
 }
@@ -45,7 +45,7 @@ func TestMeasurement_KeptIsWhatAPeerLacks(t *testing.T) {
 		ofUs, ofEu uint64
 		want       int64
 	}{{199, 100, 0}, {198, 100, 10}, {199, 40, 600}, {149, 90, 600}, {50, 100, 1000}, {300, 100, 0}} {
-		if got := measured(at("ap", c.ofUs, c.ofEu)).heldBytes["ap"]; got != c.want {
+		if got := measured(at("ap", c.ofUs, c.ofEu)).retainedBytesByPeer["ap"]; got != c.want {
 			t.Errorf("%d bytes are kept for a peer at us=%d,eu=%d, want %d", got, c.ofUs, c.ofEu, c.want)
 		}
 	}
@@ -68,7 +68,7 @@ func TestMeasurement_NamesThePeerThatMostIsKeptFor(t *testing.T) {
 		{[]position.PeerState{at("eu", 190, 100), at("ap", 195, 0), out}, ""},
 		{[]position.PeerState{at("eu", 189, 100), at("ap", 195, 0), out}, "eu"},
 	} {
-		if got := measured(c.peers...).blockingPeer(then, own); got != c.want {
+		if got := measured(c.peers...).peerBlockingLogDeletion(then, own); got != c.want {
 			t.Errorf("%q holds the outbox back, want %q: %+v", got, c.want, c.peers)
 		}
 	}
@@ -90,7 +90,7 @@ func TestMeasurement_ForecastsTheFirstLimit(t *testing.T) {
 		{silent(at("ap", 149, 90), 2*time.Hour), 2, 0},
 	} {
 		m := measured(at("eu", 199, 100), c.peer)
-		m.heldGrowth["ap"] = c.gain
+		m.retainedBytesGrowthRate["ap"] = c.gain
 		if got := m.secondsUntilDeregistered(limits, "ap"); math.Abs(got-c.want) > 0.1 {
 			t.Errorf("%.1f s are left, want %.1f: %+v at %v bytes/s", got, c.want, c.peer, c.gain)
 		}
@@ -128,7 +128,7 @@ func TestMeasurement_ShouldRegister(t *testing.T) {
 		{"out, silent", out(silent(at("ap", 199, 100), 10*time.Second)), 1000, false},
 	} {
 		limits := topology.Retention{MaxBytesPerPeer: c.bytes, MaxPeerAbsence: time.Minute}
-		if got, why := measured(c.peer).shouldRegister(limits, c.peer); got != c.want || !got && c.peer.Registered && why == "" {
+		if got, why := measured(c.peer).shouldRetainLogsFor(limits, c.peer); got != c.want || !got && c.peer.Registered && why == "" {
 			t.Errorf("%s: registered is %t because of %q, want %t", c.what, got, why, c.want)
 		}
 	}

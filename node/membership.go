@@ -11,7 +11,7 @@ import (
 )
 
 // peerLinks returns the current links to the other regions and to the witness.
-func (n *Node) peerLinks() []*link {
+func (n *Node) peerLinks() []*peerLink {
 	if links := n.links.Load(); links != nil {
 		return *links
 	}
@@ -21,26 +21,26 @@ func (n *Node) peerLinks() []*link {
 // runLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
 // region has been decommissioned.
 func (n *Node) runLinks(ctx context.Context) error {
-	defer func() { n.closeLinks(n.decommissioning) }()
+	defer func() { n.closeLinks(n.linksToRemovedRegions) }()
 	for {
 		for _, l := range n.peerLinks() {
 			l.start(ctx)
 		}
 		var look <-chan time.Time
-		if len(n.decommissioning) > 0 {
+		if len(n.linksToRemovedRegions) > 0 {
 			look = time.After(time.Second)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-look:
-			n.closeDecommissioned(func(l *link) bool { return !l.Connected() || time.Since(l.removedAt) > decommissionTimeout })
-		case next := <-n.cfg.Reloads.Topologies:
+			n.closeDecommissionedLinks(func(l *peerLink) bool { return !l.Connected() || time.Since(l.removedAt) > decommissionTimeout })
+		case next := <-n.cfg.TopologyReloads.Topologies:
 			if _, err := next.Region(n.cfg.Region); err != nil {
 				return n.decommission(ctx, next)
 			}
 			if err := n.applyTopology(next); err != nil {
-				n.cfg.Reloads.RecordRefusal(n.cfg.Logger, err)
+				n.cfg.TopologyReloads.RecordRefusal(n.cfg.Logger, err)
 				continue
 			}
 			n.cfg.Logger.Info("topology.yaml applied", "regions", next.RegionNames())
@@ -52,9 +52,9 @@ func (n *Node) runLinks(ctx context.Context) error {
 // changed.
 func (n *Node) applyTopology(next *topology.Topology) error {
 	was := n.peerLinks()
-	var links, added []*link
+	var links, added []*peerLink
 	for _, r := range n.streamEndpoints(next) {
-		if i := slices.IndexFunc(was, func(l *link) bool { return l.endpoint == r }); i >= 0 {
+		if i := slices.IndexFunc(was, func(l *peerLink) bool { return l.endpoint == r }); i >= 0 {
 			links = append(links, was[i])
 			continue
 		}
@@ -69,7 +69,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 	n.tracker.SetPinsToRemove(next.PinsToRemove)
 	n.tracker.SetMembership(next.World()) // must come first, so that the tracker knows of the change before any request uses the new topology
 	n.topology.Store(next)
-	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
+	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *peerLink) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {
 		n.registry.MustRegister(l.metrics) // must follow retireLinks, which unregisters the identically named metrics of a replaced link
 	}
@@ -84,23 +84,23 @@ const decommissionTimeout = 10 * time.Minute
 
 // retireLinks closes the links that the new topology no longer uses. A link to a removed region stays open until that
 // region disconnects, because the region exits only after its peers have read its whole log.
-func (n *Node) retireLinks(links []*link, next *topology.Topology) {
-	n.closeDecommissioned(func(l *link) bool { return slices.Contains(next.RegionNames(), l.endpoint.name) })
+func (n *Node) retireLinks(links []*peerLink, next *topology.Topology) {
+	n.closeDecommissionedLinks(func(l *peerLink) bool { return slices.Contains(next.RegionNames(), l.endpoint.name) })
 	for _, l := range links {
 		if slices.Contains(next.RegionNames(), l.endpoint.name) || l.endpoint.name == region.Witness {
-			n.closeLinks([]*link{l})
+			n.closeLinks([]*peerLink{l})
 			continue
 		}
 		l.removedAt = time.Now()
-		n.decommissioning = append(n.decommissioning, l)
+		n.linksToRemovedRegions = append(n.linksToRemovedRegions, l)
 	}
 }
 
-// closeDecommissioned closes each link to a removed region for which shouldClose returns true.
-func (n *Node) closeDecommissioned(shouldClose func(*link) bool) {
-	n.decommissioning = slices.DeleteFunc(n.decommissioning, func(l *link) bool {
+// closeDecommissionedLinks closes each link to a removed region for which shouldClose returns true.
+func (n *Node) closeDecommissionedLinks(shouldClose func(*peerLink) bool) {
+	n.linksToRemovedRegions = slices.DeleteFunc(n.linksToRemovedRegions, func(l *peerLink) bool {
 		if shouldClose(l) {
-			n.closeLinks([]*link{l})
+			n.closeLinks([]*peerLink{l})
 			n.tracker.MarkLinkClosed(l.endpoint.name)
 			return true
 		}
@@ -108,7 +108,7 @@ func (n *Node) closeDecommissioned(shouldClose func(*link) bool) {
 	})
 }
 
-func (n *Node) closeLinks(links []*link) {
+func (n *Node) closeLinks(links []*peerLink) {
 	for _, l := range links {
 		n.registry.Unregister(l.metrics)
 		l.Close()
@@ -121,15 +121,15 @@ func (n *Node) closeLinks(links []*link) {
 func (n *Node) decommission(ctx context.Context, next *topology.Topology) error {
 	n.cfg.Logger.Info("the region is not in topology.yaml: it hands its handles over, and leaves")
 	for ctx.Err() == nil {
-		n.connectToRemaining(next)
+		n.connectToRemainingRegions(next)
 		waits, stop := context.WithCancel(ctx)
 		left := make(chan bool, 1)
-		go func() { left <- n.handOver(waits, next) }()
+		go func() { left <- n.handOverToRemainingRegions(waits, next) }()
 		select {
 		case <-left:
 			stop()
 			return nil
-		case newer := <-n.cfg.Reloads.Topologies: // start over, because the set of remaining regions may have changed
+		case newer := <-n.cfg.TopologyReloads.Topologies: // start over, because the set of remaining regions may have changed
 			stop()
 			if <-left {
 				return nil
@@ -144,9 +144,9 @@ func (n *Node) decommission(ctx context.Context, next *topology.Topology) error 
 	return nil
 }
 
-// handOver gives up this region's leadership, stops writes, and waits until the regions in next store all of its
+// handOverToRemainingRegions gives up this region's leadership, stops writes, and waits until the regions in next store all of its
 // entries. It returns false if ctx ends first.
-func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
+func (n *Node) handOverToRemainingRegions(ctx context.Context, next *topology.Topology) bool {
 	n.election.Leave(ctx, next.World())
 	if ctx.Err() != nil {
 		return false
@@ -160,9 +160,9 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	return true
 }
 
-// connectToRemaining handles a new topology that shares no region with the current one. It connects to the new regions,
+// connectToRemainingRegions handles a new topology that shares no region with the current one. It connects to the new regions,
 // so that this region can hand its log over to them.
-func (n *Node) connectToRemaining(next *topology.Topology) {
+func (n *Node) connectToRemainingRegions(next *topology.Topology) {
 	known := *n.topology.Load()
 	if slices.ContainsFunc(next.RegionNames(), func(name string) bool { return slices.Contains(known.RegionNames(), name) }) {
 		return

@@ -23,7 +23,7 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 	c.collectRegion(gauge)
 	c.collectPeers(gauge)
 	c.collectLogs(gauge)
-	c.collectSpace(gauge)
+	c.collectStorageUsage(gauge)
 	for _, job := range c.node.gc.Status() {
 		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
@@ -84,9 +84,9 @@ func (c metricsCollector) collectLogs(gauge gaugeFunc) {
 	}
 }
 
-func (c metricsCollector) collectSpace(gauge gaugeFunc) {
+func (c metricsCollector) collectStorageUsage(gauge gaugeFunc) {
 	space := c.node.monitor.space.Load()
-	for peer, bytes := range space.heldBytes {
+	for peer, bytes := range space.retainedBytesByPeer {
 		gauge("peer_held_bytes", "Bytes of the logs that are retained because the peer has not applied them.", float64(bytes), prometheus.Labels{"peer": peer})
 	}
 	for _, s := range space.stores {
@@ -102,7 +102,7 @@ func (c metricsCollector) collectSpace(gauge gaugeFunc) {
 		} else {
 			gauge("space_bytes", "Size of a store in bytes.", float64(s.Size), store)
 		}
-		for peer := range space.heldBytes {
+		for peer := range space.retainedBytesByPeer {
 			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", metric.Bool(s.CleanupBlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
 		}
 		left := s.SecondsUntilFull

@@ -18,34 +18,34 @@ import (
 // The monitor is the region's periodic maintenance loop. It measures storage, de-registers peers for which too much log
 // is retained, saves the peers' progress, and aborts abandoned handle reservations.
 type monitor struct {
-	node                *Node
-	growth              map[string]growthWindow  // recent sizes, by store name
-	peerBacklogs        map[string]backlogGrowth // growth of the retained log bytes, by peer name
-	lastMeasuredApplied crdt.Vector              // this region's applied vector at the last measurement
-	space               atomic.Pointer[spaceUsage]
-	appliedByAll        atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
+	node                     *Node
+	growthByStore            map[string]growthWindow  // recent sizes, by store name
+	peerBacklogs             map[string]backlogGrowth // growth of the retained log bytes, by peer name
+	appliedAtLastMeasurement crdt.Vector              // this region's applied vector at the last measurement
+	space                    atomic.Pointer[spaceUsage]
+	appliedByAll             atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
 
-	savedPeers []store.Peer         // the peers' state at the last save
-	savedLocal *position.LocalState // this region's committed state when the peers' progress was last saved
-	savedAt    time.Time
+	savedPeers           []store.Peer         // the peers' state at the last save
+	localStateAtLastSave *position.LocalState // this region's committed state when the peers' progress was last saved
+	peersSavedAt         time.Time
 
-	clockWarned     bool   // a warning about the clock was logged, and still applies
-	lastRoundFailed bool   // whether the last iteration of the maintenance loop failed
-	loggedMismatch  string // the last logged difference between this region's topology.yaml and its peers'
-	// lastMismatch is the difference from the peers' topology.yaml that the last check found. A difference is logged
+	clockWarningLogged     bool   // a warning about the clock was logged, and still applies
+	lastRoundFailed        bool   // whether the last iteration of the maintenance loop failed
+	loggedTopologyMismatch string // the last logged difference between this region's topology.yaml and its peers'
+	// lastTopologyMismatch is the difference from the peers' topology.yaml that the last check found. A difference is logged
 	// only if two checks in a row find it, because regions reload the file at different times.
-	lastMismatch string
+	lastTopologyMismatch string
 }
 
 // spaceUsage is the result of a storage measurement, as shown in /status and the metrics.
 type spaceUsage struct {
-	stores          []region.StorageUsage
-	heldBytes       map[string]int64 // log bytes retained for each peer
-	walBytesWritten int64            // total bytes written to the database's write-ahead log
+	stores              []region.StorageUsage
+	retainedBytesByPeer map[string]int64 // log bytes retained for each peer
+	walBytesWritten     int64            // total bytes written to the database's write-ahead log
 }
 
 func newMonitor(n *Node) *monitor {
-	k := &monitor{node: n, growth: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
+	k := &monitor{node: n, growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
 	k.space.Store(&spaceUsage{})
 	k.appliedByAll.Store(&crdt.Vector{})
 	return k
@@ -55,7 +55,7 @@ func newMonitor(n *Node) *monitor {
 const roundsPerMeasurement = 10
 
 func (k *monitor) run(ctx context.Context) error {
-	if !k.node.waitOpen(ctx) {
+	if !k.node.waitDatabaseOpen(ctx) {
 		return nil
 	}
 	ticker := time.NewTicker(k.node.cfg.MonitorInterval)
@@ -85,10 +85,10 @@ func (k *monitor) logFailure(ctx context.Context, err error) {
 
 // logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
 func (k *monitor) logTopologyMismatch() {
-	was, now := k.lastMismatch, k.node.tracker.View().TopologyMismatch()
-	k.lastMismatch = now
+	was, now := k.lastTopologyMismatch, k.node.tracker.View().TopologyMismatch()
+	k.lastTopologyMismatch = now
 	switch {
-	case now == k.loggedMismatch || now != was:
+	case now == k.loggedTopologyMismatch || now != was:
 		return
 	case now == "":
 		k.node.cfg.Logger.Info("all reachable regions have the same topology.yaml again")
@@ -96,19 +96,19 @@ func (k *monitor) logTopologyMismatch() {
 		k.node.cfg.Logger.Error("topology.yaml differs between regions; handles stay with their owners, and in a world of two nobody can claim one. "+
 			"Give all regions the same file, and send SIGHUP to those that run with another", "why", now)
 	}
-	k.loggedMismatch = now
+	k.loggedTopologyMismatch = now
 }
 
 // runRound runs one iteration of the maintenance loop. It saves the time up to which each region's writes are applied,
 // and the peers' progress if that has changed. If full is true, it also measures storage and aborts abandoned handle
 // reservations. It continues after an error, and returns all errors.
 func (k *monitor) runRound(ctx context.Context, full bool) error {
-	errs := []error{k.saveCompleteness(ctx)}
+	errs := []error{k.saveCompletenessTimes(ctx)}
 	if full {
-		errs = append(errs, k.measure(ctx))
+		errs = append(errs, k.measureStorage(ctx))
 	}
 	applied := k.node.tracker.View().AppliedByAll()
-	if k.preparePeerSave() {
+	if k.capturePeersIfSaveDue() {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.savedPeers))
 	}
 	k.appliedByAll.Store(&applied) // allow deleting these entries even if the save failed, because nothing else frees a full disk
@@ -118,10 +118,10 @@ func (k *monitor) runRound(ctx context.Context, full bool) error {
 	return errors.Join(errs...)
 }
 
-// deletable returns the log entries that all registered peers have applied, and whether the logs exceed their size
+// deletableLogEntries returns the log entries that all registered peers have applied, and whether the logs exceed their size
 // limit. It implements gc.Retention.DeletableEntries. The entries advance only after the peers' state is saved, so that a
 // peer's de-registration is recorded before entries that it needs are deleted.
-func (k *monitor) deletable() (entries crdt.Vector, full bool) {
+func (k *monitor) deletableLogEntries() (entries crdt.Vector, full bool) {
 	var size, limit int64
 	for _, store := range k.space.Load().stores {
 		if store.Name == "outbox" || store.Name == "inbox" {
@@ -131,9 +131,9 @@ func (k *monitor) deletable() (entries crdt.Vector, full bool) {
 	return *k.appliedByAll.Load(), size > limit
 }
 
-// saveCompleteness records, for the SQL view report.complete, the time up to which each region's writes are applied. It
+// saveCompletenessTimes records, for the SQL view report.complete, the time up to which each region's writes are applied. It
 // does nothing while the disk is full.
-func (k *monitor) saveCompleteness(ctx context.Context) error {
+func (k *monitor) saveCompletenessTimes(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if view.Local().DiskFull {
 		return nil
@@ -141,18 +141,18 @@ func (k *monitor) saveCompleteness(ctx context.Context) error {
 	return k.node.store.SaveCompleteness(ctx, view.Completeness())
 }
 
-// preparePeerSave reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
+// capturePeersIfSaveDue reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
 // when a log has grown, when a peer has reported progress, after a failure, and at least once a minute.
-func (k *monitor) preparePeerSave() bool {
-	peers, local := k.peers(), k.node.tracker.Local()
-	if !k.lastRoundFailed && local == k.savedLocal && slices.EqualFunc(peers, k.savedPeers, samePosition) && time.Since(k.savedAt) < time.Minute {
+func (k *monitor) capturePeersIfSaveDue() bool {
+	peers, local := k.currentPeerRows(), k.node.tracker.Local()
+	if !k.lastRoundFailed && local == k.localStateAtLastSave && slices.EqualFunc(peers, k.savedPeers, samePeerProgress) && time.Since(k.peersSavedAt) < time.Minute {
 		return false
 	}
-	k.savedPeers, k.savedLocal, k.savedAt = peers, local, time.Now()
+	k.savedPeers, k.localStateAtLastSave, k.peersSavedAt = peers, local, time.Now()
 	return true
 }
 
-func (k *monitor) peers() (peers []store.Peer) {
+func (k *monitor) currentPeerRows() (peers []store.Peer) {
 	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
 			Region: p.Region, Registered: p.Registered, Reported: p.LastReportAt, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
@@ -161,8 +161,8 @@ func (k *monitor) peers() (peers []store.Peer) {
 	return peers
 }
 
-// samePosition reports whether a peer has reported nothing new since it was saved.
-func samePosition(now, saved store.Peer) bool {
+// samePeerProgress reports whether a peer has reported nothing new since it was saved.
+func samePeerProgress(now, saved store.Peer) bool {
 	return now.Region == saved.Region && now.Registered == saved.Registered && now.Head == saved.Head &&
 		maps.Equal(now.Stored, saved.Stored) && maps.Equal(now.Applied, saved.Applied)
 }

@@ -30,31 +30,31 @@ import (
 
 // Node is one region. Create it with New, then call Run once.
 type Node struct {
-	cfg             Config
-	localRegion     topology.Region // this region's entry in the topology, with its listen addresses
-	started         time.Time
-	instance        string // unique id of this process
-	clock           *clock
-	registry        *prometheus.Registry
-	topology        atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
-	links           atomic.Pointer[[]*link]
-	decommissioning []*link // links to removed regions whose logs are still being read; accessed only by runLinks
-	trust           *trust.Trust
-	store           Store
-	tracker         *position.Tracker
-	election        *election.Election
-	writer          *writer.Writer
-	feed            *feed.Feed
-	stream          Stream
-	relay           *applier.Relay
-	bootstrapper    *bootstrap.Bootstrapper
-	shipper         *shipper.Shipper
-	monitor         *monitor
-	gc              *gc.Collector
-	handles         *handles.Handles
-	eraser          *eraser.Eraser
-	listener        net.Listener
-	api             *api.API
+	cfg                   Config
+	localRegion           topology.Region // this region's entry in the topology, with its listen addresses
+	startedAt             time.Time
+	instanceID            string // unique id of this process
+	clock                 *skewedClock
+	registry              *prometheus.Registry
+	topology              atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
+	links                 atomic.Pointer[[]*peerLink]
+	linksToRemovedRegions []*peerLink // links to removed regions whose logs are still being read; accessed only by runLinks
+	trust                 *trust.Trust
+	store                 Store
+	tracker               *position.Tracker
+	election              *election.Election
+	writer                *writer.Writer
+	feed                  *feed.Feed
+	stream                Stream
+	relay                 *applier.Relay
+	bootstrapper          *bootstrap.Bootstrapper
+	shipper               *shipper.Shipper
+	monitor               *monitor
+	gc                    *gc.Collector
+	handles               *handles.Handles
+	eraser                *eraser.Eraser
+	listener              net.Listener
+	api                   *api.API
 
 	peerLoadLock chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
 	peersLoaded  bool
@@ -69,7 +69,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	cfg.Logger = trace.RateLimited(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
-	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	defer func() {
@@ -77,7 +77,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 			n.Close()
 		}
 	}()
-	if err := n.openTrust(); err != nil {
+	if err := n.loadCredentials(); err != nil {
 		return nil, err
 	}
 	if err := n.openStore(ctx); err != nil {
@@ -85,7 +85,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.monitor = newMonitor(n)
 	n.openWriter()
-	for _, open := range []func() error{n.openStream, func() error { return n.applyTopology(cfg.Topology) }, n.openCatchUp, n.openAPI} {
+	for _, open := range []func() error{n.openStream, func() error { return n.applyTopology(cfg.Topology) }, n.openRelayAndBootstrapper, n.openAPI} {
 		if err := open(); err != nil {
 			return nil, err
 		}
@@ -121,9 +121,9 @@ func (n *Node) Run(ctx context.Context) error {
 // It returns when the handover is complete or impossible, or when ctx ends.
 func (n *Node) Resign(ctx context.Context) { n.election.Resign(ctx) }
 
-// waitOpen waits until the writer has opened the database and the peers' saved state is loaded. It returns false if ctx
+// waitDatabaseOpen waits until the writer has opened the database and the peers' saved state is loaded. It returns false if ctx
 // ends first.
-func (n *Node) waitOpen(ctx context.Context) bool {
+func (n *Node) waitDatabaseOpen(ctx context.Context) bool {
 	if n.tracker.WaitApplied(ctx, nil) != nil {
 		return false
 	}

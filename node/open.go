@@ -30,7 +30,7 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-func (n *Node) openTrust() (err error) {
+func (n *Node) loadCredentials() (err error) {
 	c := trust.ConfigFor(n.cfg.Topology, trust.Identity{Kind: trust.KindRegion, Name: n.cfg.Region})
 	c.Registerer, c.Logger = n.registry, n.cfg.Logger
 	n.trust, err = trust.Open(c)
@@ -49,17 +49,17 @@ func (n *Node) peerDialer() trust.Dial {
 
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
-		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.PartitionEntries,
+		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.LogEntriesPerPartition,
 		PartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
 	})
 	return err
 }
 
 func (n *Node) openWriter() {
-	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
+	n.tracker = position.New(n.cfg.Region, n.instanceID, n.clock.now)
 	n.tracker.SetMembership(n.cfg.Topology.World())
 	n.election = election.New(election.Config{
-		Region: n.cfg.Region, ProcessID: n.instance, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, ProcessID: n.instanceID, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
 	if guards.ReadinessOff() {
@@ -67,14 +67,14 @@ func (n *Node) openWriter() {
 	}
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
-	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStream
+	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStreamForRollback
 	c.IgnoreDeps = guards.CausalWaitOff()
-	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
+	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: trackerAdapter{n.tracker}, Heartbeat: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
 	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
 	c.RunInBackground = func(ctx context.Context) {
-		if n.waitOpen(ctx) {
+		if n.waitDatabaseOpen(ctx) {
 			n.gc.Run(ctx, n.eraser.Jobs()...)
 		}
 	}
@@ -85,8 +85,8 @@ func (n *Node) openWriter() {
 // runRetention deletes old log entries and rows. It runs even while the writer cannot open a database session, because
 // the cause may be a full disk that only these deletions can free.
 func (n *Node) runRetention(ctx context.Context) error {
-	if n.waitOpen(ctx) {
-		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, TrimInterval: n.cfg.MonitorInterval, DeletableEntries: n.monitor.deletable})
+	if n.waitDatabaseOpen(ctx) {
+		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, TrimInterval: n.cfg.MonitorInterval, DeletableEntries: n.monitor.deletableLogEntries})
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (n *Node) openStream() (err error) {
 	streamBytes := n.cfg.Topology.Retention.MaxStreamBytes
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
 		n.stream, err = n.cfg.Machine.ConnectCluster(stream.ClusterConfig{
-			Region: n.cfg.Region, World: c.NamePrefix, Instance: n.instance, URL: c.URL(), Credentials: c.Credentials,
+			Region: n.cfg.Region, World: c.NamePrefix, Instance: n.instanceID, URL: c.URL(), Credentials: c.Credentials,
 			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
@@ -114,8 +114,8 @@ func (n *Node) openStream() (err error) {
 	return err
 }
 
-// openCatchUp creates the relay and the bootstrapper, which fetch the data that the peers' streams cannot deliver.
-func (n *Node) openCatchUp() (err error) {
+// openRelayAndBootstrapper creates the relay and the bootstrapper, which fetch the data that the peers' streams cannot deliver.
+func (n *Node) openRelayAndBootstrapper() (err error) {
 	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
 		c.UnreachableAfter = relay.AfterUnreachableFor
@@ -137,17 +137,17 @@ func (n *Node) peerAddress(name string) string {
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
 		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.peerDialer(), Registerer: n.registry},
-		handles.Dependencies{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
+		handles.Dependencies{Election: n.election, Writer: n.writer, Reader: n.store, Positions: trackerAdapter{n.tracker}})
 	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		EnsureRemovedFromStream: n.shipper.Expunge, TombstonesCollectedUpTo: n.gc.CollectedUpTo,
 	})
-	stock := escrow.New(escrow.Dependencies{Reader: n.store, Positions: positions{n.tracker}, CallRegion: n.handles.CallRegion}, n.registry)
+	stock := escrow.New(escrow.Dependencies{Reader: n.store, Positions: trackerAdapter{n.tracker}, CallRegion: n.handles.CallRegion}, n.registry)
 	n.api = api.New(api.Config{
-		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.CheckEntry,
+		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Backends{
-		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
+		Writer: n.writer, Reader: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.ListUnfinished, CountMatches: n.eraser.CountMatches,
 		Escrow: stock, Releaser: func() string { return n.tracker.View().RegionThatReleasesStock() }, Freeze: n.freezeStock,
 		StallReason: func() string { return n.tracker.View().WhyMergeStalled() },

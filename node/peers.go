@@ -13,9 +13,9 @@ import (
 
 // updateRegistrations de-registers peers that exceed a retention limit, and registers peers again that can resume from
 // the retained log.
-func (k *monitor) updateRegistrations(m *measurement) {
+func (k *monitor) updateRegistrations(m *storageMeasurement) {
 	for _, p := range m.peers {
-		registered, why := m.shouldRegister(k.node.cfg.Topology.Retention, p)
+		registered, why := m.shouldRetainLogsFor(k.node.cfg.Topology.Retention, p)
 		if registered == p.Registered {
 			continue
 		}
@@ -28,13 +28,13 @@ func (k *monitor) updateRegistrations(m *measurement) {
 	}
 }
 
-// shouldRegister reports whether log entries should be retained for the peer p. If the peer exceeds a retention limit,
+// shouldRetainLogsFor reports whether log entries should be retained for the peer p. If the peer exceeds a retention limit,
 // why describes the limit.
 //
 // A de-registered peer is registered again only below half of the byte limit. The margin is needed because its backlog
 // also shrinks without any progress, when entries that it needs are deleted.
-func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerState) (registered bool, why string) {
-	held := m.heldBytes[p.Region]
+func (m *storageMeasurement) shouldRetainLogsFor(limits topology.Retention, p position.PeerState) (registered bool, why string) {
+	held := m.retainedBytesByPeer[p.Region]
 	switch {
 	case timeSinceReport(p) > limits.MaxPeerAbsence:
 		return false, fmt.Sprintf("it was away for %s", timeSinceReport(p).Round(time.Second))
@@ -43,7 +43,7 @@ func (m *measurement) shouldRegister(limits topology.Retention, p position.PeerS
 	case p.Registered:
 		return true, ""
 	}
-	readsOn := p.Stored[m.ownLog]+1 >= m.floors[m.ownLog] // this region's log still has the next entry that the peer needs
+	readsOn := p.Stored[m.ownLog]+1 >= m.firstRetained[m.ownLog] // this region's log still has the next entry that the peer needs
 	return p.HasReported && p.Reachable && held <= limits.MaxBytesPerPeer/2 && readsOn, ""
 }
 
@@ -54,9 +54,9 @@ func timeSinceReport(p position.PeerState) time.Duration {
 
 // retainedBytes estimates the bytes of stored log entries that a peer has yet to apply, given the peer's applied
 // vector. It assumes that all entries of a log have the same size.
-func (m *measurement) retainedBytes(applied crdt.Vector) (bytes int64) {
+func (m *storageMeasurement) retainedBytes(applied crdt.Vector) (bytes int64) {
 	for log, total := range m.logBytes {
-		first, last := m.floors[log], m.stored[log]
+		first, last := m.firstRetained[log], m.stored[log]
 		missing := last - min(last, max(applied[log], first-1))
 		if missing > 0 {
 			bytes += int64(float64(total) * float64(missing) / float64(last-first+1))

@@ -8,20 +8,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxClockLead is how far this region's clock may differ from the median of all regions' clocks before that is reported
+// maxClockOffset is how far this region's clock may differ from the median of all regions' clocks before that is reported
 // as a problem. The alert PangeaClockOff uses the same threshold.
-const maxClockLead = time.Second
+const maxClockOffset = time.Second
 
 // problems returns the conditions of this region that last until an operator acts.
 func (n *Node) problems() []region.Problem {
-	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.Reloads.Problems(), n.clockProblems(), n.gc.Problems(), n.trust.Problems())
+	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(), n.gc.Problems(), n.trust.Problems())
 }
 
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
-// maxClockLead. In a world of two, only the region that is ahead reports it.
+// maxClockOffset. In a world of two, only the region that is ahead reports it.
 func (n *Node) clockProblems() []region.Problem {
 	lead, direction := n.tracker.View().ClockAheadOfMedian(), "ahead of"
-	if lead.Abs() <= maxClockLead {
+	if lead.Abs() <= maxClockOffset {
 		return nil
 	}
 	if lead < 0 {
@@ -39,10 +39,10 @@ func (n *Node) clockProblems() []region.Problem {
 func (k *monitor) logClockProblem() {
 	problems := k.node.clockProblems()
 	switch {
-	case problems != nil && !k.clockWarned:
+	case problems != nil && !k.clockWarningLogged:
 		k.node.cfg.Logger.Warn(problems[0].Detail, "remedy", problems[0].Remedy)
-	case problems == nil && k.clockWarned:
+	case problems == nil && k.clockWarningLogged:
 		k.node.cfg.Logger.Info("the clock agrees with those of the other regions again")
 	}
-	k.clockWarned = problems != nil
+	k.clockWarningLogged = problems != nil
 }

@@ -16,8 +16,8 @@ import (
 
 var (
 	errStreamUnreadable = errors.New("the stream cannot be read")
-	// errGapUnreachable means that entries of the stream follow a gap that no reachable peer can fill.
-	errGapUnreachable = errors.New("no reachable region has the entries before it")
+	// errNoPeerCanFillGap means that entries of the stream follow a gap that no reachable peer can fill.
+	errNoPeerCanFillGap = errors.New("no reachable region has the entries before it")
 )
 
 const (
@@ -59,7 +59,7 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 // serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
 // unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
-	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errGapUnreachable) {
+	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errNoPeerCanFillGap) {
 		n.tracker.MarkStreamReplayed(own, false)
 	}
 }
@@ -87,7 +87,7 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 		if err != nil || e.Origin == s.currentLog {
 			continue // skip a damaged entry; the writer detects the resulting gap
 		}
-		if len(run) == replayBatchSize || !continuesRun(run, e) {
+		if len(run) == replayBatchSize || !followsLastEntry(run, e) {
 			if err := s.deliver(ctx, run); err != nil {
 				return err
 			}
@@ -98,9 +98,9 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 	return s.deliver(ctx, run)
 }
 
-// continuesRun reports whether the entry e directly follows the last entry of run, in the same log and checksum chain.
+// followsLastEntry reports whether the entry e directly follows the last entry of run, in the same log and checksum chain.
 // It is true if run is empty.
-func continuesRun(run []*region.Entry, e *region.Entry) bool {
+func followsLastEntry(run []*region.Entry, e *region.Entry) bool {
 	if len(run) == 0 {
 		return true
 	}
@@ -121,11 +121,11 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
 		return p.Reachable && (!p.HasReported || p.Stored[log] > before) // this peer may have the missing entries
 	}) {
-		err = fmt.Errorf("%w: %w", errGapUnreachable, err)
+		err = fmt.Errorf("%w: %w", errNoPeerCanFillGap, err)
 	}
 	awaited := slices.ContainsFunc(peers, func(p position.PeerState) bool { return p.Registered && !p.Reachable })
 	switch {
-	case errors.Is(err, region.ErrFork), errors.Is(err, errGapUnreachable) && !awaited:
+	case errors.Is(err, region.ErrFork), errors.Is(err, errNoPeerCanFillGap) && !awaited:
 		s.node.cfg.Logger.Error("entries of the previous stream cannot be stored",
 			region.OriginAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
 		return nil

@@ -15,7 +15,7 @@ import (
 const partitionEntries = 10
 
 func smallPartitions(c *node.Config) {
-	c.PartitionEntries, c.MonitorInterval = partitionEntries, 100*time.Millisecond
+	c.LogEntriesPerPartition, c.MonitorInterval = partitionEntries, 100*time.Millisecond
 	limit(c, func(r *topology.Retention) { r.LogAge = 5 * time.Second })
 }
 

@@ -16,7 +16,7 @@ import (
 // runShipper publishes the region's log to its stream, one epoch after another. Before each epoch it recovers any
 // entries of an earlier epoch that the stream holds and the database lacks.
 func (n *Node) runShipper(ctx context.Context) error {
-	if !n.waitOpen(ctx) {
+	if !n.waitDatabaseOpen(ctx) {
 		return nil
 	}
 	since := time.Now()
@@ -61,19 +61,19 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
-		Origin: origin, Outbox: outbox{n, origin}, Stream: guardedLog{n.stream.Log(origin), n}, New: unused,
+		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, New: unused,
 	})
 }
 
-// guardedLog wraps the region's stream, and refuses to recreate it while it is ahead of the database. That happens if
+// rollbackGuardedLog wraps the region's stream, and refuses to recreate it while it is ahead of the database. That happens if
 // the database is rolled back while the process runs, and the stream may then have the only copy of the lost entries.
 // The writer detects the rollback too, and starts a new epoch.
-type guardedLog struct {
+type rollbackGuardedLog struct {
 	Log
 	node *Node
 }
 
-func (g guardedLog) Recreate(ctx context.Context, first uint64) error {
+func (g rollbackGuardedLog) Recreate(ctx context.Context, first uint64) error {
 	tail, err := g.Tail(ctx)
 	if err != nil {
 		return err
@@ -87,19 +87,19 @@ func (g guardedLog) Recreate(ctx context.Context, first uint64) error {
 	return g.Log.Recreate(ctx, first)
 }
 
-// streamCheckTimeout bounds checkStream. The writer blocks during the check, so the timeout must be shorter than the
+// streamCheckTimeout bounds checkStreamForRollback. The writer blocks during the check, so the timeout must be shorter than the
 // stall after which the region counts as stale (I13).
 const streamCheckTimeout = 3 * time.Second
 
-// streamCheckPollInterval is how often runShipper polls whether the writer has called checkStream.
+// streamCheckPollInterval is how often runShipper polls whether the writer has called checkStreamForRollback.
 const streamCheckPollInterval = 20 * time.Millisecond
 
-// checkStream detects a database rollback by comparing the database with the stream that the previous process left
+// checkStreamForRollback detects a database rollback by comparing the database with the stream that the previous process left
 // (I14). origin is the database's current log, and head is the end of that log.
 //
 // If the stream cannot be read in time, it assumes a rollback. The region then starts a new epoch, and stops selling
 // the stock in its old escrow account.
-func (n *Node) checkStream(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck {
+func (n *Node) checkStreamForRollback(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, streamCheckTimeout)
 	defer cancel()
 	for {

@@ -19,45 +19,45 @@ import (
 )
 
 // A measurement holds the region's storage sizes and the peers' progress at one point in time.
-type measurement struct {
-	ownLog     crdt.Origin
-	stored     crdt.Vector
-	floors     crdt.Vector
-	logBytes   map[crdt.Origin]int64 // size of each log in bytes
-	rows       store.RowCounts
-	sizes      store.Sizes
-	peers      []position.PeerState
-	heldBytes  map[string]int64   // log bytes retained for each peer
-	heldGrowth map[string]float64 // growth of heldBytes per second, by peer
+type storageMeasurement struct {
+	ownLog                  crdt.Origin
+	stored                  crdt.Vector
+	firstRetained           crdt.Vector
+	logBytes                map[crdt.Origin]int64 // size of each log in bytes
+	rows                    store.RowCounts
+	sizes                   store.Sizes
+	peers                   []position.PeerState
+	retainedBytesByPeer     map[string]int64   // log bytes retained for each peer
+	retainedBytesGrowthRate map[string]float64 // growth of retainedBytesByPeer per second, by peer
 }
 
-// measure measures storage, updates the peers' registrations, and publishes the result for /status and the metrics.
-func (k *monitor) measure(ctx context.Context) error {
+// measureStorage measures storage, updates the peers' registrations, and publishes the result for /status and the metrics.
+func (k *monitor) measureStorage(ctx context.Context) error {
 	m, err := k.takeMeasurement(ctx)
 	if err != nil {
 		return err
 	}
 	// Publish the bytes retained for each peer first, so that the metrics already show the cause when a peer is
 	// de-registered.
-	k.space.Store(&spaceUsage{k.space.Load().stores, m.heldBytes, m.sizes.WALWritten})
+	k.space.Store(&spaceUsage{k.space.Load().stores, m.retainedBytesByPeer, m.sizes.WALWritten})
 	k.updateRegistrations(m)
 	m.peers = k.node.tracker.View().Peers()
-	stores, err := k.describeStores(m)
+	stores, err := k.spaceUsageOfStores(m)
 	if err != nil {
 		return err
 	}
-	k.lastMeasuredApplied = k.node.tracker.Local().Applied
-	k.space.Store(&spaceUsage{stores, m.heldBytes, m.sizes.WALWritten})
+	k.appliedAtLastMeasurement = k.node.tracker.Local().Applied
+	k.space.Store(&spaceUsage{stores, m.retainedBytesByPeer, m.sizes.WALWritten})
 	return nil
 }
 
-func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err error) {
+func (k *monitor) takeMeasurement(ctx context.Context) (_ *storageMeasurement, err error) {
 	local := k.node.tracker.Local()
-	m := &measurement{
+	m := &storageMeasurement{
 		ownLog: local.Origin, stored: local.Stored, logBytes: map[crdt.Origin]int64{},
-		peers: k.node.tracker.View().Peers(), heldBytes: map[string]int64{}, heldGrowth: map[string]float64{},
+		peers: k.node.tracker.View().Peers(), retainedBytesByPeer: map[string]int64{}, retainedBytesGrowthRate: map[string]float64{},
 	}
-	if m.floors, err = k.node.store.FirstRetained(ctx); err != nil {
+	if m.firstRetained, err = k.node.store.FirstRetained(ctx); err != nil {
 		return nil, err
 	}
 	for log := range local.Stored {
@@ -72,24 +72,24 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *measurement, err erro
 		return nil, err
 	}
 	for _, p := range m.peers {
-		m.heldBytes[p.Region] = m.retainedBytes(p.Applied)
+		m.retainedBytesByPeer[p.Region] = m.retainedBytes(p.Applied)
 		behind := k.peerBacklogs[p.Region]
-		m.heldGrowth[p.Region] = behind.add(time.Now(), m.heldBytes[p.Region])
+		m.retainedBytesGrowthRate[p.Region] = behind.recordAndGetRate(time.Now(), m.retainedBytesByPeer[p.Region])
 		k.peerBacklogs[p.Region] = behind
 	}
 	return m, nil
 }
 
-// describeStores returns the size, limit and growth forecast of each kind of storage, such as the logs, the stream and
+// spaceUsageOfStores returns the size, limit and growth forecast of each kind of storage, such as the logs, the stream and
 // the disk. A time until space runs out is forecast only for the logs and the disk.
-func (k *monitor) describeStores(m *measurement) ([]region.StorageUsage, error) {
+func (k *monitor) spaceUsageOfStores(m *storageMeasurement) ([]region.StorageUsage, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
-	if m.rows.Tombstones > 0 && k.lastMeasuredApplied != nil {
-		unsettled = k.node.tracker.View().PeerDelayingStability(k.lastMeasuredApplied)
+	if m.rows.Tombstones > 0 && k.appliedAtLastMeasurement != nil {
+		unsettled = k.node.tracker.View().PeerDelayingStability(k.appliedAtLastMeasurement)
 	}
 	stores := []region.StorageUsage{
-		k.describeLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),
-		k.describeLogs(m, "inbox", func(log crdt.Origin) bool { return log != m.ownLog }),
+		k.spaceUsageOfLogs(m, "outbox", func(log crdt.Origin) bool { return log == m.ownLog }),
+		k.spaceUsageOfLogs(m, "inbox", func(log crdt.Origin) bool { return log != m.ownLog }),
 		{
 			Name: "stream", Size: k.node.stream.Size(), Unit: "bytes", Limit: limits.MaxStreamBytes,
 			LimitDescription: "purging its oldest entries, which the outbox keeps",
@@ -125,7 +125,7 @@ func (k *monitor) describeStores(m *measurement) ([]region.StorageUsage, error) 
 		})
 	}
 	for i := range stores {
-		k.forecast(&stores[i], m)
+		k.forecastGrowth(&stores[i], m)
 	}
 	return stores, nil
 }
@@ -143,12 +143,12 @@ func diskUsage(dir string) (region.StorageUsage, error) {
 	}, nil
 }
 
-// describeLogs returns the total space used by the logs that the predicate belongs selects. name labels the result, as
+// spaceUsageOfLogs returns the total space used by the logs that the predicate belongs selects. name labels the result, as
 // "outbox" or "inbox".
-func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
+func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
 	limits := k.node.cfg.Topology.Retention
 	s := region.StorageUsage{
-		Name: name, Unit: "bytes", Limit: limits.MaxBytesPerPeer, CleanupBlockedBy: m.blockingPeer(k.lastMeasuredApplied, belongs),
+		Name: name, Unit: "bytes", Limit: limits.MaxBytesPerPeer, CleanupBlockedBy: m.peerBlockingLogDeletion(k.appliedAtLastMeasurement, belongs),
 		LimitDescription: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
 			humanize.IBytes(uint64(limits.MaxBytesPerPeer)), limits.MaxPeerAbsence),
 	}
@@ -160,10 +160,10 @@ func (k *monitor) describeLogs(m *measurement, name string, belongs func(crdt.Or
 	return s
 }
 
-// blockingPeer returns the registered peer that holds back the deletion of log entries most, by retained bytes. It
+// peerBlockingLogDeletion returns the registered peer that holds back the deletion of log entries most, by retained bytes. It
 // considers only the logs that the predicate belongs selects, and only peers that are behind the vector applied in one
 // of them. It returns "" if there is no such peer.
-func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
+func (m *storageMeasurement) peerBlockingLogDeletion(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
 	logs := slices.Collect(maps.Keys(applied))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {
 		return !p.Registered || !slices.ContainsFunc(logs, func(log crdt.Origin) bool { return belongs(log) && p.Applied[log] < applied[log] })
@@ -172,15 +172,15 @@ func (m *measurement) blockingPeer(applied crdt.Vector, belongs func(crdt.Origin
 		return ""
 	}
 	return slices.MaxFunc(behind, func(a, b position.PeerState) int {
-		return cmp.Or(cmp.Compare(m.heldBytes[a.Region], m.heldBytes[b.Region]), cmp.Compare(a.SinceReport, b.SinceReport))
+		return cmp.Or(cmp.Compare(m.retainedBytesByPeer[a.Region], m.retainedBytesByPeer[b.Region]), cmp.Compare(a.SinceReport, b.SinceReport))
 	}).Region
 }
 
-// forecast fills in the growth rate of the store s, and the time until that store reaches its size limit.
-func (k *monitor) forecast(s *region.StorageUsage, m *measurement) {
-	growth := k.growth[s.Name]
-	s.GrowthPerSecond, s.SecondsUntilFull = growth.add(time.Now(), s.Size), -1
-	k.growth[s.Name] = growth
+// forecastGrowth fills in the growth rate of the store s, and the time until that store reaches its size limit.
+func (k *monitor) forecastGrowth(s *region.StorageUsage, m *storageMeasurement) {
+	growth := k.growthByStore[s.Name]
+	s.GrowthPerSecond, s.SecondsUntilFull = growth.recordAndGetRate(time.Now(), s.Size), -1
+	k.growthByStore[s.Name] = growth
 	switch s.Name {
 	case "outbox", "inbox":
 		s.SecondsUntilFull = m.secondsUntilDeregistered(k.node.cfg.Topology.Retention, s.CleanupBlockedBy)
@@ -191,12 +191,12 @@ func (k *monitor) forecast(s *region.StorageUsage, m *measurement) {
 
 // secondsUntilDeregistered estimates when peer will exceed the byte limit or the age limit of retention. It returns -1
 // if neither is expected.
-func (m *measurement) secondsUntilDeregistered(limits topology.Retention, peer string) float64 {
+func (m *storageMeasurement) secondsUntilDeregistered(limits topology.Retention, peer string) float64 {
 	i := slices.IndexFunc(m.peers, func(p position.PeerState) bool { return p.Region == peer })
 	if i < 0 {
 		return -1
 	}
-	left := secondsUntilFull(limits.MaxBytesPerPeer-m.heldBytes[peer], m.heldGrowth[peer])
+	left := secondsUntilFull(limits.MaxBytesPerPeer-m.retainedBytesByPeer[peer], m.retainedBytesGrowthRate[peer])
 	if p := m.peers[i]; !p.Reachable {
 		age := max(0, limits.MaxPeerAbsence-timeSinceReport(p)).Seconds()
 		if left < 0 || age < left {

@@ -19,7 +19,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		permitted &^= recovery.MayLeadHandles
 	}
 	s := region.Status{
-		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.started, Instance: n.instance,
+		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.startedAt, Instance: n.instanceID,
 		Recovery: region.RecoveryStatus{LogState: string(r.OwnLogState), DataState: string(r.DataState), PermittedActions: permitted.Names()},
 		Clock: region.Clock{
 			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockAheadOfMedian().Seconds(),
@@ -46,7 +46,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	space := n.monitor.space.Load()
 	s.StorageUsage = append(s.StorageUsage, space.stores...)
 	for _, p := range view.Peers() {
-		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.heldBytes[p.Region]))
+		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.retainedBytesByPeer[p.Region]))
 	}
 	for _, p := range n.peerLinks() {
 		s.Links = append(s.Links, region.LinkStatus{Region: p.Name(), Up: p.Connected()})

@@ -21,7 +21,7 @@ func TestFeed_ServesBrowsers(t *testing.T) {
 	own := files{}
 	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true, Change: func(c *node.Config) {
 		own.change(c)
-		c.Heartbeat = 100 * time.Millisecond
+		c.FeedHeartbeatInterval = 100 * time.Millisecond
 	}})}
 	w.topo = trusttest.Secure(t, w.Topology)
 	own["us"], w.ofRouter, w.Topology.TrustPath = w.topo, w.topo, w.topo.TrustPath

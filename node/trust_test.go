@@ -40,7 +40,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 	own := files{}
 	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) {
 		own.change(c)
-		c.Heartbeat = 200 * time.Millisecond
+		c.FeedHeartbeatInterval = 200 * time.Millisecond
 	}})}
 	w.Topology.Witness = &topology.Witness{HTTP: porttest.Address(t), NATS: porttest.Address(t)}
 	w.topo = trusttest.Secure(t, w.Topology)

@@ -72,7 +72,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	}
 	data := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
 	cfg := node.Config{
-		Region: self.Name, Topology: topo, Reloads: reloads, StoreDir: filepath.Join(data, "stream"),
+		Region: self.Name, Topology: topo, TopologyReloads: reloads, StoreDir: filepath.Join(data, "stream"),
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),

@@ -150,7 +150,7 @@ func (w *World) Launch(t testing.TB, name string) {
 	t.Helper()
 	c := w.Config(name)
 	changes := make(chan *topology.Topology)
-	c.Reloads = &topology.ReloadFeed{Topologies: changes}
+	c.TopologyReloads = &topology.ReloadFeed{Topologies: changes}
 	n, err := node.New(t.Context(), c)
 	if err != nil {
 		t.Fatalf("start %s: %v", name, err)
