@@ -144,13 +144,13 @@ func (n *Node) openAPI() (err error) {
 	})
 	stock := escrow.New(escrow.Dependencies{Reader: n.store, Positions: trackerAdapter{n.tracker}, CallRegion: n.handles.CallRegion}, n.registry)
 	n.api = api.New(api.Config{
-		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnGap: n.shipper.CheckEntry,
+		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnStreamGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Backends{
-		Writer: n.writer, Reader: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, Log: n.readLog, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.WorldStatus, Erasure: n.eraser.Status, Erasures: n.eraser.ListUnfinished, CountMatches: n.eraser.CountMatches,
-		Escrow: stock, Releaser: func() string { return n.tracker.View().RegionThatReleasesStock() }, Freeze: n.freezeStock,
-		StallReason: func() string { return n.tracker.View().WhyMergeStalled() },
+		Writer: n.writer, Reader: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, ReadLog: n.readLog, Feed: n.feed,
+		WriteSnapshot: n.sendSnapshot, Status: n.Status, WorldStatus: n.WorldStatus, ErasureStatus: n.eraser.Status, UnfinishedErasures: n.eraser.ListUnfinished, CountErasureMatches: n.eraser.CountMatches,
+		Escrow: stock, StockReleaseRegion: func() string { return n.tracker.View().RegionThatReleasesStock() }, FreezeEscrow: n.freezeStock,
+		MergeStallReason: func() string { return n.tracker.View().WhyMergeStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)

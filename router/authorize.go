@@ -22,7 +22,7 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	if r.origins.IsPreflight(req) { // a preflight request has no credentials and no effect
 		return true
 	}
-	caller, why := api.Admit(r.cfg.Trust, trust.Request{
+	caller, why := api.AuthorizeRequest(r.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if need, _, _ := trust.RequiredRole(string(head.Method()), path); why == nil && need != trust.RoleNone && caller.Region != "" {

@@ -53,7 +53,7 @@ func (f *proxyRequest) admitFeed() bool {
 // of an older release (528b526a) reject those two parameters.
 func (f *proxyRequest) simplifyQuery() {
 	_, query, _ := strings.Cut(string(f.uri), "?")
-	if prefixes, after, err := api.ParseChanges(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
+	if prefixes, after, err := api.ParseChangesQuery(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
 		f.req.Request.Header.SetRequestURI(request.Changes(prefixes, after).Path)
 	}
 }
@@ -137,7 +137,7 @@ func (p *feedBody) recheck() error {
 		return err
 	}
 	p.recheckedAt = time.Now()
-	if _, why := api.Admit(p.cfg.Trust, trust.Request{
+	if _, why := api.AuthorizeRequest(p.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
 	}, p.uri); why != nil {
 		return errCredentialsInvalid
@@ -151,7 +151,7 @@ func (p *feedBody) recheck() error {
 	return nil
 }
 
-// resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.Timeout.
+// resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.RequestTimeout.
 //
 // It never resumes a feed with keys that are pinned to the old or the new region. Only one region reports changes of
 // such keys, so the client must notice the switch.

@@ -22,7 +22,7 @@ func (s *stage) realAPI(name string) *fakeregion.Region {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return s.top }}, api.Backends{
-		Reader: m, Writer: m, Positions: m, CountMatches: m.Count, Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+		Reader: m, Writer: m, Positions: m, CountErasureMatches: m.Count, Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

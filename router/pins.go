@@ -103,7 +103,7 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 		})
 	case f.path == "/read":
 		return f.anyLine(func(text []byte) bool {
-			ref, ok := api.ReadLineRef(text)
+			ref, ok := api.ParseBulkReadLine(text)
 			return !ok || f.Pins().IsPinned(ref.Class, ref.Key)
 		})
 	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
@@ -133,7 +133,7 @@ func (f *proxyRequest) watchesPinned(region string) bool {
 		return false
 	}
 	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
-	prefixes, _, err := api.ParseChanges(query)
+	prefixes, _, err := api.ParseChangesQuery(query)
 	return err != nil || slices.ContainsFunc(prefixes, func(prefix string) bool {
 		return f.Pins().IsPinned(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.Pins().Overlapping(prefix))), region)
 	})
@@ -145,7 +145,7 @@ func (f *proxyRequest) listsPinned(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {
 			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
-			r, err := api.ParseRange(class, query)
+			r, err := api.ParseListQuery(class, query)
 			homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
 			return err != nil || f.Pins().IsPinned(class, r.Prefix) || f.Pins().IsPinned(class, r.After) || slices.Contains(homes, region)
 		}

@@ -72,8 +72,8 @@ func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
 	m, present := fakeregion.New("us"), func() *topology.Topology { return world }
 	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	api.New(api.Config{Region: "us", Topology: present}, api.Backends{
-		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w data.WorldStatus) { return w },
-		Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+		Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, WorldStatus: func() (w data.WorldStatus) { return w },
+		Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	}).ServeRequest(req)
 }
 

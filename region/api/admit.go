@@ -8,10 +8,10 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// admit authenticates the caller, and returns an error unless the caller's role permits the request (I16).
-func (c *call) admit(path string) error {
+// authorize authenticates the caller, and returns an error unless the caller's role permits the request (I16).
+func (c *httpCall) authorize(path string) error {
 	head := &c.req.Request.Header
-	caller, refusal := Admit(c.api.cfg.Trust, trust.Request{
+	caller, refusal := AuthorizeRequest(c.api.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if trust.ShouldClose(httpserver.AcceptedConn(c.req)) {
@@ -23,7 +23,7 @@ func (c *call) admit(path string) error {
 	return nil
 }
 
-func (c *call) authProblem(r *trust.Refusal) error {
+func (c *httpCall) authProblem(r *trust.Refusal) error {
 	if r.Status == http.StatusForbidden {
 		return problemForbidden.withDetail("%s", r.Detail)
 	}
@@ -35,7 +35,7 @@ func (c *call) authProblem(r *trust.Refusal) error {
 
 // isForwarded reports whether another region forwarded the request. The forwarding header is ignored unless the caller
 // is authenticated as that region.
-func (c *call) isForwarded() bool {
+func (c *httpCall) isForwarded() bool {
 	by := c.req.Request.Header.Peek(handles.ForwardedHeader)
 	return by != nil && c.caller.MayActAs(string(by))
 }

@@ -31,8 +31,8 @@ type Writer interface {
 	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
 }
 
-// Positions reports the replication progress of this region and its peers.
-type Positions interface {
+// ReplicationProgress reports the replication progress of this region and its peers.
+type ReplicationProgress interface {
 	Vector() crdt.Vector
 	// DatabaseRollbackCount counts how often the region's database was replaced by a stale copy, such as a restored backup,
 	// that lacks log entries that the region had already applied.
@@ -67,24 +67,24 @@ type Config struct {
 	Topology func() *topology.Topology // returns the current topology
 	// Trust authenticates and authorizes callers. If it is nil, all requests are allowed.
 	Trust *trust.Trust
-	// Timeout bounds a read or write, not counting the waits that the client asked for. Defaults to 10s.
-	Timeout time.Duration
-	// HeadTimeout bounds the time to receive the request line and headers, and the wait for a connection's first
+	// RequestTimeout bounds a read or write, not counting the waits that the client asked for. Defaults to 10s.
+	RequestTimeout time.Duration
+	// HeaderTimeout bounds the time to receive the request line and headers, and the wait for a connection's first
 	// request. Defaults to 5s.
-	HeadTimeout time.Duration
+	HeaderTimeout time.Duration
 	// BodyTimeout is the period over which a request body must arrive at 1 KiB/s or faster. Defaults to 30s.
 	BodyTimeout time.Duration
 	// WriteTimeout is the period over which a client must read a response at 1 KiB/s or faster. Defaults to 1m.
 	WriteTimeout time.Duration
 	// IdleTimeout bounds how long a connection is kept between requests. Defaults to 11m.
 	IdleTimeout time.Duration
-	// ChunkTimeout bounds how long the database may take for a chunk of a snapshot, which is
+	// SnapshotChunkTimeout bounds how long the database may take for a chunk of a snapshot, which is
 	// about 64 KiB. Defaults to 30s.
-	ChunkTimeout time.Duration
+	SnapshotChunkTimeout time.Duration
 	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
 	MaxConcurrentBatches int
-	// OnGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
-	OnGap func(seq uint64)
+	// OnStreamGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
+	OnStreamGap func(seq uint64)
 	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
 	Registerer prometheus.Registerer
 	Gatherer   prometheus.Gatherer
@@ -93,15 +93,15 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
-	c.HeadTimeout = cmp.Or(c.HeadTimeout, 5*time.Second)
+	c.RequestTimeout = cmp.Or(c.RequestTimeout, 10*time.Second)
+	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 5*time.Second)
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, httpserver.BodyTimeout)
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, httpserver.IdleTimeout)
-	c.ChunkTimeout = cmp.Or(c.ChunkTimeout, 30*time.Second)
+	c.SnapshotChunkTimeout = cmp.Or(c.SnapshotChunkTimeout, 30*time.Second)
 	c.MaxConcurrentBatches = cmp.Or(c.MaxConcurrentBatches, 16)
-	if c.OnGap == nil {
-		c.OnGap = func(uint64) {}
+	if c.OnStreamGap == nil {
+		c.OnStreamGap = func(uint64) {}
 	}
 	if c.Gatherer == nil {
 		c.Gatherer = prometheus.NewRegistry()
@@ -114,47 +114,47 @@ func (c Config) withDefaults() Config {
 type Backends struct {
 	Writer    Writer
 	Reader    Reader
-	Positions Positions
+	Positions ReplicationProgress
 	Handles   *handles.Handles
 	Escrow    *escrow.Manager
 	Audit     AuditReader
 	Feed      *feed.Feed
-	// Log reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if
+	// ReadLog reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if
 	// that entry is no longer retained.
-	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	// Snapshot writes the region's state to w in the format of package snapshot. An error before the first write
+	ReadLog func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	// WriteSnapshot writes the region's state to w in the format of package snapshot. An error before the first write
 	// becomes an error response. A later error truncates the snapshot, and the peer starts over.
-	Snapshot    func(ctx context.Context, peer string, w io.Writer) error
-	Status      func(context.Context) (region.Status, error)
-	World       func() region.WorldStatus
-	StallReason func() string // returns why applying replicated entries keeps failing, or ""; may be nil
-	// Erasure returns the progress of the erasure with the given ID.
-	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
-	// Erasures returns the first page of the erasures that are still in progress, and reports whether there are more.
-	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
-	// CountMatches counts the records and handles (unique names) in this region that an erasure request would delete.
-	CountMatches func(context.Context, region.Subject) (region.MatchCounts, error)
-	// Releaser returns the name of the only region that may put frozen (blocked) stock back on sale.
-	Releaser func() string
-	// Freeze stops all sales from this region's current share of the stock (its escrow account), and returns the name
+	WriteSnapshot    func(ctx context.Context, peer string, w io.Writer) error
+	Status           func(context.Context) (region.Status, error)
+	WorldStatus      func() region.WorldStatus
+	MergeStallReason func() string // returns why applying replicated entries keeps failing, or ""; may be nil
+	// ErasureStatus returns the progress of the erasure with the given ID.
+	ErasureStatus func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
+	// UnfinishedErasures returns the first page of the erasures that are still in progress, and reports whether there are more.
+	UnfinishedErasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
+	// CountErasureMatches counts the records and handles (unique names) in this region that an erasure request would delete.
+	CountErasureMatches func(context.Context, region.Subject) (region.MatchCounts, error)
+	// StockReleaseRegion returns the name of the only region that may put frozen (blocked) stock back on sale.
+	StockReleaseRegion func() string
+	// FreezeEscrow stops all sales from this region's current share of the stock (its escrow account), and returns the name
 	// of that account.
-	Freeze func(context.Context) (crdt.Origin, error)
+	FreezeEscrow func(context.Context) (crdt.Origin, error)
 }
 
 // API serves the HTTP requests to a region.
 type API struct {
 	Backends
-	cfg           Config
-	routes        map[routeKey]*resource
-	unmatched     *resource // placeholder under which requests without a route are counted
-	calls         sync.Pool
-	deadlines     *deadlineCache
-	serving       context.Context               // cancelled when the region begins to shut down
-	lastVector    atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
-	metrics       *metrics
-	tracer        *trace.Tracer
-	batchSlots    chan struct{} // semaphore that limits concurrent batch commits
-	snapshotSlots chan struct{} // semaphore that limits concurrent snapshot transfers
+	cfg               Config
+	routes            map[routeKey]*resource
+	notFoundResource  *resource // placeholder under which requests without a route are counted
+	callPool          sync.Pool
+	deadlines         *deadlineCache
+	servingCtx        context.Context               // cancelled when the region begins to shut down
+	lastEncodedVector atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
+	metrics           *metrics
+	tracer            *trace.Tracer
+	batchSlots        chan struct{} // semaphore that limits concurrent batch commits
+	snapshotSlots     chan struct{} // semaphore that limits concurrent snapshot transfers
 }
 
 // New returns an API and registers its metrics. Call Run to serve requests.
@@ -163,41 +163,41 @@ func New(cfg Config, parts Backends) *API {
 	a := &API{
 		Backends: parts, cfg: cfg,
 		deadlines:     newDeadlineCache(context.Background()),
-		serving:       context.Background(),
+		servingCtx:    context.Background(),
 		metrics:       newMetrics(cfg.Registerer),
 		tracer:        trace.New(cfg.Logger),
 		batchSlots:    make(chan struct{}, cfg.MaxConcurrentBatches),
 		snapshotSlots: make(chan struct{}, maxSnapshotTransfers),
 	}
-	a.calls.New = func() any { return &call{api: a} }
-	a.routes, a.unmatched = a.buildRoutes(), &resource{responses: a.metrics.responseCounters("other")}
+	a.callPool.New = func() any { return &httpCall{api: a} }
+	a.routes, a.notFoundResource = a.buildRoutes(), &resource{responsesByStatusClass: a.metrics.responseCounters("other")}
 	return a
 }
 
 // auditTimeout bounds /digest, /ledger and /conflicts, which may read whole tables.
 const auditTimeout = time.Minute
 
-func (a *API) timeout(op *operation) time.Duration {
-	if op.kind == kindAudit {
+func (a *API) timeoutFor(op *operation) time.Duration {
+	if op.kind == kindAuditRead {
 		return auditTimeout
 	}
-	return a.cfg.Timeout
+	return a.cfg.RequestTimeout
 }
 
-func (a *API) peers() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
+func (a *API) peerNames() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
 
 // ServeRequest handles one HTTP request.
 func (a *API) ServeRequest(req *fasthttp.RequestCtx) {
 	c := a.beginCall(req, req.Time())
 	defer c.recoverPanic()
-	err := c.route()
+	err := c.authorizeAndRoute()
 	if err == nil {
-		err = c.run()
+		err = c.checkAndExecute()
 	}
 	if err != nil {
-		c.fail(err)
+		c.respondError(err)
 	}
 	if !c.streaming {
-		c.end(false)
+		c.finish(false)
 	}
 }

@@ -32,12 +32,12 @@ func world() *topology.Topology {
 
 func newAPI(t testing.TB, m *fakeregion.Region, onGap func(uint64)) *api.API {
 	t.Helper()
-	return assemble(t, m, api.Config{OnGap: onGap}, m.Snapshot)
+	return assemble(t, m, api.Config{OnStreamGap: onGap}, m.Snapshot)
 }
 
 func assemble(t testing.TB, m *fakeregion.Region, cfg api.Config, snapshot func(context.Context, string, io.Writer) error) *api.API {
 	t.Helper()
-	return build(t, m, cfg, func(p *api.Backends) { p.Snapshot = snapshot })
+	return build(t, m, cfg, func(p *api.Backends) { p.WriteSnapshot = snapshot })
 }
 
 // build makes an API of m, but for what change changes.
@@ -50,8 +50,8 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 		cfg.Topology = world
 	}
 	parts := api.Backends{
-		Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
-		Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+		Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, ErasureStatus: m.Erasure, UnfinishedErasures: m.Erasures,
+		Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	}
 	change(&parts)
 	return api.New(cfg, parts)

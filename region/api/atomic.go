@@ -12,12 +12,12 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// smallBatchBytes is the body size up to which an atomic batch is exempt from the limit on concurrent batches. Larger
+// maxUnthrottledBatchBytes is the body size up to which an atomic batch is exempt from the limit on concurrent batches. Larger
 // batches are limited because a parsed batch takes about twenty times as much memory as its body.
-const smallBatchBytes = 4 << 10
+const maxUnthrottledBatchBytes = 4 << 10
 
-// isAtomic reports whether the batch request has ?atomic=true.
-func (c *call) isAtomic() (bool, error) {
+// isAtomicBatch reports whether the batch request has ?atomic=true.
+func (c *httpCall) isAtomicBatch() (bool, error) {
 	if !bytes.Contains(bytes.ToLower(c.req.URI().QueryString()), []byte("atomic")) && !c.req.QueryArgs().Has("atomic") {
 		return false, nil
 	}
@@ -30,22 +30,22 @@ func (c *call) isAtomic() (bool, error) {
 }
 
 // serveAtomic commits all writes of the batch in one log entry, or rejects them all (I15).
-func (b *batch) serveAtomic() error {
-	if len(b.unparsed) > smallBatchBytes {
-		if err := b.acquireSlot(); err != nil {
+func (b *batchRequest) serveAtomic() error {
+	if len(b.unparsedBody) > maxUnthrottledBatchBytes {
+		if err := b.acquireCommitSlot(); err != nil {
 			return err
 		}
 		defer func() { <-b.api.batchSlots }()
 	}
-	if b.nextChunk(region.MaxBatchWrites); len(b.unparsed) > 0 {
+	if b.parseNextChunk(region.MaxBatchWrites); len(b.unparsedBody) > 0 {
 		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchWrites)
 	}
-	all, err := b.atomicWrite()
+	all, err := b.buildAtomicWrite()
 	if err != nil {
 		return err
 	}
 	var result region.Result
-	err = b.api.Escrow.Sell(b.ctx, all.BatchWrites, time.Now().Add(b.options.ackWait), func() (err error) {
+	err = b.api.Escrow.Sell(b.ctx, all.BatchWrites, time.Now().Add(b.options.ackTimeout), func() (err error) {
 		result, err = b.commitAtomic(all)
 		return err
 	})
@@ -64,25 +64,25 @@ func (b *batch) serveAtomic() error {
 		return err
 	}
 	for i, value := range result.BatchValues() {
-		b.lines[i].result = region.Result{Value: value, Replayed: result.Replayed}
+		b.chunkLines[i].result = region.Result{Value: value, Replayed: result.Replayed}
 	}
 	b.encodeResults()
-	b.call.send(http.StatusOK, contentNDJSON)
+	b.httpCall.send(http.StatusOK, contentNDJSON)
 	return nil
 }
 
-// atomicWrite combines the batch's lines into one write. It fails if any line is invalid or cannot be written in this
+// buildAtomicWrite combines the batch's lines into one write. It fails if any line is invalid or cannot be written in this
 // region.
-func (b *batch) atomicWrite() (region.Write, error) {
-	b.hashRequestAs("POST /batch?atomic=true")
-	all := region.Write{Op: region.AtomicBatch, BatchWrites: make([]region.Write, len(b.lines)), Idempotency: b.options.idempotency, AwaitsReplication: b.options.ack.needsPeers()}
+func (b *batchRequest) buildAtomicWrite() (region.Write, error) {
+	b.setIdempotencyHashFor("POST /batch?atomic=true")
+	all := region.Write{Op: region.AtomicBatch, BatchWrites: make([]region.Write, len(b.chunkLines)), Idempotency: b.options.idempotency, AwaitsReplication: b.options.ack.needsPeers()}
 	size := 0
-	for i := range b.lines {
-		if err := b.lines[i].err; err != nil {
+	for i := range b.chunkLines {
+		if err := b.chunkLines[i].err; err != nil {
 			return all, b.lineProblem(i, err)
 		}
 		w := &all.BatchWrites[i]
-		*w = b.lines[i].write
+		*w = b.chunkLines[i].write
 		w.AwaitsReplication, size = all.AwaitsReplication, size+minEncodedSize(w)
 	}
 	if b.options.mustExist && !slices.ContainsFunc(all.BatchWrites, func(w region.Write) bool { return w.MustExist }) {
@@ -91,7 +91,7 @@ func (b *batch) atomicWrite() (region.Write, error) {
 	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.
 		return all, region.ErrLargeBatch
 	}
-	return all, b.checkHome()
+	return all, b.checkResidency()
 }
 
 // minEncodedSize estimates a lower bound of the bytes that w occupies in a log entry.
@@ -104,11 +104,11 @@ func minEncodedSize(w *region.Write) int {
 	return n
 }
 
-// checkHome rejects a batch with keys that are pinned to another region, or to two different regions.
-func (b *batch) checkHome() error {
+// checkResidency rejects a batch with keys that are pinned to another region, or to two different regions.
+func (b *batchRequest) checkResidency() error {
 	pins, first, home := b.api.cfg.Topology().Pins, 0, ""
-	for i := range b.lines {
-		w := &b.lines[i].write
+	for i := range b.chunkLines {
+		w := &b.chunkLines[i].write
 		switch _, at := pins.Find(w.Key); {
 		case at == "" || at == home || !w.Class().Pinnable():
 		case home == "":
@@ -120,25 +120,25 @@ func (b *batch) checkHome() error {
 	if home == "" || home == b.api.cfg.Region {
 		return nil
 	}
-	return b.lineProblem(first, b.api.checkPin(b.lines[first].write.Key))
+	return b.lineProblem(first, b.api.checkKeyResidency(b.chunkLines[first].write.Key))
 }
 
-func (b *batch) commitAtomic(all region.Write) (region.Result, error) {
+func (b *batchRequest) commitAtomic(all region.Write) (region.Result, error) {
 	if all.HasHandles() {
-		return b.api.Handles.CommitBatch(b.ctx, all, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackWait})
+		return b.api.Handles.CommitBatch(b.ctx, all, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackTimeout})
 	}
 	return b.api.Writer.Do(b.ctx, all)
 }
 
 // lineProblem returns the error response for an atomic batch whose line i (zero-based) failed with err.
-func (b *batch) lineProblem(i int, err error) *problem {
+func (b *batchRequest) lineProblem(i int, err error) *problem {
 	if denied, ok := errors.AsType[*region.HandleDeniedError](err); ok {
 		shown := b.api.Positions.Vector().Clone()
 		shown.Join(denied.Result.Position.Vector())
 		b.setVersion(shown)
-		err = b.outcomeProblem(denied.Name, denied.Result, claim{b.lines[i].write.Op, b.lines[i].write.Value})
+		err = b.problemForHandleOutcome(denied.Name, denied.Result, handleChange{b.chunkLines[i].write.Op, b.chunkLines[i].write.Value})
 	}
 	p := b.asProblem(err)
-	p.line, p.id = i+1, b.lines[i].id
+	p.batchLineNumber, p.lineOrErasureID = i+1, b.chunkLines[i].id
 	return p
 }

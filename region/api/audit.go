@@ -14,7 +14,7 @@ import (
 
 // getDigest serves GET /digest, which returns hashes of the stored data for comparing regions. Depending on the query,
 // there is one hash per data class, per bucket of keys within a class, or per key within a bucket.
-func (c *call) getDigest(query url.Values) error {
+func (c *httpCall) getDigest(query url.Values) error {
 	class, bucket, err := parseDigestScope(query)
 	if err != nil {
 		return err
@@ -24,7 +24,7 @@ func (c *call) getDigest(query url.Values) error {
 		return err
 	}
 	if class == 0 {
-		c.api.metrics.digests.last.Store(&digest)
+		c.api.metrics.digests.lastDigest.Store(&digest)
 	}
 	c.setVersionFromText(digest.Vector)
 	return c.respondJSON(digest)
@@ -46,7 +46,7 @@ func parseDigestScope(query url.Values) (class region.Class, bucket int, err err
 	return class, bucket, nil
 }
 
-func (c *call) getLedger() error {
+func (c *httpCall) getLedger() error {
 	c.setVersion(c.api.Positions.Vector())
 	rows, err := c.api.Audit.Ledger(c.ctx)
 	if err != nil {
@@ -56,11 +56,11 @@ func (c *call) getLedger() error {
 		Region string             `json:"region"`
 		Vector string             `json:"version_vector"`
 		Ledger []region.LedgerRow `json:"ledger"`
-	}{c.api.cfg.Region, c.version.value, append([]region.LedgerRow{}, rows...)})
+	}{c.api.cfg.Region, c.version.headerValue, append([]region.LedgerRow{}, rows...)})
 }
 
-func (c *call) getStatus() error {
-	c.setFormatHeader()
+func (c *httpCall) getStatus() error {
+	c.setFormatVersionHeader()
 	status, err := c.api.Status(c.ctx)
 	if err != nil {
 		return err
@@ -70,43 +70,43 @@ func (c *call) getStatus() error {
 }
 
 // setVersionFromText sets the response's X-Version-Vector from the text form of a vector.
-func (c *call) setVersionFromText(vector string) {
+func (c *httpCall) setVersionFromText(vector string) {
 	if v, err := crdt.ParseVector(vector); err == nil {
 		c.setVersion(v)
 	}
 }
 
-// setFormatHeader sets X-Format, from which routers and clients learn which features this build supports. They need it
+// setFormatVersionHeader sets X-Format, from which routers and clients learn which features this build supports. They need it
 // because older builds silently ignore unknown request headers.
-func (c *call) setFormatHeader() {
+func (c *httpCall) setFormatVersionHeader() {
 	c.req.Response.Header.Set("X-Format", strconv.Itoa(int(format.Newest)))
 }
 
-func (c *call) getHealth() error {
-	c.setFormatHeader()
-	c.out = append(appendString(append(c.out, `{"region":`...), c.api.cfg.Region), `,"alive":true}`...)
+func (c *httpCall) getHealth() error {
+	c.setFormatVersionHeader()
+	c.responseBody = append(appendJSONString(append(c.responseBody, `{"region":`...), c.api.cfg.Region), `,"alive":true}`...)
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
-func (c *call) getDescription() error {
-	c.out = append(c.out, openapi.JSON()...)
+func (c *httpCall) getOpenAPIDocument() error {
+	c.responseBody = append(c.responseBody, openapi.JSON()...)
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
-// getReady serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
-func (c *call) getReady() error {
-	c.setFormatHeader()
-	unreachable := slices.DeleteFunc(c.api.peers(), c.api.Positions.Reachable)
+// getReadiness serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
+func (c *httpCall) getReadiness() error {
+	c.setFormatVersionHeader()
+	unreachable := slices.DeleteFunc(c.api.peerNames(), c.api.Positions.Reachable)
 	ok, reason := c.api.Positions.Ready()
 	if !ok {
 		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, unreachable)
 	}
 	c.setPinsHeader()
 	stalled := ""
-	if c.api.StallReason != nil {
-		stalled = c.api.StallReason()
+	if c.api.MergeStallReason != nil {
+		stalled = c.api.MergeStallReason()
 	}
 	return c.respondJSON(struct {
 		Region      string   `json:"region"`
@@ -114,5 +114,5 @@ func (c *call) getReady() error {
 		Isolated    bool     `json:"isolated"` // whether all peers are unreachable
 		Unreachable []string `json:"silent"`
 		Stalled     string   `json:"stalled,omitempty"`
-	}{c.api.cfg.Region, true, len(unreachable) > 0 && len(unreachable) == len(c.api.peers()), unreachable, stalled})
+	}{c.api.cfg.Region, true, len(unreachable) > 0 && len(unreachable) == len(c.api.peerNames()), unreachable, stalled})
 }

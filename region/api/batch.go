@@ -14,36 +14,36 @@ import (
 const (
 	maxBatchBytes = 8 << 20 // size limit of a batch's body
 	maxBatchLines = 100_000
-	// linesPerChunk is the number of batch lines that are committed together as one chunk. A chunk's results are sent
+	// batchLinesPerCommit is the number of batch lines that are committed together as one chunk. A chunk's results are sent
 	// before the next chunk is committed.
-	linesPerChunk = 1000
+	batchLinesPerCommit = 1000
 )
 
 // postBatch serves POST /batch, with one NDJSON result line per request line. The whole body has already been read:
 // many clients send everything before they read, and would deadlock with a server that responded earlier.
-func (c *call) postBatch() error {
-	atomic, err := c.isAtomic()
-	if err := cmp.Or(err, c.checkBatch()); err != nil {
+func (c *httpCall) postBatch() error {
+	atomic, err := c.isAtomicBatch()
+	if err := cmp.Or(err, c.checkBatchLineCount()); err != nil {
 		return err
 	}
-	b := batch{call: c, atomic: atomic, unparsed: bytes.TrimSpace(c.body)}
+	b := batchRequest{httpCall: c, atomic: atomic, unparsedBody: bytes.TrimSpace(c.body)}
 	if atomic {
 		return b.serveAtomic()
 	}
-	if err := b.acquireSlot(); err != nil {
+	if err := b.acquireCommitSlot(); err != nil {
 		return err
 	}
 	c.version = &encodedVector{}
-	b.nextChunk(linesPerChunk)
+	b.parseNextChunk(batchLinesPerCommit)
 	b.commitChunk()
 	c.setHeaders(http.StatusOK, contentNDJSON)
-	if len(b.unparsed) > 0 {
+	if len(b.unparsedBody) > 0 {
 		c.req.Response.Header.Del("X-Version-Vector") // The header would not cover the later chunks.
 	}
 	return c.streamOrBuffer(b.streamResults)
 }
 
-func (c *call) checkBatch() error {
+func (c *httpCall) checkBatchLineCount() error {
 	if bytes.Count(bytes.TrimSuffix(c.body, []byte{'\n'}), []byte{'\n'}) >= maxBatchLines {
 		return problemTooLarge.withDetail("Send at most %d lines in a batch.", maxBatchLines)
 	}
@@ -53,34 +53,34 @@ func (c *call) checkBatch() error {
 	return nil
 }
 
-// batch is the state of a POST /batch request in progress.
-type batch struct {
-	*call
-	atomic   bool        // whether the lines are written all or nothing
-	unparsed []byte      // part of the request body that is not parsed yet
-	parsed   int         // number of lines parsed so far
-	lines    []batchLine // the group of batch lines that is being committed
+// batchRequest is the state of a POST /batch request in progress.
+type batchRequest struct {
+	*httpCall
+	atomic          bool        // whether the lines are written all or nothing
+	unparsedBody    []byte      // part of the request body that is not parsed yet
+	parsedLineCount int         // number of lines parsed so far
+	chunkLines      []batchLine // the group of batch lines that is being committed
 }
 
-// nextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
+// parseNextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
 // were any.
-func (b *batch) nextChunk(n int) bool {
-	b.lines = b.lines[:0]
-	for len(b.unparsed) > 0 && len(b.lines) < n {
+func (b *batchRequest) parseNextChunk(n int) bool {
+	b.chunkLines = b.chunkLines[:0]
+	for len(b.unparsedBody) > 0 && len(b.chunkLines) < n {
 		var text []byte
-		text, b.unparsed, _ = bytes.Cut(b.unparsed, []byte{'\n'})
+		text, b.unparsedBody, _ = bytes.Cut(b.unparsedBody, []byte{'\n'})
 		if text = bytes.TrimSpace(text); len(text) > 0 {
-			b.lines = append(b.lines, b.parseLine(text))
-			b.parsed++
+			b.chunkLines = append(b.chunkLines, b.parseLine(text))
+			b.parsedLineCount++
 		}
 	}
-	return len(b.lines) > 0
+	return len(b.chunkLines) > 0
 }
 
-// acquireSlot waits for one of the slots that limit concurrent batch commits. A slot is held per chunk, and not while a
+// acquireCommitSlot waits for one of the slots that limit concurrent batch commits. A slot is held per chunk, and not while a
 // slow client reads the results.
-func (b *batch) acquireSlot() error {
-	wait := b.api.cfg.Timeout
+func (b *batchRequest) acquireCommitSlot() error {
+	wait := b.api.cfg.RequestTimeout
 	if !b.streaming { // For the first chunk, this wait and the commit must both fit into the router's timeout.
 		wait /= 5
 	}
@@ -98,15 +98,15 @@ func (b *batch) acquireSlot() error {
 //
 // The version vector of the whole batch is known only at the end, so it is sent in the last result line and as the HTTP
 // trailer X-Version-Vector. Only a batch of one chunk also has it as a header.
-func (b *batch) streamResults(w io.Writer) error {
+func (b *batchRequest) streamResults(w io.Writer) error {
 	for {
-		if _, err := w.Write(b.out); err != nil {
+		if _, err := w.Write(b.responseBody); err != nil {
 			return err
 		}
-		if !b.nextChunk(linesPerChunk) {
+		if !b.parseNextChunk(batchLinesPerCommit) {
 			return b.setVersionTrailer()
 		}
-		if err := b.acquireSlot(); err != nil {
+		if err := b.acquireCommitSlot(); err != nil {
 			b.failLines(err)
 			b.encodeResults()
 			continue
@@ -115,86 +115,86 @@ func (b *batch) streamResults(w io.Writer) error {
 	}
 }
 
-func (b *batch) setVersionTrailer() error {
+func (b *batchRequest) setVersionTrailer() error {
 	header := &b.req.Response.Header
 	if b.streaming { // Without streaming, the headers are still unsent and no trailer is needed.
 		if err := header.AddTrailer("X-Version-Vector"); err != nil {
 			return err
 		}
 	}
-	header.Set("X-Version-Vector", b.version.value)
+	header.Set("X-Version-Vector", b.version.headerValue)
 	return nil
 }
 
 // commitChunk commits the parsed lines, encodes their results, and releases the semaphore that limits concurrent batch
 // commits.
-func (b *batch) commitChunk() {
+func (b *batchRequest) commitChunk() {
 	defer func() { <-b.api.batchSlots }()
-	writes := make([]region.Write, 0, len(b.lines))
-	for _, l := range b.lines {
+	writes := make([]region.Write, 0, len(b.chunkLines))
+	for _, l := range b.chunkLines {
 		if l.err == nil {
 			l.write.AwaitsReplication = b.options.ack.needsPeers()
 			writes = append(writes, l.write)
 		}
 	}
 	if len(writes) > 0 {
-		b.commit(writes)
+		b.commitWrites(writes)
 	}
 	b.encodeResults()
 }
 
 // failLines sets err on each line of the current chunk that has no error yet.
-func (b *batch) failLines(err error) {
-	for n := range b.lines {
-		if l := &b.lines[n]; l.err == nil {
+func (b *batchRequest) failLines(err error) {
+	for n := range b.chunkLines {
+		if l := &b.chunkLines[n]; l.err == nil {
 			l.err = err
 		}
 	}
 }
 
-func (b *batch) encodeResults() {
-	b.out = b.out[:0]
-	for i := range b.lines {
-		b.appendResult(&b.lines[i])
+func (b *batchRequest) encodeResults() {
+	b.responseBody = b.responseBody[:0]
+	for i := range b.chunkLines {
+		b.appendResult(&b.chunkLines[i])
 	}
 }
 
-func (b *batch) commit(writes []region.Write) {
-	ctx := b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.Timeout+b.options.ackWait, time.Now()))
-	results, errs := b.api.Escrow.SellEach(ctx, writes, time.Now().Add(b.options.ackWait), b.api.Writer.DoAll)
+func (b *batchRequest) commitWrites(writes []region.Write) {
+	ctx := b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
+	results, errs := b.api.Escrow.SellEach(ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
 	entries, i := crdt.Vector{}, 0
-	for n := range b.lines {
-		if l := &b.lines[n]; l.err == nil {
+	for n := range b.chunkLines {
+		if l := &b.chunkLines[n]; l.err == nil {
 			if l.result, l.err = results[i], errs[i]; l.err == nil {
-				b.addRequiredEntries(entries, &l.result)
+				b.addEntriesToReplicate(entries, &l.result)
 			}
 			i++
 		}
 	}
 	b.ctx = ctx
-	if err := b.waitStored(entries); err != nil {
+	if err := b.waitStoredByPeers(entries); err != nil {
 		b.failLines(err)
 	}
 }
 
 // appendResult appends the result of the batch line l to the response. The version vector in that result includes the
 // writes of all earlier lines too.
-func (b *batch) appendResult(l *batchLine) {
-	out := append(b.out, '{')
+func (b *batchRequest) appendResult(l *batchLine) {
+	out := append(b.responseBody, '{')
 	if l.err != nil {
 		out = b.appendProblem(out, b.asProblem(l.err))
 	} else {
 		out = append(out, `"status":200`...)
 	}
 	if l.id != "" {
-		out = appendString(append(out, `,"id":`...), l.id)
+		out = appendJSONString(append(out, `,"id":`...), l.id)
 	}
 	if l.err == nil {
 		if l.write.Op == region.IncrCounter {
-			out = appendCount(append(out, `,"value":`...), l.result.Value)
+			out = appendCounterValue(append(out, `,"value":`...), l.result.Value)
 		}
 		if l.write.Class() == region.Stock {
-			out = appendLevel(out, region.ParseStockLevel(l.result.Value))
+			out = appendStockLevel(out, region.ParseStockLevel(l.result.Value))
 		}
 		if l.result.Replayed {
 			out = append(out, `,"replayed":true`...)
@@ -205,8 +205,8 @@ func (b *batch) appendResult(l *batchLine) {
 		shown.Join(l.result.Vector)
 		b.setVersion(shown)
 	}
-	if l.err == nil || b.version.value != "" {
+	if l.err == nil || b.version.headerValue != "" {
 		out = b.appendVersion(out)
 	}
-	b.out = append(out, '}', '\n')
+	b.responseBody = append(out, '}', '\n')
 }

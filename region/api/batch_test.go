@@ -23,7 +23,7 @@ import (
 func TestAPI_BatchThatBreaksOff(t *testing.T) {
 	m := panicking{fakeregion.New("us")}
 	var said logtest.Log
-	cfg := api.Config{MaxConcurrentBatches: 1, Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(&said, nil))}
+	cfg := api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second, Logger: slog.New(slog.NewTextHandler(&said, nil))}
 	base := listen(t, build(t, m.Region, cfg, func(p *api.Backends) { p.Writer = m }))
 	const good, sick, times = `{"op":"counter.incr","key":"a"}`, `{"op":"counter.incr","key":"sick"}`, 3
 	for range times {
@@ -98,7 +98,7 @@ func (scattered) DoAll(_ context.Context, ws []region.Write) ([]region.Result, [
 // A batch gives its place to the next one, whatever comes of it.
 func TestAPI_BatchesTakeTurns(t *testing.T) {
 	m := panicking{fakeregion.New("us")}
-	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
+	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
 	const good, sick = `{"op":"counter.incr","key":"a"}`, `{"op":"counter.incr","key":"sick"}`
 	for _, c := range []struct {
 		body, problem string
@@ -113,7 +113,7 @@ func TestAPI_BatchesTakeTurns(t *testing.T) {
 // database.
 func TestAPI_TooManyBatches(t *testing.T) {
 	m := standing{fakeregion.New("us"), make(chan struct{}), make(chan struct{})}
-	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
+	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
 	const good = `{"op":"counter.incr","key":"a"}`
 	ended := make(chan error)
 	go func() {
@@ -131,7 +131,7 @@ func TestAPI_TooManyBatches(t *testing.T) {
 
 // A client that sends a batch slowly, or does not read the results, does not block other batches.
 func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{MaxConcurrentBatches: 1, Timeout: time.Second}, func(*api.Backends) {}))
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second}, func(*api.Backends) {}))
 	connect(t, base).send(t, "POST /batch HTTP/1.1\r\nContent-Length: 100\r\n"+end+"{")
 	body := strings.Repeat("{}\n", maxLines)
 	reader := connect(t, base)

@@ -17,11 +17,11 @@ func bodyLimit(edit bool) int {
 	if edit {
 		return region.MaxEditBytes
 	}
-	return maxBody
+	return maxBodyBytes
 }
 
 // readBody reads the whole body into c.body and decompresses it. limit applies both before and after decompression.
-func (c *call) readBody(limit int) error {
+func (c *httpCall) readBody(limit int) error {
 	packed, err := c.isGzipped()
 	if err != nil {
 		return err
@@ -31,12 +31,12 @@ func (c *call) readBody(limit int) error {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return problemTooLarge.withDetail("Send at most %d bytes.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return requestMemoryProblem()
+		return noRequestMemoryProblem()
 	case err != nil:
 		return readErrorProblem(err)
 	}
 	if packed && len(c.body) > 0 {
-		if err := c.decompress(limit); err != nil {
+		if err := c.decompressBody(limit); err != nil {
 			return err
 		}
 	}
@@ -45,7 +45,7 @@ func (c *call) readBody(limit int) error {
 }
 
 // isGzipped reports whether the body is compressed with gzip. It returns an error for any other encoding.
-func (c *call) isGzipped() (bool, error) {
+func (c *httpCall) isGzipped() (bool, error) {
 	encoding := joinValues(c.req.Request.Header.PeekAll("Content-Encoding"))
 	switch strings.ToLower(encoding) {
 	case "", "identity":
@@ -57,44 +57,44 @@ func (c *call) isGzipped() (bool, error) {
 	return false, problemBadEncoding.withDetail("Send the body with Content-Encoding: gzip or without one, not with %.32q.", encoding)
 }
 
-// decompress replaces the gzipped body by its decompressed content.
-func (c *call) decompress(limit int) error {
+// decompressBody replaces the gzipped body by its decompressed content.
+func (c *httpCall) decompressBody(limit int) error {
 	body, err := httpserver.Gunzip(c.req, c.compactBody, c.body, limit)
 	c.body, c.compactBody = body, c.body[:0]
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return problemTooLarge.withDetail("Send at most %d bytes, counted before they are compressed.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return requestMemoryProblem()
+		return noRequestMemoryProblem()
 	case err != nil:
 		return problemMalformed.withDetail("Send a whole gzip file, or no Content-Encoding: %.200v.", err)
 	}
 	return nil
 }
 
-func requestMemoryProblem() error {
+func noRequestMemoryProblem() error {
 	return problemBusy.withDetail("Nothing was written: other requests fill the memory, try again in a second.")
 }
 
-// responseMemoryProblem returns the error for a request that was executed, but whose response exceeds the server's
+// noResponseMemoryProblem returns the error for a request that was executed, but whose response exceeds the server's
 // memory budget.
-func (c *call) responseMemoryProblem() error {
+func (c *httpCall) noResponseMemoryProblem() error {
 	if c.op.kind < kindBatch {
-		return requestMemoryProblem()
+		return noRequestMemoryProblem()
 	}
 	return problemUnknownOutcome.withDetail("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 }
 
-// hashRequest fingerprints a request that has an idempotency key, so that reuse of the key for another request is
+// setIdempotencyHash fingerprints a request that has an idempotency key, so that reuse of the key for another request is
 // detected.
-func (c *call) hashRequest() {
+func (c *httpCall) setIdempotencyHash() {
 	if c.options.idempotency.Key != "" {
-		c.hashRequestAs(c.method() + " " + c.uri)
+		c.setIdempotencyHashFor(c.method() + " " + c.uri)
 	}
 }
 
-// hashRequestAs binds the idempotency key to the given request line, the body, X-Expires and If-Match.
-func (c *call) hashRequestAs(request string) {
+// setIdempotencyHashFor binds the idempotency key to the given request line, the body, X-Expires and If-Match.
+func (c *httpCall) setIdempotencyHashFor(request string) {
 	if c.options.idempotency.Key != "" {
 		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(request)).Next(c.body)
 		c.options.idempotency.Flags = region.RequestFlagsOf(c.options.expires, c.options.mustExist)

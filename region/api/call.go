@@ -14,96 +14,96 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// call holds the state of one HTTP request. Calls and fasthttp requests are pooled with their buffers, so any data that
+// httpCall holds the state of one HTTP request. Calls and fasthttp requests are pooled with their buffers, so any data that
 // outlives the request must be copied.
-type call struct {
-	api   *API
-	req   *fasthttp.RequestCtx
-	ctx   context.Context
-	start time.Time
+type httpCall struct {
+	api       *API
+	req       *fasthttp.RequestCtx
+	ctx       context.Context
+	startedAt time.Time
 
-	resource *resource
-	op       *operation // nil if no route and method match
-	caller   trust.Caller
-	trace    *trace.Request // nil if the request is not traced
-	problem  string         // name of the problem type, if the request failed
+	resource    *resource
+	op          *operation // nil if no route and method match
+	caller      trust.Caller
+	trace       *trace.Request // nil if the request is not traced
+	problemName string         // name of the problem type, if the request failed
 
-	uri          string // path and query, as sent
-	key          string
-	claim        claim
-	options      requestOptions
-	version      *encodedVector // X-Version-Vector, once known
-	replacements uint64         // how often the database had been replaced before this request read any data
-	streaming    bool           // whether the response is streamed; closing the stream then ends the call
-	cleanup      func()         // called when the call ends; may be nil
+	uri                   string // path and query, as sent
+	key                   string
+	handleChange          handleChange
+	options               requestOptions
+	version               *encodedVector // X-Version-Vector, once known
+	dbReplacementsAtStart uint64         // how often the database had been replaced before this request read any data
+	streaming             bool           // whether the response is streamed; closing the stream then ends the call
+	cleanup               func()         // called when the call ends; may be nil
 
-	body        []byte // request body, decompressed
-	compactBody []byte // request body as compact JSON
-	out         []byte // response body
+	body         []byte // request body, decompressed
+	compactBody  []byte // request body as compact JSON
+	responseBody []byte // response body
 }
 
 const (
-	maxPooledBuffer   = 128 << 10 // capacity above which a buffer is not reused
-	maxCopiedResponse = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
+	maxPooledBufferBytes   = 128 << 10 // capacity above which a buffer is not reused
+	maxCopiedResponseBytes = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
 )
 
 // beginCall takes a call from the pool, and sets the headers that every response has.
-func (a *API) beginCall(req *fasthttp.RequestCtx, start time.Time) *call {
-	c := a.calls.Get().(*call)
-	c.req, c.ctx, c.start, c.resource = req, a.deadlines.parent, start, a.unmatched
+func (a *API) beginCall(req *fasthttp.RequestCtx, start time.Time) *httpCall {
+	c := a.callPool.Get().(*httpCall)
+	c.req, c.ctx, c.startedAt, c.resource = req, a.deadlines.parent, start, a.notFoundResource
 	req.Response.Header.Set("X-Served-By", a.cfg.Region)
 	req.Response.Header.Set("Cache-Control", "no-store")
-	a.origins().SetCORSHeaders(req)
+	a.allowedOrigins().SetCORSHeaders(req)
 	return c
 }
 
-// end records the call's metrics and returns it to the pool. A call that panicked is not reused, because its buffers
+// finish records the call's metrics and returns it to the pool. A call that panicked is not reused, because its buffers
 // may still be in use.
-func (c *call) end(panicked bool) {
+func (c *httpCall) finish(panicked bool) {
 	if c.cleanup != nil {
 		c.cleanup()
 	}
 	c.endTrace()
 	if c.op != nil && c.op.latency != nil {
-		c.op.latency.Observe(time.Since(c.start).Seconds())
+		c.op.latency.Observe(time.Since(c.startedAt).Seconds())
 	}
-	if i := c.req.Response.StatusCode()/100 - 1; i >= 0 && i < len(c.resource.responses) {
-		c.resource.responses[i].Inc()
+	if i := c.req.Response.StatusCode()/100 - 1; i >= 0 && i < len(c.resource.responsesByStatusClass) {
+		c.resource.responsesByStatusClass[i].Inc()
 	}
 	if !panicked {
 		c.reset()
-		c.api.calls.Put(c)
+		c.api.callPool.Put(c)
 	}
 }
 
 // recoverPanic turns a handler's panic into an error response. It must be deferred.
-func (c *call) recoverPanic() {
+func (c *httpCall) recoverPanic() {
 	if p := recover(); p != nil {
-		c.fail(fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
-		c.end(true)
+		c.respondError(fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
+		c.finish(true)
 	}
 }
 
-func (c *call) reset() {
+func (c *httpCall) reset() {
 	kept := func(b []byte) []byte {
-		if cap(b) > maxPooledBuffer {
+		if cap(b) > maxPooledBufferBytes {
 			return nil
 		}
 		return b[:0]
 	}
-	*c = call{api: c.api, body: kept(c.body), compactBody: kept(c.compactBody), out: kept(c.out)}
+	*c = httpCall{api: c.api, body: kept(c.body), compactBody: kept(c.compactBody), responseBody: kept(c.responseBody)}
 }
 
-func (c *call) method() string { return string(c.req.Method()) }
+func (c *httpCall) method() string { return string(c.req.Method()) }
 
-// run checks the operation's preconditions, cheapest first, and then executes the operation.
-func (c *call) run() error {
+// checkAndExecute checks the operation's preconditions, cheapest first, and then executes the operation.
+func (c *httpCall) checkAndExecute() error {
 	op := c.op
-	if op.kind == kindUnchecked {
-		return op.handle(c)
+	if op.kind == kindAlwaysServed {
+		return op.handler(c)
 	}
 	if op.kind >= kindReadWithBody {
-		if err := c.checkOriginAndType(); err != nil {
+		if err := c.checkOriginAndContentType(); err != nil {
 			return err
 		}
 	}
@@ -118,19 +118,19 @@ func (c *call) run() error {
 			return err
 		}
 	}
-	c.ctx = c.trace.AddToContext(c.api.deadlines.withTimeout(c.api.timeout(op)+c.options.maxWait(), c.start))
+	c.ctx = c.trace.AddToContext(c.api.deadlines.withTimeout(c.api.timeoutFor(op)+c.options.maxWait(), c.startedAt))
 	err := c.execute(op)
-	if op.kind < kindBatch && !op.runsAtOwner {
+	if op.kind < kindBatch && !op.runsInOwnerRegion {
 		return c.failIfRolledBack(err)
 	}
 	return err
 }
 
 // checkReady returns an error if the operation needs a ready region and the region is not ready.
-func (c *call) checkReady() error {
+func (c *httpCall) checkReady() error {
 	// Read the count of database replacements before checking readiness, so that no rollback is missed: an earlier
 	// rollback fails the readiness check, and a later one changes the count.
-	c.replacements = c.api.Positions.DatabaseRollbackCount()
+	c.dbReplacementsAtStart = c.api.Positions.DatabaseRollbackCount()
 	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return problemNotReady.withDetail("Try another region, or this one later: %s.", reason)
@@ -141,7 +141,7 @@ func (c *call) checkReady() error {
 
 // receiveBody reads the request body. It then restarts the request's timeout and checks readiness again, because a slow
 // client may have taken long.
-func (c *call) receiveBody() error {
+func (c *httpCall) receiveBody() error {
 	maxBytes := bodyLimit(c.op.kind == kindTextEdit)
 	if c.op.kind <= kindBatch {
 		maxBytes = maxBatchBytes
@@ -149,25 +149,27 @@ func (c *call) receiveBody() error {
 	if err := c.readBody(maxBytes); err != nil {
 		return err
 	}
-	c.start = time.Now()
+	c.startedAt = time.Now()
 	return c.checkReady()
 }
 
 // failIfRolledBack returns a 503 "not-ready" error if the database was rolled back during a read, and err otherwise.
-func (c *call) failIfRolledBack(err error) error {
-	if c.rolledBack() {
+func (c *httpCall) failIfRolledBack(err error) error {
+	if c.databaseRolledBack() {
 		return problemNotReady.withDetail("The region's database was rolled back during the request: try another region, or this one later.")
 	}
 	return err
 }
 
-// rolledBack reports whether the database was replaced during the request. The data read may then be older than the
+// databaseRolledBack reports whether the database was replaced during the request. The data read may then be older than the
 // response's version vector.
-func (c *call) rolledBack() bool { return c.api.Positions.DatabaseRollbackCount() != c.replacements }
+func (c *httpCall) databaseRolledBack() bool {
+	return c.api.Positions.DatabaseRollbackCount() != c.dbReplacementsAtStart
+}
 
 // execute waits for the client's X-Min-Version-Vector, and then calls the operation's handler.
-func (c *call) execute(op *operation) error {
-	if !op.runsAtOwner {
+func (c *httpCall) execute(op *operation) error {
+	if !op.runsInOwnerRegion {
 		if err := c.waitForMinVector(); err != nil {
 			return err
 		}
@@ -176,14 +178,14 @@ func (c *call) execute(op *operation) error {
 		}
 	}
 	if op.kind >= kindWrite {
-		c.hashRequest()
+		c.setIdempotencyHash()
 	}
-	return op.handle(c)
+	return op.handler(c)
 }
 
-// checkOriginAndType rejects cross-origin requests from sites that are not allowed, and content types other than JSON.
-func (c *call) checkOriginAndType() error {
-	if err := c.api.origins().Check(c.req); err != nil {
+// checkOriginAndContentType rejects cross-origin requests from sites that are not allowed, and content types other than JSON.
+func (c *httpCall) checkOriginAndContentType() error {
+	if err := c.api.allowedOrigins().Check(c.req); err != nil {
 		return problemCrossOrigin.withDetail("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)
 	}
 	if !isJSONType(c.req.Request.Header.ContentType()) {
@@ -212,20 +214,20 @@ func isJSONType(contentType []byte) bool {
 
 // waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region name in that
 // vector is an error only after the wait, because a newly added region may make itself known in the meantime.
-func (c *call) waitForMinVector() error {
+func (c *httpCall) waitForMinVector() error {
 	if c.options.minVector == nil || c.api.Positions.Vector().Covers(c.options.minVector) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, c.options.vectorWait)
+	ctx, cancel := context.WithTimeout(c.ctx, c.options.minVectorTimeout)
 	defer cancel()
 	if err := c.api.Positions.WaitApplied(ctx, c.options.minVector); err != nil {
 		for _, log := range c.options.minVector.Origins() {
 			if c.options.minVector[log] > 0 && !c.api.Positions.RegionExists(log.Region) {
-				return badVector(fmt.Errorf("there is no region %.32q", log.Region))
+				return badVectorProblem(fmt.Errorf("there is no region %.32q", log.Region))
 			}
 		}
 		c.setVersion(c.api.Positions.Vector())
-		return problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.version.value)
+		return problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.version.headerValue)
 	}
 	return nil
 }

@@ -17,13 +17,13 @@ import (
 	"github.com/pangea-db/pangea/region/feed"
 )
 
-// maxPrefixes limits the key prefixes of one change feed request.
-const maxPrefixes = 100
+// maxWatchedPrefixes limits the key prefixes of one change feed request.
+const maxWatchedPrefixes = 100
 
-// ParseChanges parses the query of GET /changes. Without a prefix parameter it returns the empty prefix. EventSource
+// ParseChangesQuery parses the query of GET /changes. Without a prefix parameter it returns the empty prefix. EventSource
 // polyfills append lastEventId to the original URL when they reconnect, so it takes precedence over the parameter
 // "after".
-func ParseChanges(raw string) (prefixes []string, after string, err error) {
+func ParseChangesQuery(raw string) (prefixes []string, after string, err error) {
 	query, err := parseQuery(raw)
 	if err != nil {
 		return nil, "", err
@@ -37,8 +37,8 @@ func ParseChanges(raw string) (prefixes []string, after string, err error) {
 	switch {
 	case len(query["after"]) > 1 || len(query["lastEventId"]) > 1:
 		return nil, "", problemMalformed.withDetail("Send ?after= and ?lastEventId= at most once each.")
-	case len(prefixes) > maxPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isValidName(p) }):
-		return nil, "", problemMalformed.withDetail("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxPrefixes, maxNameBytes)
+	case len(prefixes) > maxWatchedPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isValidName(p) }):
+		return nil, "", problemMalformed.withDetail("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxWatchedPrefixes, maxNameBytes)
 	case len(prefixes) == 0:
 		prefixes = []string{""}
 	}
@@ -46,8 +46,8 @@ func ParseChanges(raw string) (prefixes []string, after string, err error) {
 }
 
 // getChanges streams the change feed until the client disconnects or the region ends the stream.
-func (c *call) getChanges() error {
-	prefixes, cursor, err := c.parseWatch()
+func (c *httpCall) getChanges() error {
+	prefixes, cursor, err := c.parseWatchRequest()
 	if err != nil {
 		return err
 	}
@@ -61,27 +61,27 @@ func (c *call) getChanges() error {
 	c.waitForCursor(cursor)
 	w := c.api.Feed.Watch(prefixes)
 	c.cleanup, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
-	if err := c.resume(w, cursor); err != nil {
+	if err := c.resumeWatcher(w, cursor); err != nil {
 		return err
 	}
 	c.setVersion(w.StartVector())
 	c.setHeaders(http.StatusOK, contentEventStream)
 	c.req.Response.Header.Set("X-Accel-Buffering", "no")
-	pins := c.pinsUnder(prefixes)
-	start, check := c.describeFeed(pins), func() error { return c.recheckWatch(prefixes, pins) }
-	c.stream(func(to io.Writer) error { return w.Send(c.api.serving, to, start, check) })
+	pins := c.pinsOverlapping(prefixes)
+	start, check := c.prepareFeedStartEvent(pins), func() error { return c.checkWatchStillAllowed(prefixes, pins) }
+	c.streamResponse(func(to io.Writer) error { return w.Send(c.api.servingCtx, to, start, check) })
 	return nil
 }
 
-// parseWatch returns the watched prefixes and the position to resume from, which is nil for a feed that starts now.
+// parseWatchRequest returns the watched prefixes and the position to resume from, which is nil for a feed that starts now.
 // Last-Event-ID takes precedence over the query, because a browser reconnects with its original URL.
-func (c *call) parseWatch() (prefixes []string, cursor crdt.Vector, err error) {
+func (c *httpCall) parseWatchRequest() (prefixes []string, cursor crdt.Vector, err error) {
 	head := &c.req.Request.Header
 	if !head.IsHTTP11() {
 		return nil, nil, problemMalformed.withDetail("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
 	}
 	_, query, _ := strings.Cut(c.uri, "?")
-	prefixes, after, err := ParseChanges(query)
+	prefixes, after, err := ParseChangesQuery(query)
 	if after = cmp.Or(string(head.Peek("Last-Event-ID")), after); err != nil || after == "" {
 		return prefixes, nil, err
 	}
@@ -93,15 +93,15 @@ func (c *call) parseWatch() (prefixes []string, cursor crdt.Vector, err error) {
 
 // waitForCursor waits briefly until this region has applied the entries that the client has already seen elsewhere.
 // Otherwise the feed would deliver them again.
-func (c *call) waitForCursor(cursor crdt.Vector) {
+func (c *httpCall) waitForCursor(cursor crdt.Vector) {
 	if !c.api.Positions.Vector().Covers(cursor) {
-		ctx, cancel := context.WithTimeout(c.api.serving, c.options.vectorWait)
+		ctx, cancel := context.WithTimeout(c.api.servingCtx, c.options.minVectorTimeout)
 		defer cancel()
 		_ = c.api.Positions.WaitApplied(ctx, cursor) // A timeout only causes duplicate events.
 	}
 }
 
-func (c *call) resume(w *feed.Watcher, cursor crdt.Vector) error {
+func (c *httpCall) resumeWatcher(w *feed.Watcher, cursor crdt.Vector) error {
 	if cursor == nil {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (c *call) resume(w *feed.Watcher, cursor crdt.Vector) error {
 	return err
 }
 
-func (c *call) pinsUnder(prefixes []string) region.Pins {
+func (c *httpCall) pinsOverlapping(prefixes []string) region.Pins {
 	pins := region.Pins{}
 	for _, prefix := range prefixes {
 		maps.Copy(pins, c.api.cfg.Topology().Pins.Overlapping(prefix))
@@ -120,24 +120,24 @@ func (c *call) pinsUnder(prefixes []string) region.Pins {
 	return pins
 }
 
-// describeFeed returns the data of the change feed's "start" event. If some of the watched keys are pinned to (stored
+// prepareFeedStartEvent returns the data of the change feed's "start" event. If some of the watched keys are pinned to (stored
 // only in) particular regions, it also lists those regions in the header X-Pinned-To.
-func (c *call) describeFeed(pins region.Pins) []byte {
+func (c *httpCall) prepareFeedStartEvent(pins region.Pins) []byte {
 	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
 	}
-	start := appendString([]byte(`{"version_vector":`), c.version.value)
-	return append(c.appendRemotePins(start, pins), '}')
+	start := appendJSONString([]byte(`{"version_vector":`), c.version.headerValue)
+	return append(c.appendPrefixesPinnedElsewhere(start, pins), '}')
 }
 
-// recheckWatch returns an error if a running change feed must end for one of these reasons:
+// checkWatchStillAllowed returns an error if a running change feed must end for one of these reasons:
 //
 //   - A watched key prefix was pinned to a region, or unpinned.
 //   - The caller is no longer authorized.
 //   - The region is not ready.
-func (c *call) recheckWatch(prefixes []string, pins region.Pins) error {
-	if !maps.Equal(pins, c.pinsUnder(prefixes)) {
+func (c *httpCall) checkWatchStillAllowed(prefixes []string, pins region.Pins) error {
+	if !maps.Equal(pins, c.pinsOverlapping(prefixes)) {
 		return errors.New("the pins have changed")
 	}
-	return cmp.Or(c.admit("/changes"), c.checkReady())
+	return cmp.Or(c.authorize("/changes"), c.checkReady())
 }

@@ -11,11 +11,11 @@ import (
 
 func TestClasses_HaveRoutes(t *testing.T) {
 	reads, writes := map[string]bool{}, map[string]bool{}
-	for _, r := range classRoutes() {
+	for _, r := range singleRecordRoutes() {
 		if s, _ := splitPath(r.path); r.kind == kindRead {
-			reads[s.root] = true
+			reads[s.firstSegment] = true
 		} else {
-			writes[s.root] = true
+			writes[s.firstSegment] = true
 		}
 	}
 	for _, c := range region.Classes() {
@@ -27,8 +27,8 @@ func TestClasses_HaveRoutes(t *testing.T) {
 
 func TestClasses_HaveLinesInABatch(t *testing.T) {
 	has := map[region.Class]bool{region.Handle: true}
-	for _, op := range regexp.MustCompile(`\w+\.\w+`).FindAllString(lineOps, -1) {
-		w, _ := parseOp([]byte(strconv.Quote(op)), &memberValues{})
+	for _, op := range regexp.MustCompile(`\w+\.\w+`).FindAllString(batchOpNames, -1) {
+		w, _ := parseBatchOp([]byte(strconv.Quote(op)), &rawJSONFields{})
 		if has[w.Op.Class()] = true; !strings.HasPrefix(op, w.Op.Class().String()+".") {
 			t.Errorf("%s makes a write with op %d", op, w.Op)
 		}

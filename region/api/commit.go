@@ -8,7 +8,7 @@ import (
 )
 
 // commit commits the write w, and waits until as many peers have stored it as the client's X-Ack header requires.
-func (c *call) commit(w region.Write) (region.Result, error) {
+func (c *httpCall) commit(w region.Write) (region.Result, error) {
 	result, err := c.commitLocally(w)
 	if err != nil {
 		return result, err
@@ -17,7 +17,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 }
 
 // commitLocally commits the write w in this region, without waiting for peers.
-func (c *call) commitLocally(w region.Write) (region.Result, error) {
+func (c *httpCall) commitLocally(w region.Write) (region.Result, error) {
 	w.Key, w.Idempotency, w.AwaitsReplication = c.key, c.options.idempotency, c.options.ack.needsPeers()
 	w.Expires, w.MustExist = c.options.expires, c.options.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
@@ -30,28 +30,28 @@ func (c *call) commitLocally(w region.Write) (region.Result, error) {
 }
 
 // waitForAck waits until the peers required by X-Ack have stored a write.
-func (c *call) waitForAck(result *region.Result) error {
+func (c *httpCall) waitForAck(result *region.Result) error {
 	if !c.options.ack.needsPeers() {
 		return nil
 	}
 	entries := crdt.Vector{}
-	c.addRequiredEntries(entries, result)
-	return c.waitStored(entries)
+	c.addEntriesToReplicate(entries, result)
+	return c.waitStoredByPeers(entries)
 }
 
-func (c *call) setCommitHeaders(v crdt.Vector, replayed bool) {
+func (c *httpCall) setCommitHeaders(v crdt.Vector, replayed bool) {
 	c.setVersion(v)
 	if replayed {
 		c.req.Response.Header.Set("Idempotency-Replayed", "true")
 	}
 }
 
-// addRequiredEntries extends the vector v by the log entries that peers must store for the write's result r to survive
+// addEntriesToReplicate extends the vector v by the log entries that peers must store for the write's result r to survive
 // the loss of this region. Normally that is the write's own entry.
 //
 // A no-op, such as removing an absent tag, has no entry. Its result may depend on any earlier local write, so all of
 // this region's entries are added. Other regions' entries are left out, because those regions already store them.
-func (c *call) addRequiredEntries(v crdt.Vector, r *region.Result) {
+func (c *httpCall) addEntriesToReplicate(v crdt.Vector, r *region.Result) {
 	if p := r.Position; p != (region.Position{}) {
 		v[p.Origin] = max(v[p.Origin], p.Seq)
 		return
@@ -63,15 +63,15 @@ func (c *call) addRequiredEntries(v crdt.Vector, r *region.Result) {
 	}
 }
 
-// waitStored waits until the peers required by X-Ack have stored all log entries up to the version vector v.
-func (c *call) waitStored(v crdt.Vector) error {
+// waitStoredByPeers waits until the peers required by X-Ack have stored all log entries up to the version vector v.
+func (c *httpCall) waitStoredByPeers(v crdt.Vector) error {
 	if !c.options.ack.needsPeers() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, c.options.ackWait)
+	ctx, cancel := context.WithTimeout(c.ctx, c.options.ackTimeout)
 	defer cancel()
 	if err := c.api.Positions.WaitStored(ctx, v, c.options.ack == ackAll); err != nil {
-		if c.rolledBack() {
+		if c.databaseRolledBack() {
 			return problemUnknownOutcome.withDetail("The region's database was rolled back, and may lack the write: read the key later.")
 		}
 		who := "no peer has"
@@ -85,13 +85,13 @@ func (c *call) waitStored(v crdt.Vector) error {
 
 // commitAndRespond commits the write w and calls respond with the result. If the client sent "Prefer: return=minimal",
 // it responds with 204 instead.
-func (c *call) commitAndRespond(w region.Write, respond func(region.Result) error) error {
+func (c *httpCall) commitAndRespond(w region.Write, respond func(region.Result) error) error {
 	result, err := c.commit(w)
 	if err != nil {
 		return err
 	}
-	if c.options.minimal {
-		return c.respondMinimal()
+	if c.options.preferMinimalResponse {
+		return c.respondNoContent()
 	}
 	return respond(result)
 }

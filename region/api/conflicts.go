@@ -10,13 +10,13 @@ import (
 
 // Default and maximum page size (?limit=) of GET /conflicts.
 const (
-	defaultConflicts = 100
-	maxConflicts     = 1000
+	defaultConflictsPerPage = 100
+	maxConflictsPerPage     = 1000
 )
 
 // getConflicts lists the writes that lost a conflict, newest first. A client gets the next page by passing the last ID
 // as ?before=.
-func (c *call) getConflicts(query url.Values) error {
+func (c *httpCall) getConflicts(query url.Values) error {
 	before, limit, err := c.parseConflictsPage(query)
 	if err != nil {
 		return err
@@ -30,14 +30,14 @@ func (c *call) getConflicts(query url.Values) error {
 		Region    string            `json:"region"`
 		Vector    string            `json:"version_vector"`
 		Conflicts []region.Conflict `json:"conflicts"`
-	}{c.api.cfg.Region, c.version.value, append([]region.Conflict{}, conflicts...)})
+	}{c.api.cfg.Region, c.version.headerValue, append([]region.Conflict{}, conflicts...)})
 }
 
-func (c *call) parseConflictsPage(query url.Values) (before int64, limit int, err error) {
-	before, limit = math.MaxInt64, defaultConflicts
+func (c *httpCall) parseConflictsPage(query url.Values) (before int64, limit int, err error) {
+	before, limit = math.MaxInt64, defaultConflictsPerPage
 	if query.Get("limit") != "" {
-		if limit, err = strconv.Atoi(query.Get("limit")); err != nil || limit < 1 || limit > maxConflicts {
-			return 0, 0, problemMalformed.withDetail("Use a ?limit= from 1 to %d.", maxConflicts)
+		if limit, err = strconv.Atoi(query.Get("limit")); err != nil || limit < 1 || limit > maxConflictsPerPage {
+			return 0, 0, problemMalformed.withDetail("Use a ?limit= from 1 to %d.", maxConflictsPerPage)
 		}
 	}
 	if query.Has("before") {
@@ -51,7 +51,7 @@ func (c *call) parseConflictsPage(query url.Values) (before int64, limit int, er
 }
 
 // restoreConflict submits the losing write of a conflict again, so that it replaces the winner.
-func (c *call) restoreConflict() error {
+func (c *httpCall) restoreConflict() error {
 	lost, err := c.lookupConflict()
 	if err != nil {
 		return err
@@ -60,34 +60,34 @@ func (c *call) restoreConflict() error {
 	return c.reapplyLostWrite(lost)
 }
 
-// lostFields returns the fields to write in order to restore the losing write to a prefs (map) record. That is normally
+// fieldsOfLosingWrite returns the fields to write in order to restore the losing write to a prefs (map) record. That is normally
 // the one conflicting field. If the write lost to a deletion of the record, it is all fields of the write.
-func lostFields(lost region.Conflict) (fields []region.Field) {
+func fieldsOfLosingWrite(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
-		return []region.Field{fieldOf(lost.Field, lost.Loser.Value)}
+		return []region.Field{newPatchField(lost.Field, lost.Loser.Value)}
 	}
 	for raw, value := range objectMembers(lost.Loser.Value) {
 		name, _ := unquoteName(raw)
-		fields = append(fields, fieldOf(name, value))
+		fields = append(fields, newPatchField(name, value))
 	}
 	return fields
 }
 
 // lookupConflict returns the conflict whose ID is in the request path.
-func (c *call) lookupConflict() (region.Conflict, error) {
+func (c *httpCall) lookupConflict() (region.Conflict, error) {
 	id, err := region.ParseConflictID(c.key)
 	if err != nil {
 		return region.Conflict{}, problemMalformed.withDetail("Use the id of a conflict of GET /conflicts, such as us-17, not %.40q.", c.key)
 	}
 	if id.Region != c.api.cfg.Region {
-		return region.Conflict{}, problemAbsent.withDetail("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
+		return region.Conflict{}, problemRecordNotFound.withDetail("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
 	}
 	found, err := c.api.Audit.Conflicts(c.ctx, id.Number+1, 1)
 	if err != nil {
 		return region.Conflict{}, err
 	}
 	if len(found) == 0 || found[0].ID != id {
-		return region.Conflict{}, problemAbsent.withDetail("Use an id of GET /conflicts of this region; the oldest are dropped, and each region has those of its own writes.")
+		return region.Conflict{}, problemRecordNotFound.withDetail("Use an id of GET /conflicts of this region; the oldest are dropped, and each region has those of its own writes.")
 	}
 	return found[0], nil
 }

@@ -18,7 +18,7 @@ func TestDigestCollector_DistinguishesDigests(t *testing.T) {
 		t.Errorf("%d series before any digest", n)
 	}
 	show := func(vector, profile, tags string) map[string]float64 {
-		c.last.Store(&region.Digest{Vector: vector, Classes: map[string]region.ClassDigest{
+		c.lastDigest.Store(&region.Digest{Vector: vector, Classes: map[string]region.ClassDigest{
 			"profile": {Digest: profile}, "tags": {Digest: tags},
 		}})
 		return exported(t, c)

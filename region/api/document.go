@@ -12,7 +12,7 @@ import (
 
 const (
 	maxNameBytes = 256 // size limit of a key, tag, field name or claimant
-	maxDepth     = 64  // nesting limit of JSON arrays and objects
+	maxJSONDepth = 64  // nesting limit of JSON arrays and objects
 )
 
 // isValidName reports whether s is 1 to maxNameBytes of UTF-8 without control characters.
@@ -41,8 +41,8 @@ func compactJSON(dst, src []byte) ([]byte, error) {
 	if err != nil {
 		return dst, problemMalformed.withDetail("Send one valid JSON text: %.200v.", err)
 	}
-	if _, depth := scanValue(doc[len(dst):]); depth > maxDepth {
-		return dst, problemMalformed.withDetail("Nest arrays and objects at most %d deep.", maxDepth)
+	if _, depth := measureJSONValue(doc[len(dst):]); depth > maxJSONDepth {
+		return dst, problemMalformed.withDetail("Nest arrays and objects at most %d deep.", maxJSONDepth)
 	}
 	return doc, nil
 }
@@ -52,10 +52,10 @@ func objectMembers(object []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		rest := object[1:]
 		for len(rest) > 1 { // Stop when at most the closing brace is left.
-			n, _ := scanValue(rest)
+			n, _ := measureJSONValue(rest)
 			name := rest[:n]
 			rest = rest[n+1:]
-			n, _ = scanValue(rest)
+			n, _ = measureJSONValue(rest)
 			if !yield(name, rest[:n]) {
 				return
 			}
@@ -64,8 +64,8 @@ func objectMembers(object []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// scanValue returns the length and nesting depth of the first JSON value in b, which must be valid and compact.
-func scanValue(b []byte) (length, deepest int) {
+// measureJSONValue returns the length and nesting depth of the first JSON value in b, which must be valid and compact.
+func measureJSONValue(b []byte) (length, deepest int) {
 	level, quoted := 0, false
 	for i := 0; i < len(b); i++ {
 		switch ch := b[i]; {

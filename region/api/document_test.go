@@ -23,7 +23,7 @@ func FuzzDocument(f *testing.F) {
 		if !json.Valid(src) || !json.Valid(doc) {
 			t.Fatalf("%q was taken, as %q", src, doc)
 		}
-		if n, _ := scanValue(doc); n != len(doc) {
+		if n, _ := measureJSONValue(doc); n != len(doc) {
 			t.Fatalf("the value in %q ends at %d", doc, n)
 		}
 		if doc[0] != '{' {

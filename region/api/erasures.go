@@ -12,48 +12,48 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// orderErasure serves POST /erasures. It commits a request to permanently erase a person's data. The request
+// startErasure serves POST /erasures. It commits a request to permanently erase a person's data. The request
 // replicates, and every region executes it (I17).
-func (c *call) orderErasure() error {
+func (c *httpCall) startErasure() error {
 	if c.options.expires != "" || c.options.mustExist {
 		return problemInvalid.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
 	}
-	subject, err := c.readSubject()
+	subject, err := c.readErasureSubject()
 	if err != nil {
 		return err
 	}
 	c.key = uuid.NewString()
-	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countMatches(subject)}})
+	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countErasureMatches(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.problemType == problemNotAcknowledged {
-		p.id, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
+		p.lineOrErasureID, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
 	if err != nil {
 		return err
 	}
 	c.req.Response.Header.Set("Location", "/erasures/"+result.Value)
-	c.out = append(c.appendVersion(appendString(append(c.out[:0], `{"id":`...), result.Value)), '}')
+	c.responseBody = append(c.appendVersion(appendJSONString(append(c.responseBody[:0], `{"id":`...), result.Value)), '}')
 	c.send(http.StatusAccepted, contentJSON)
 	return nil
 }
 
-// countMatches counts the records under the keys and prefixes that are to be erased. It returns nil if counting fails,
+// countErasureMatches counts the records under the keys and prefixes that are to be erased. It returns nil if counting fails,
 // because the erasure must proceed anyway.
-func (c *call) countMatches(subject region.Subject) *region.MatchCounts {
-	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
+func (c *httpCall) countErasureMatches(subject region.Subject) *region.MatchCounts {
+	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.RequestTimeout/2)
 	defer cancel()
-	if m, err := c.api.CountMatches(ctx, subject); err == nil {
+	if m, err := c.api.CountErasureMatches(ctx, subject); err == nil {
 		return &m
 	}
 	return nil
 }
 
 // previewErasure counts the records that an erasure with the same request body would match.
-func (c *call) previewErasure() error {
-	subject, err := c.readSubject()
+func (c *httpCall) previewErasure() error {
+	subject, err := c.readErasureSubject()
 	if err != nil {
 		return err
 	}
-	m, err := c.api.CountMatches(c.ctx, subject)
+	m, err := c.api.CountErasureMatches(c.ctx, subject)
 	if err != nil {
 		return err
 	}
@@ -63,9 +63,9 @@ func (c *call) previewErasure() error {
 	}{m, m.Warning()})
 }
 
-func (c *call) readSubject() (s region.Subject, err error) {
-	if len(c.body) > maxBody {
-		return s, problemTooLarge.withDetail("Send at most %d bytes.", maxBody)
+func (c *httpCall) readErasureSubject() (s region.Subject, err error) {
+	if len(c.body) > maxBodyBytes {
+		return s, problemTooLarge.withDetail("Send at most %d bytes.", maxBodyBytes)
 	}
 	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return s, err
@@ -73,7 +73,7 @@ func (c *call) readSubject() (s region.Subject, err error) {
 	if s, err = parseSubject(c.compactBody); err != nil {
 		return s, err
 	}
-	return s, c.checkErasureHome(slices.Concat(s.Prefixes, s.Keys))
+	return s, c.checkErasureResidency(slices.Concat(s.Prefixes, s.Keys))
 }
 
 // ParseErasureSubject parses the body of POST /erasures. ok is false if a region would reject the body.
@@ -121,9 +121,9 @@ func parseNames(what string, raw []byte) (names []string, err error) {
 	return names, nil
 }
 
-// checkErasureHome rejects an erasure with keys or prefixes that are pinned to another region, or to two different
+// checkErasureResidency rejects an erasure with keys or prefixes that are pinned to another region, or to two different
 // regions.
-func (c *call) checkErasureHome(keys []string) error {
+func (c *httpCall) checkErasureResidency(keys []string) error {
 	pins, first, home := c.api.cfg.Topology().Pins, "", ""
 	for _, key := range keys {
 		switch _, at := pins.Find(key); {
@@ -134,22 +134,22 @@ func (c *call) checkErasureHome(keys []string) error {
 			return problemInvalid.withDetail("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
 		}
 	}
-	return c.api.checkPin(first)
+	return c.api.checkKeyResidency(first)
 }
 
-func (c *call) getErasure() error {
-	status, known, err := c.api.Erasure(c.ctx, c.key)
+func (c *httpCall) getErasure() error {
+	status, known, err := c.api.ErasureStatus(c.ctx, c.key)
 	if err != nil {
 		return err
 	}
 	if !known {
-		return problemAbsent.withDetail("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that response as X-Min-Version-Vector.")
+		return problemRecordNotFound.withDetail("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that response as X-Min-Version-Vector.")
 	}
 	return c.respondJSON(status)
 }
 
-func (c *call) listErasures() error {
-	list, more, err := c.api.Erasures(c.ctx)
+func (c *httpCall) listErasures() error {
+	list, more, err := c.api.UnfinishedErasures(c.ctx)
 	if err != nil {
 		return err
 	}

@@ -52,8 +52,8 @@ func FuzzRequest(f *testing.F) {
 		m := fakeregion.New("us")
 		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
-			Writer: m, Reader: m, Positions: m, CountMatches: m.Count, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, World: func() (w region.WorldStatus) { return w },
-			Escrow: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
+			Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, WorldStatus: func() (w region.WorldStatus) { return w },
+			Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 		}).ServeRequest(&req)
 		response, kind := req.Response.Body(), string(req.Response.Header.ContentType())
 		if req.Response.StatusCode() == 500 || bytes.Contains(response, []byte(`"type":"/problems/unknown-outcome"`)) {

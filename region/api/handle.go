@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-func (c *call) getHandle(query url.Values) error {
+func (c *httpCall) getHandle(query url.Values) error {
 	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
 		if err := c.waitForMinVector(); err != nil {
@@ -24,21 +24,21 @@ func (c *call) getHandle(query url.Values) error {
 		held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
 		return c.failIfRolledBack(c.respondHandle(held, err))
 	case "", "strong":
-		return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
+		return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
 	default:
 		return problemMalformed.withDetail("Use ?consistency=strong, the default, or ?consistency=eventual.")
 	}
 }
 
-func (c *call) putHandle() error {
-	claimant, err := c.readName("claimant")
+func (c *httpCall) putHandle() error {
+	claimant, err := c.parseNameFromBody("claimant")
 	if err != nil {
 		return err
 	}
-	return c.claimOrRelease(region.ClaimHandle, claimant)
+	return c.claimOrReleaseHandle(region.ClaimHandle, claimant)
 }
 
-func (c *call) deleteHandle(query url.Values) error {
+func (c *httpCall) deleteHandle(query url.Values) error {
 	if !query.Has("claimant") {
 		return problemMalformed.withDetail("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
 	}
@@ -46,10 +46,10 @@ func (c *call) deleteHandle(query url.Values) error {
 	if !isValidName(claimant) {
 		return problemInvalid.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 	}
-	return c.claimOrRelease(region.ReleaseHandle, claimant)
+	return c.claimOrReleaseHandle(region.ReleaseHandle, claimant)
 }
 
-func (c *call) query() (url.Values, error) {
+func (c *httpCall) query() (url.Values, error) {
 	_, raw, _ := strings.Cut(c.uri, "?")
 	return parseQuery(raw)
 }
@@ -62,23 +62,23 @@ func parseQuery(raw string) (url.Values, error) {
 	return query, nil
 }
 
-func (c *call) claimOrRelease(op region.Op, claimant string) error {
-	c.claim = claim{op, claimant}
-	return c.serveAtOwner(func(peers handles.AckOptions) (region.Result, error) {
+func (c *httpCall) claimOrReleaseHandle(op region.Op, claimant string) error {
+	c.handleChange = handleChange{op, claimant}
+	return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) {
 		return c.api.Handles.ClaimOrRelease(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
 	})
 }
 
-// serveAtOwner calls serve if this region owns the requested handle (unique name), and otherwise forwards the request
+// serveInOwnerRegion calls serve if this region owns the requested handle (unique name), and otherwise forwards the request
 // to the owning region. It retries while ownership is changing.
-func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error)) error {
+func (c *httpCall) serveInOwnerRegion(serve func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
 		err := c.resolveHandleName(asked)
 		if err == nil {
 			err = c.serveOrForward(forwarded, serve)
 		}
-		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.start) {
+		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.startedAt) {
 			return err
 		}
 	}
@@ -86,7 +86,7 @@ func (c *call) serveAtOwner(serve func(handles.AckOptions) (region.Result, error
 
 // resolveHandleName rewrites the request to use the spelling under which the handle (unique name) is stored, usually
 // its normalized form. All spellings of a name thus get the same owning region and the same idempotency hash.
-func (c *call) resolveHandleName(asked string) error {
+func (c *httpCall) resolveHandleName(asked string) error {
 	name, err := c.api.Handles.StoredSpelling(c.ctx, asked)
 	if err != nil || name == c.key {
 		return err
@@ -96,29 +96,29 @@ func (c *call) resolveHandleName(asked string) error {
 	if asks {
 		c.uri += "?" + query
 	}
-	c.hashRequest()
+	c.setIdempotencyHash()
 	return nil
 }
 
 // serveOrForward serves the request if this region owns the handle (unique name), and otherwise forwards it to the
 // owning region. A request that was already forwarded is passed on only if its sender asked this region to act as a
 // relay.
-func (c *call) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
+func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
-		return c.forward(onward)
+		return c.forwardToOwner(onward)
 	}
 	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
-	result, err := serve(handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackWait})
+	result, err := serve(handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackTimeout})
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
 	return c.respondHandle(result, err)
 }
 
-func (c *call) forward(onward bool) error {
+func (c *httpCall) forwardToOwner(onward bool) error {
 	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(onward), c.key, c.options.maxWait())
 	if err != nil {
 		return err
@@ -127,12 +127,12 @@ func (c *call) forward(onward bool) error {
 	if onward {
 		passed = append(passed, handles.PositionHeader)
 	}
-	c.relay(reply, passed...)
+	c.relayReply(reply, passed...)
 	return nil
 }
 
 // forwardedRequest returns a copy of the request to send to another region.
-func (c *call) forwardedRequest(onward bool) handles.ForwardedRequest {
+func (c *httpCall) forwardedRequest(onward bool) handles.ForwardedRequest {
 	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), AlreadyForwarded: onward}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
@@ -142,8 +142,8 @@ func (c *call) forwardedRequest(onward bool) handles.ForwardedRequest {
 	return request
 }
 
-// relay responds with the status, the body and the named headers of another region's reply.
-func (c *call) relay(reply handles.OwnerResponse, headers ...string) {
+// relayReply responds with the status, the body and the named headers of another region's reply.
+func (c *httpCall) relayReply(reply handles.OwnerResponse, headers ...string) {
 	c.req.SetStatusCode(reply.Status)
 	for _, name := range headers {
 		if values := reply.Header[name]; values != nil {
@@ -154,38 +154,38 @@ func (c *call) relay(reply handles.OwnerResponse, headers ...string) {
 }
 
 // respondHandle responds with the result of reading, claiming or releasing a handle (unique name).
-func (c *call) respondHandle(r region.Result, err error) error {
+func (c *httpCall) respondHandle(r region.Result, err error) error {
 	if r.Vector != nil {
 		c.setCommitHeaders(r.Vector, r.Replayed)
 	}
 	if err != nil {
 		return err
 	}
-	if err := c.outcomeProblem(c.key, r, c.claim); err != nil {
+	if err := c.problemForHandleOutcome(c.key, r, c.handleChange); err != nil {
 		return err
 	}
-	c.beginObject("name", "claimant")
+	c.beginJSONResponse("name", "claimant")
 	if r.Value == "" {
-		c.out = append(c.out, "null"...)
+		c.responseBody = append(c.responseBody, "null"...)
 	} else {
-		c.out = appendString(c.out, r.Value)
+		c.responseBody = appendJSONString(c.responseBody, r.Value)
 	}
-	c.out = appendString(append(c.out, `,"owner":`...), c.api.Handles.Owner(c.key))
+	c.responseBody = appendJSONString(append(c.responseBody, `,"owner":`...), c.api.Handles.Owner(c.key))
 	if r.Outcome == region.HandleClaimed {
-		return c.finishObject(http.StatusCreated)
+		return c.finishJSONResponse(http.StatusCreated)
 	}
-	return c.finishObject(http.StatusOK)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
-// claim is a request to claim or release a handle (unique name).
-type claim struct {
+// handleChange is a request to claim or release a handle (unique name).
+type handleChange struct {
 	op       region.Op
 	claimant string
 }
 
-// outcomeProblem returns a 409 error if the result r says that the handle (unique name) is already taken, a 404 error
+// problemForHandleOutcome returns a 409 error if the result r says that the handle (unique name) is already taken, a 404 error
 // if the handle is unclaimed, and nil otherwise.
-func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
+func (c *httpCall) problemForHandleOutcome(name string, r region.Result, asked handleChange) error {
 	switch r.Outcome {
 	case region.HandleTaken:
 		p := problemHandleTaken.withDetail("Choose another handle, or let its holder release it.")
@@ -194,24 +194,24 @@ func (c *call) outcomeProblem(name string, r region.Result, asked claim) error {
 		} else if asked.claimant == r.Value {
 			p = problemHandleTaken.withDetail("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
 		}
-		p.owner, p.claimant = c.api.Handles.Owner(name), r.Value
+		p.ownerRegion, p.currentClaimant = c.api.Handles.Owner(name), r.Value
 		return p
 	case region.HandleFree:
-		return c.absentProblem(region.Ref{Class: region.Handle, Key: name})
+		return c.notFoundProblem(region.Ref{Class: region.Handle, Key: name})
 	}
 	return nil
 }
 
-// handleProblem maps the errors that are specific to handles (unique names) to error responses. It returns nil for
+// problemForHandleError maps the errors that are specific to handles (unique names) to error responses. It returns nil for
 // other errors.
-func handleProblem(err error) *problem {
+func problemForHandleError(err error) *problem {
 	if e, ok := errors.AsType[*handles.UnavailableError](err); ok {
 		return problemNotLeader.withDetail("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
 	}
 	if r, ok := errors.AsType[*region.Reservation](err); ok {
 		p := problemHandleReserved.withDetail("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+
 			"Try again when that region is back, or removed from the world.", r.Batch.Region())
-		p.region = r.Batch.Region()
+		p.blockingRegion = r.Batch.Region()
 		return p
 	}
 	if errors.Is(err, region.ErrBatchHandleConflict) {

@@ -10,19 +10,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// memberValues holds the raw JSON values of an object's members, in the order of the names passed to parseObject. An
+// rawJSONFields holds the raw JSON values of an object's members, in the order of the names passed to parseObject. An
 // absent member is nil.
-type memberValues [numLineMembers][]byte
+type rawJSONFields [numBatchFields][]byte
 
 // take returns the JSON value at the given index, and clears it to mark it as used.
-func (v *memberValues) take(at int) (raw []byte) {
+func (v *rawJSONFields) take(at int) (raw []byte) {
 	raw, v[at] = v[at], nil
 	return raw
 }
 
 // parseObject returns the values of the named members of doc, which is compact JSON. It fails if doc is not an object
 // or has any other member.
-func parseObject(doc []byte, names ...string) (found memberValues, err error) {
+func parseObject(doc []byte, names ...string) (found rawJSONFields, err error) {
 	if doc[0] != '{' {
 		return found, problemInvalid.withDetail("Send a JSON object.")
 	}
@@ -41,26 +41,26 @@ func parseObject(doc []byte, names ...string) (found memberValues, err error) {
 	return found, nil
 }
 
-// readObject parses the request body as a JSON object that has only the named members.
-func (c *call) readObject(names ...string) (found memberValues, err error) {
+// parseBodyObject parses the request body as a JSON object that has only the named members.
+func (c *httpCall) parseBodyObject(names ...string) (found rawJSONFields, err error) {
 	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return found, err
 	}
 	return parseObject(c.compactBody, names...)
 }
 
-// readAmount parses an optional JSON request body whose only member is "by", the amount to add or subtract.
-func (c *call) readAmount() (memberValues, error) {
+// parseAmountBody parses an optional JSON request body whose only member is "by", the amount to add or subtract.
+func (c *httpCall) parseAmountBody() (rawJSONFields, error) {
 	if len(bytes.TrimSpace(c.body)) == 0 {
-		return memberValues{}, nil
+		return rawJSONFields{}, nil
 	}
-	return c.readObject("by")
+	return c.parseBodyObject("by")
 }
 
-// readName parses a JSON request body with a single string member, such as a tag, and checks the string with
+// parseNameFromBody parses a JSON request body with a single string member, such as a tag, and checks the string with
 // isValidName.
-func (c *call) readName(member string) (name string, err error) {
-	found, err := c.readObject(member)
+func (c *httpCall) parseNameFromBody(member string) (name string, err error) {
+	found, err := c.parseBodyObject(member)
 	if err != nil {
 		return "", err
 	}
@@ -97,8 +97,8 @@ func parseInteger(raw []byte) (n int64, ok bool) {
 	return n, err == nil
 }
 
-// maxFields limits the number of fields in a JSON merge patch, so that the whole patch fits into one log entry.
-const maxFields = 1000
+// maxPatchFields limits the number of fields in a JSON merge patch, so that the whole patch fits into one log entry.
+const maxPatchFields = 1000
 
 // parsePatch parses a one-level JSON merge patch, in which null removes a field.
 func parsePatch(object []byte) ([]region.Field, error) {
@@ -111,16 +111,16 @@ func parsePatch(object []byte) ([]region.Field, error) {
 		if !ok {
 			return nil, problemInvalid.withDetail("Name fields with 1 to %d bytes of UTF-8 without control characters, unlike %.64s.", maxNameBytes, raw)
 		}
-		if len(fields) == maxFields {
-			return nil, problemInvalid.withDetail("Change at most %d fields at once.", maxFields)
+		if len(fields) == maxPatchFields {
+			return nil, problemInvalid.withDetail("Change at most %d fields at once.", maxPatchFields)
 		}
-		fields = append(fields, fieldOf(name, value))
+		fields = append(fields, newPatchField(name, value))
 	}
 	return fields, nil
 }
 
-// fieldOf converts one member of a merge patch to a region.Field.
-func fieldOf(name string, value []byte) region.Field {
+// newPatchField converts one member of a merge patch to a region.Field.
+func newPatchField(name string, value []byte) region.Field {
 	if string(value) == "null" {
 		return region.Field{Name: name, Null: true}
 	}

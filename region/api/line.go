@@ -18,21 +18,21 @@ type batchLine struct {
 }
 
 // parseLine parses and validates one line of the batch.
-func (b *batch) parseLine(raw []byte) (l batchLine) {
-	if b.compactBody, l.err = compactLine(b.compactBody[:0], raw); l.err != nil {
+func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
+	if b.compactBody, l.err = compactJSONLine(b.compactBody[:0], raw); l.err != nil {
 		return l
 	}
-	in, err := parseLineMembers(b.compactBody)
-	if err == nil && in[lineID] != nil {
-		l.id, err = parseName("id", in[lineID])
+	in, err := parseBatchLineFields(b.compactBody)
+	if err == nil && in[batchFieldID] != nil {
+		l.id, err = parseName("id", in[batchFieldID])
 	}
-	if maxBytes := bodyLimit(string(in[lineOp]) == `"text.splice"`); err == nil && len(raw) > maxBytes {
+	if maxBytes := bodyLimit(string(in[batchFieldOp]) == `"text.splice"`); err == nil && len(raw) > maxBytes {
 		err = problemTooLarge.withDetail("Send at most %d bytes in such a line.", maxBytes)
 	}
 	if err == nil {
-		expires, match := in.take(lineExpires), in.take(lineIfMatch)
-		if l.write, err = lineWrite(in); err == nil {
-			err = b.parseLineLifecycle(&l.write, expires, match)
+		expires, match := in.take(batchFieldExpires), in.take(batchFieldIfMatch)
+		if l.write, err = writeFromBatchLine(in); err == nil {
+			err = b.parseLineExpiresAndIfMatch(&l.write, expires, match)
 		}
 	}
 	switch l.err = err; {
@@ -42,14 +42,14 @@ func (b *batch) parseLine(raw []byte) (l batchLine) {
 	case err == nil && b.options.mustExist && !l.write.MustExist:
 		l.err = problemMalformed.withDetail(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
 	case err == nil:
-		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.checkPin(l.write.Key)
+		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.checkKeyResidency(l.write.Key)
 	}
 	return l
 }
 
-// compactLine is like compactJSON for one NDJSON line. Its error has a hint if the line breaks seem to have been
+// compactJSONLine is like compactJSON for one NDJSON line. Its error has a hint if the line breaks seem to have been
 // stripped.
-func compactLine(dst, raw []byte) ([]byte, error) {
+func compactJSONLine(dst, raw []byte) ([]byte, error) {
 	dst, err := compactJSON(dst, raw)
 	if err != nil && bytes.Contains(raw, []byte("}{")) {
 		err = problemMalformed.withDetail("Send one JSON object a line. curl -d removes the line ends: use --data-binary.")
@@ -63,33 +63,33 @@ func BatchLineKey(text []byte) (key string, ok bool) {
 	if err != nil {
 		return "", false
 	}
-	in, err := parseLineMembers(doc)
+	in, err := parseBatchLineFields(doc)
 	if err != nil {
 		return "", false
 	}
-	return unquoteName(in[lineKey])
+	return unquoteName(in[batchFieldKey])
 }
 
 // lineIdempotency derives a line's idempotency key from the batch's key and the line's ID or, without an ID, its index.
 // It returns the zero value if the batch has no idempotency key.
-func (b *batch) lineIdempotency(id string, raw []byte, w *region.Write) region.Idempotency {
+func (b *batchRequest) lineIdempotency(id string, raw []byte, w *region.Write) region.Idempotency {
 	if b.options.idempotency.Key == "" {
 		return region.Idempotency{}
 	}
 	if id == "" {
-		id = strconv.Itoa(b.parsed)
+		id = strconv.Itoa(b.parsedLineCount)
 	}
 	return region.Idempotency{Key: b.options.idempotency.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Flags: region.RequestFlagsOf(w.Expires, w.MustExist)}
 }
 
-// lineWrite builds a write from the JSON members of a batch line.
-func lineWrite(in memberValues) (region.Write, error) {
-	key, op := in[lineKey], in[lineOp]
-	w, err := parseOp(op, &in)
+// writeFromBatchLine builds a write from the JSON members of a batch line.
+func writeFromBatchLine(in rawJSONFields) (region.Write, error) {
+	key, op := in[batchFieldKey], in[batchFieldOp]
+	w, err := parseBatchOp(op, &in)
 	if w.Op == 0 {
 		return w, err
 	}
-	if slices.ContainsFunc(in[lineOp+1:], func(raw []byte) bool { return raw != nil }) {
+	if slices.ContainsFunc(in[batchFieldOp+1:], func(raw []byte) bool { return raw != nil }) {
 		return w, problemInvalid.withDetail("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = unquoteName(key)

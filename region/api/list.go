@@ -13,44 +13,44 @@ import (
 )
 
 const (
-	defaultLimit = "100"
-	maxRecords   = 1000    // maximum number of records in a list page or in POST /read
-	maxListBytes = 1 << 20 // response size at which a list page is cut off
-	maxSkipped   = 10_000  // a list page is cut off after skipping this many expired or deleted rows
+	defaultPageSize       = "100"
+	maxRecordsPerResponse = 1000    // maximum number of records in a list page or in POST /read
+	maxListBytes          = 1 << 20 // response size at which a list page is cut off
+	maxSkippedRowsPerPage = 10_000  // a list page is cut off after skipping this many expired or deleted rows
 )
 
-// listRoutes returns, for each data class, the GET route that lists its records.
-func listRoutes() (routes []route) {
+// routesForListing returns, for each data class, the GET route that lists its records.
+func routesForListing() (routes []route) {
 	for _, class := range region.Classes() {
-		routes = append(routes, route{"GET", "/" + class.String(), kindList, func(c *call) error { return c.list(class) }})
+		routes = append(routes, route{"GET", "/" + class.String(), kindList, func(c *httpCall) error { return c.listRecords(class) }})
 	}
 	return routes
 }
 
-// list responds with one page of the records of the given data class.
-func (c *call) list(class region.Class) error {
+// listRecords responds with one page of the records of the given data class.
+func (c *httpCall) listRecords(class region.Class) error {
 	_, query, _ := strings.Cut(c.uri, "?")
-	r, err := ParseRange(class, query)
+	r, err := ParseListQuery(class, query)
 	if err != nil {
 		return err
 	}
-	r.Now, r.MaxSkippedRows = c.api.Positions.WorldClock(), maxSkipped
+	r.Now, r.MaxSkippedRows = c.api.Positions.WorldClock(), maxSkippedRowsPerPage
 	page, err := c.api.Reader.List(c.ctx, r, maxListBytes)
 	if err != nil {
 		return err
 	}
 	c.setVersion(page.Vector)
-	c.out = c.appendItems(append(c.out[:0], '{'), r, page)
+	c.responseBody = c.appendItems(append(c.responseBody[:0], '{'), r, page)
 	if class.Pinnable() {
-		c.out = c.appendRemotePins(c.out, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
+		c.responseBody = c.appendPrefixesPinnedElsewhere(c.responseBody, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
-	c.out = append(c.appendVersionOf(c.out, class), '}')
+	c.responseBody = append(c.appendVersionForClass(c.responseBody, class), '}')
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
-// ParseRange parses the query string of a list request. An empty parameter takes its default.
-func ParseRange(class region.Class, raw string) (r region.Range, err error) {
+// ParseListQuery parses the query string of a list request. An empty parameter takes its default.
+func ParseListQuery(class region.Class, raw string) (r region.Range, err error) {
 	query, err := parseQuery(raw)
 	if err = cmp.Or(err, checkListParameters(query)); err != nil {
 		return r, err
@@ -59,9 +59,9 @@ func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	if order != "asc" && order != "desc" {
 		return r, problemMalformed.withDetail("Use ?order=asc, the default, or ?order=desc.")
 	}
-	limit, err := strconv.Atoi(cmp.Or(query.Get("limit"), defaultLimit))
-	if err != nil || limit < 1 || limit > maxRecords {
-		return r, problemMalformed.withDetail("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecords)
+	limit, err := strconv.Atoi(cmp.Or(query.Get("limit"), defaultPageSize))
+	if err != nil || limit < 1 || limit > maxRecordsPerResponse {
+		return r, problemMalformed.withDetail("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecordsPerResponse)
 	}
 	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: order == "desc", Limit: limit}
 	if class == region.Handle {
@@ -87,7 +87,7 @@ func checkListParameters(query url.Values) error {
 // appendItems appends a page of records as the JSON member "items", followed by the pagination cursor. It omits records
 // whose keys were pinned to another region after they were written here, because this region must no longer serve those
 // keys.
-func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
+func (c *httpCall) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
 	for i, item := range page.Items {
@@ -95,48 +95,48 @@ func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 			page.Next = page.Items[i-1].Key
 			break
 		}
-		if c.api.checkRefPin(item.Ref) == nil {
-			b = appendString(append(append(b, comma...), `{"key":`...), item.Key)
-			b, comma = append(c.appendItem(b, &item), '}'), ","
+		if c.api.checkRecordResidency(item.Ref) == nil {
+			b = appendJSONString(append(append(b, comma...), `{"key":`...), item.Key)
+			b, comma = append(c.appendRecordJSON(b, &item), '}'), ","
 		}
 	}
 	if b = append(b, ']'); page.Next == "" {
 		return b
 	}
-	return c.appendNext(b, r, page.Next)
+	return c.appendNextPageCursor(b, r, page.Next)
 }
 
-// appendNext appends the pagination cursor (the JSON members "next" and "next_region") for a page that ends at key. A
+// appendNextPageCursor appends the pagination cursor (the JSON members "next" and "next_region") for a page that ends at key. A
 // key that is pinned to another region must not be revealed, so the cursor then skips the whole pinned prefix instead.
-func (c *call) appendNext(b []byte, r region.Range, key string) []byte {
+func (c *httpCall) appendNextPageCursor(b []byte, r region.Range, key string) []byte {
 	prefix, home := c.api.cfg.Topology().Pins.Find(key)
 	switch {
 	case home == "" || !r.Class.Pinnable():
-		return appendString(append(b, `,"next":`...), key)
+		return appendJSONString(append(b, `,"next":`...), key)
 	case home == c.api.cfg.Region:
 	case r.Descending:
 		key = prefix
 	default:
-		key = lastKey(prefix)
+		key = maxKeyWithPrefix(prefix)
 	}
-	b = appendString(append(b, `,"next":`...), key)
-	return appendString(append(b, `,"next_region":`...), c.api.cfg.Region)
+	b = appendJSONString(append(b, `,"next":`...), key)
+	return appendJSONString(append(b, `,"next_region":`...), c.api.cfg.Region)
 }
 
-// lastKey returns the greatest valid key with prefix. It pads the prefix to the maximum length with the greatest
+// maxKeyWithPrefix returns the greatest valid key with prefix. It pads the prefix to the maximum length with the greatest
 // characters that fit.
-func lastKey(prefix string) string {
+func maxKeyWithPrefix(prefix string) string {
 	room := max(0, maxNameBytes-len(prefix))
 	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
 }
 
-// appendRemotePins appends the JSON member "pinned", which maps each key prefix that is stored only in another region
+// appendPrefixesPinnedElsewhere appends the JSON member "pinned", which maps each key prefix that is stored only in another region
 // to that region. It appends nothing if there is no such prefix.
-func (c *call) appendRemotePins(b []byte, pins region.Pins) []byte {
+func (c *httpCall) appendPrefixesPinnedElsewhere(b []byte, pins region.Pins) []byte {
 	var homes []region.Field
 	for _, pinned := range slices.Sorted(maps.Keys(pins)) {
 		if home := pins[pinned]; home != c.api.cfg.Region {
-			homes = append(homes, region.Field{Name: pinned, Value: string(appendString(nil, home))})
+			homes = append(homes, region.Field{Name: pinned, Value: string(appendJSONString(nil, home))})
 		}
 	}
 	if homes == nil {

@@ -20,7 +20,7 @@ const (
 
 // getLog responds with a page of length-prefixed log entries, starting at ?from=epoch.seq. An empty page means that the
 // region has no further entries.
-func (c *call) getLog(query url.Values) error {
+func (c *httpCall) getLog(query url.Values) error {
 	if !c.api.Positions.RegionExists(c.key) {
 		return problemNoRoute.withDetail("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().RegionNames())
 	}
@@ -29,10 +29,10 @@ func (c *call) getLog(query url.Values) error {
 		return err
 	}
 	if query.Get("gap") == "1" && c.key == c.api.cfg.Region {
-		c.api.cfg.OnGap(from)
+		c.api.cfg.OnStreamGap(from)
 	}
-	c.ctx = c.api.deadlines.withTimeout(c.api.cfg.Timeout, c.start)
-	records, err := c.api.Log(c.ctx, origin, from, maxLogPageBytes)
+	c.ctx = c.api.deadlines.withTimeout(c.api.cfg.RequestTimeout, c.startedAt)
+	records, err := c.api.ReadLog(c.ctx, origin, from, maxLogPageBytes)
 	if errors.Is(err, region.ErrTrimmed) {
 		return problemLogTrimmed.withDetail("Ask another region, or take a snapshot: entry %d of %s is no longer kept.", from, origin)
 	}
@@ -41,10 +41,10 @@ func (c *call) getLog(query url.Values) error {
 	}
 	c.setHeaders(http.StatusOK, contentBinary)
 	c.req.Response.Header.Set("X-Log-Origin", origin.String())
-	return c.streamOrBuffer(func(w io.Writer) error { return writePage(w, records) })
+	return c.streamOrBuffer(func(w io.Writer) error { return writeLogPage(w, records) })
 }
 
-func writePage(w io.Writer, records []region.EncodedEntry) error {
+func writeLogPage(w io.Writer, records []region.EncodedEntry) error {
 	page := bufio.NewWriterSize(w, logBufferBytes)
 	for _, record := range records {
 		if err := region.WriteFrame(page, record.Payload); err != nil {

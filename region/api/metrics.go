@@ -9,10 +9,10 @@ import (
 )
 
 type metrics struct {
-	latency  *prometheus.HistogramVec
-	requests *prometheus.CounterVec
-	problems *prometheus.CounterVec
-	digests  *digestCollector
+	latency        *prometheus.HistogramVec
+	requests       *prometheus.CounterVec
+	errorResponses *prometheus.CounterVec
+	digests        *digestCollector
 
 	snapshotsSent, snapshotsAborted, snapshotsRefused prometheus.Counter // snapshot requests, by result
 	snapshotBytes                                     prometheus.Counter
@@ -35,7 +35,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		snapshotsRefused: snapshots.WithLabelValues("refused"),
 		snapshotBytes:    metric.Counter(reg, "pangea_snapshot_bytes_total", "Bytes of snapshots sent to peers."),
 		snapshotsActive:  metric.Gauge(reg, "pangea_snapshots_in_flight", "Snapshots being sent."),
-		problems: metric.CounterVec(reg, "pangea_problems_total",
+		errorResponses: metric.CounterVec(reg, "pangea_problems_total",
 			"Error responses, by problem type. After status 503 nothing was written; after 504 the outcome is unknown.", "problem"),
 		digests: newDigestCollector(),
 	}
@@ -43,7 +43,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		reg.MustRegister(m.digests)
 	}
 	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, problemEscrowUnavailable, problemUnknownOutcome, problemNotAcknowledged} {
-		m.problems.WithLabelValues(k.name)
+		m.errorResponses.WithLabelValues(k.name)
 	}
 	return m
 }

@@ -20,9 +20,9 @@ type requestOptions struct {
 	expires   region.Expiry
 	mustExist bool
 
-	minimal bool // Prefer: return=minimal, which omits the response body of a write
+	preferMinimalResponse bool // Prefer: return=minimal, which omits the response body of a write
 
-	vectorWait, ackWait time.Duration
+	minVectorTimeout, ackTimeout time.Duration
 }
 
 // ackLevel is the value of X-Ack: which regions must store a write before it is acknowledged.
@@ -43,20 +43,20 @@ func (a ackLevel) needsPeers() bool { return a >= ackPeer }
 // X-Min-Version-Vector, and then for peers to store the write.
 func (c *requestOptions) maxWait() time.Duration {
 	if c.minVector == nil {
-		return c.ackWait
+		return c.ackTimeout
 	}
-	return c.ackWait + c.vectorWait
+	return c.ackTimeout + c.minVectorTimeout
 }
 
-func (c *call) parseOptions(write bool) (err error) {
-	c.options = requestOptions{vectorWait: time.Second, ackWait: 2 * time.Second}
+func (c *httpCall) parseOptions(write bool) (err error) {
+	c.options = requestOptions{minVectorTimeout: time.Second, ackTimeout: 2 * time.Second}
 	head := &c.req.Request.Header
 	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
-		return problemOtherRegion.withDetail("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
+		return problemWrongRegion.withDetail("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
 	}
 	if values := head.PeekAll("X-Min-Version-Vector"); len(values) > 0 {
 		if c.options.minVector, err = crdt.ParseVector(joinValues(values)); err != nil {
-			return badVector(err)
+			return badVectorProblem(err)
 		}
 	}
 	for i, value := range head.PeekAll("X-Ack") {
@@ -68,9 +68,9 @@ func (c *call) parseOptions(write bool) (err error) {
 	}
 	preferences := head.PeekAll("Prefer")
 	if wait, ok := httpserver.PreferredWait(preferences); ok {
-		c.options.vectorWait, c.options.ackWait = wait, wait
+		c.options.minVectorTimeout, c.options.ackTimeout = wait, wait
 	}
-	c.options.minimal = httpserver.PrefersMinimal(preferences)
+	c.options.preferMinimalResponse = httpserver.PrefersMinimal(preferences)
 	if !write {
 		return nil
 	}
@@ -79,13 +79,13 @@ func (c *call) parseOptions(write bool) (err error) {
 			return problemMalformed.withDetail("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 		}
 	}
-	return c.parseLifecycleHeaders()
+	return c.parseExpiresAndIfMatch()
 }
 
 // joinValues joins the values of a repeated header or parameter with commas.
 func joinValues(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
 
-func badVector(err error) *problem {
+func badVectorProblem(err error) *problem {
 	return problemMalformed.withDetail("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxParameters is the maximum number of query parameters that checkQuery accepts in a request.
-const maxParameters = 100
+// maxQueryParameters is the maximum number of query parameters that checkQuery accepts in a request.
+const maxQueryParameters = 100
 
 // CheckRouterRequest validates a request that a router serves itself instead of forwarding it. It rejects unsupported
 // query parameters and conditional (If-*) headers that would be unsafe to ignore. The error's text is meant for the
@@ -22,21 +22,21 @@ const maxParameters = 100
 func CheckRouterRequest(head *fasthttp.RequestHeader, uri string) error {
 	write := !head.IsGet() && !head.IsHead()
 	for name, value := range head.All() {
-		if write && isCondition(name, value) {
+		if write && isConditionalHeader(name, value) {
 			return problemMalformed.withDetail("Leave out %.32s: this route evaluates no conditions.", name)
 		}
 	}
 	return checkQuery(string(head.Method()), uri, write)
 }
 
-// isCondition reports whether a header makes a request conditional, as If-None-Match does.
-func isCondition(name, value []byte) bool {
+// isConditionalHeader reports whether a header makes a request conditional, as If-None-Match does.
+func isConditionalHeader(name, value []byte) bool {
 	return bytes.HasPrefix(name, []byte("If-")) && len(value) > 0
 }
 
-// parametersOf returns the query parameters that a route accepts. It does not cover the list routes, /changes and
+// allowedQueryParameters returns the query parameters that a route accepts. It does not cover the list routes, /changes and
 // /ticket, whose handlers validate their queries themselves.
-func parametersOf(method, root, rest string) []string {
+func allowedQueryParameters(method, root, rest string) []string {
 	switch {
 	case root == "handle" && method == http.MethodDelete:
 		return []string{"claimant"}
@@ -76,16 +76,16 @@ func checkQuery(method, uri string, write bool) error {
 		return problemMalformed.withDetail("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
 	case root == "release", root == "freeze":
 		return problemMalformed.withDetail("Send no query: this route takes none, and has no dry run.")
-	case strings.Count(query, "&") >= maxParameters:
-		return problemMalformed.withDetail("Send at most %d query parameters.", maxParameters)
+	case strings.Count(query, "&") >= maxQueryParameters:
+		return problemMalformed.withDetail("Send at most %d query parameters.", maxQueryParameters)
 	}
-	takes, seen := parametersOf(method, root, rest), map[string]string{}
+	takes, seen := allowedQueryParameters(method, root, rest), map[string]string{}
 	for pair := range strings.SplitSeq(query, "&") {
 		name, value, _ := strings.Cut(pair, "=")
 		if decoded, err := url.QueryUnescape(name); err == nil {
 			name = decoded
 		}
-		if isProbeLabel(path, name) {
+		if isHealthCheckLabel(path, name) {
 			continue
 		}
 		if slices.Contains(takes, name) {
@@ -93,9 +93,9 @@ func checkQuery(method, uri string, write bool) error {
 				return problemMalformed.withDetail("Send ?%s= once.", name)
 			}
 			seen[name] = value
-		} else if advice := parameterAdvice(name, write); advice != "" {
+		} else if advice := unknownParameterHint(name, write); advice != "" {
 			return problemMalformed.withDetail("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
-		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && parameterAdvice(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
+		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && unknownParameterHint(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
 			return problemMalformed.withDetail("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
 		} else if write && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
 			return problemMalformed.withDetail("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
@@ -104,15 +104,15 @@ func checkQuery(method, uri string, write bool) error {
 	return nil
 }
 
-// isProbeLabel reports whether a query parameter merely labels a health check or a link. Such parameters are accepted,
+// isHealthCheckLabel reports whether a query parameter merely labels a health check or a link. Such parameters are accepted,
 // because a load balancer would mistake a 400 for an outage.
-func isProbeLabel(path, name string) bool {
+func isHealthCheckLabel(path, name string) bool {
 	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
 
-// parameterAdvice returns the error hint for a parameter that the route does not take, or "" if the parameter can be
+// unknownParameterHint returns the error hint for a parameter that the route does not take, or "" if the parameter can be
 // ignored.
-func parameterAdvice(name string, write bool) string {
+func unknownParameterHint(name string, write bool) string {
 	name = strings.Map(func(r rune) rune {
 		if strings.ContainsRune("-_.[]?$ ", r) {
 			return -1
@@ -120,25 +120,25 @@ func parameterAdvice(name string, write bool) string {
 		return r
 	}, strings.TrimPrefix(strings.ToLower(name), "amp;"))
 	switch {
-	case strings.Contains(name, "dryrun"), resembles(name, "dry", "dryrun"), write && resembles(name, "noop whatif pretend preview simulate", "validateonly"):
+	case strings.Contains(name, "dryrun"), isLikelyMisspelling(name, "dry", "dryrun"), write && isLikelyMisspelling(name, "noop whatif pretend preview simulate", "validateonly"):
 		return "It has no dry run, and nothing was done."
-	case resembles(name, "from gap for to next atom follow", "prefix after limit order class bucket before", "atomic consistency"):
+	case isLikelyMisspelling(name, "from gap for to next atom follow", "prefix after limit order class bucket before", "atomic consistency"):
 		return "Correct the name, or leave it out."
-	case resembles(name, "id key op by tag at seen", "value delete insert", "claimant prefixes"):
+	case isLikelyMisspelling(name, "id key op by tag at seen", "value delete insert", "claimant prefixes"):
 		return "Send the arguments of a write in its JSON body."
-	case resembles(name, "ack xack wait prefer ttl", "ifmatch", "expires ifnonematch idempotencykey onlyregion versionvector minversionvector lasteventid"):
+	case isLikelyMisspelling(name, "ack xack wait prefer ttl", "ifmatch", "expires ifnonematch idempotencykey onlyregion versionvector minversionvector lasteventid"):
 		return "Send it as a header, such as X-Expires or X-Ack."
 	}
 	return ""
 }
 
-// resembles reports whether name is a likely misspelling of a word in the space-separated lists. Words in lists[i]
+// isLikelyMisspelling reports whether name is a likely misspelling of a word in the space-separated lists. Words in lists[i]
 // allow i typing errors, and any word allows a final s or a doubled last character. Short words belong in lists[0]:
 // "foo" is not a misspelling of "for".
-func resembles(name string, lists ...string) bool {
+func isLikelyMisspelling(name string, lists ...string) bool {
 	for edits, list := range lists {
 		for word := range strings.SplitSeq(list, " ") {
-			if end, ok := strings.CutPrefix(name, word); ok && (end == "s" || end == word[len(word)-1:]) || withinEdits(name, word, edits) {
+			if end, ok := strings.CutPrefix(name, word); ok && (end == "s" || end == word[len(word)-1:]) || withinEditDistance(name, word, edits) {
 				return true
 			}
 		}
@@ -146,14 +146,14 @@ func resembles(name string, lists ...string) bool {
 	return false
 }
 
-// withinEdits reports whether at most n insertions, deletions, replacements and swaps of adjacent bytes turn a into b.
-func withinEdits(a, b string, n int) bool {
+// withinEditDistance reports whether at most n insertions, deletions, replacements and swaps of adjacent bytes turn a into b.
+func withinEditDistance(a, b string, n int) bool {
 	for a != "" && b != "" && a[0] == b[0] {
 		a, b = a[1:], b[1:]
 	}
 	if a == "" || b == "" || n == 0 {
 		return len(a)+len(b) <= n
 	}
-	return withinEdits(a[1:], b, n-1) || withinEdits(a, b[1:], n-1) || withinEdits(a[1:], b[1:], n-1) ||
-		len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0] && withinEdits(a[2:], b[2:], n-1)
+	return withinEditDistance(a[1:], b, n-1) || withinEditDistance(a, b[1:], n-1) || withinEditDistance(a[1:], b[1:], n-1) ||
+		len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0] && withinEditDistance(a[2:], b[2:], n-1)
 }

@@ -8,49 +8,49 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxReadBytes limits the response of POST /read.
-const maxReadBytes = 8 << 20
+// maxBulkReadBytes limits the response of POST /read.
+const maxBulkReadBytes = 8 << 20
 
-// readRequestLine is one line of POST /read: the record to read, or the line's error.
-type readRequestLine struct {
+// bulkReadLine is one line of POST /read: the record to read, or the line's error.
+type bulkReadLine struct {
 	region.Ref
 	err error
 }
 
-// postRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
-func (c *call) postRead() error {
-	lines, err := c.parseReadLines()
+// serveBulkRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
+func (c *httpCall) serveBulkRead() error {
+	lines, err := c.parseBulkReadBody()
 	if err != nil {
 		return err
 	}
-	refs, err := c.storedRefs(lines)
+	refs, err := c.resolveRecordRefs(lines)
 	if err != nil {
 		return err
 	}
-	page, err := c.api.Reader.Read(c.ctx, refs, maxReadBytes)
+	page, err := c.api.Reader.Read(c.ctx, refs, maxBulkReadBytes)
 	if err != nil {
 		return err
 	}
 	c.setVersion(page.Vector)
 	if page.More || !c.encodeReadResults(lines, page.Items) {
 		c.version = nil // The error response has no data, and so no version vector.
-		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxReadBytes)
+		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxBulkReadBytes)
 	}
 	c.send(http.StatusOK, contentNDJSON)
 	return nil
 }
 
-// parseReadLines parses the non-blank lines of the body of POST /read.
-func (c *call) parseReadLines() (lines []readRequestLine, err error) {
+// parseBulkReadBody parses the non-blank lines of the body of POST /read.
+func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 	for text := range bytes.Lines(c.body) {
 		if text = bytes.TrimSpace(text); len(text) == 0 {
 			continue
 		}
-		if len(lines) == maxRecords {
-			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecords)
+		if len(lines) == maxRecordsPerResponse {
+			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecordsPerResponse)
 		}
-		ref, err := parseRef(text)
-		lines = append(lines, readRequestLine{ref, cmp.Or(err, c.api.checkRefPin(ref))})
+		ref, err := parseRecordRef(text)
+		lines = append(lines, bulkReadLine{ref, cmp.Or(err, c.api.checkRecordResidency(ref))})
 	}
 	if lines == nil {
 		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
@@ -58,14 +58,14 @@ func (c *call) parseReadLines() (lines []readRequestLine, err error) {
 	return lines, nil
 }
 
-// ReadLineRef returns the record that a line of POST /read names. ok is false if the line is invalid.
-func ReadLineRef(text []byte) (ref region.Ref, ok bool) {
-	ref, err := parseRef(text)
+// ParseBulkReadLine returns the record that a line of POST /read names. ok is false if the line is invalid.
+func ParseBulkReadLine(text []byte) (ref region.Ref, ok bool) {
+	ref, err := parseRecordRef(text)
 	return ref, err == nil
 }
 
-func parseRef(text []byte) (ref region.Ref, err error) {
-	doc, err := compactLine(nil, text)
+func parseRecordRef(text []byte) (ref region.Ref, err error) {
+	doc, err := compactJSONLine(nil, text)
 	if err != nil {
 		return ref, err
 	}
@@ -84,9 +84,9 @@ func parseRef(text []byte) (ref region.Ref, err error) {
 	return region.Ref{Class: region.ClassNamed(class), Key: key}, nil
 }
 
-// storedRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
+// resolveRecordRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
 // spelling under which the handle is stored.
-func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error) {
+func (c *httpCall) resolveRecordRefs(lines []bulkReadLine) (refs []region.Ref, err error) {
 	for _, l := range lines {
 		if l.err != nil {
 			continue
@@ -101,10 +101,10 @@ func (c *call) storedRefs(lines []readRequestLine) (refs []region.Ref, err error
 	return refs, nil
 }
 
-// encodeReadResults encodes the response body of POST /read, and reports whether it is within maxReadBytes. items has
+// encodeReadResults encodes the response body of POST /read, and reports whether it is within maxBulkReadBytes. items has
 // one element per valid request line.
-func (c *call) encodeReadResults(lines []readRequestLine, items []region.Item) bool {
-	c.out = c.out[:0]
+func (c *httpCall) encodeReadResults(lines []bulkReadLine, items []region.Item) bool {
+	c.responseBody = c.responseBody[:0]
 	now := c.api.Positions.WorldClock()
 	for i := range items {
 		if items[i].Expires.Passed(now) {
@@ -115,28 +115,28 @@ func (c *call) encodeReadResults(lines []readRequestLine, items []region.Item) b
 		var item *region.Item
 		if l.err == nil {
 			if item, items = &items[0], items[1:]; !item.Exists {
-				l.err = c.absentProblem(item.Ref)
+				l.err = c.notFoundProblem(item.Ref)
 			}
 		}
-		if c.out = c.appendLine(c.out, l, item); len(c.out) > maxReadBytes {
+		if c.responseBody = c.appendReadResultLine(c.responseBody, l, item); len(c.responseBody) > maxBulkReadBytes {
 			return false
 		}
 	}
 	return true
 }
 
-func (c *call) appendLine(b []byte, l readRequestLine, item *region.Item) []byte {
+func (c *httpCall) appendReadResultLine(b []byte, l bulkReadLine, item *region.Item) []byte {
 	if b = append(b, '{'); l.err != nil {
 		b = c.appendProblem(b, c.asProblem(l.err))
 	} else {
 		b = append(b, `"status":200`...)
 	}
 	if l.Key != "" {
-		b = appendString(append(b, `,"class":`...), l.Class.String())
-		b = appendString(append(b, `,"key":`...), l.Key)
+		b = appendJSONString(append(b, `,"class":`...), l.Class.String())
+		b = appendJSONString(append(b, `,"key":`...), l.Key)
 	}
 	if l.err == nil {
-		b = c.appendItem(b, item)
+		b = c.appendRecordJSON(b, item)
 	}
-	return append(c.appendVersionOf(b, l.Class), '}', '\n')
+	return append(c.appendVersionForClass(b, l.Class), '}', '\n')
 }

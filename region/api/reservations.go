@@ -8,22 +8,22 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// reserve serves POST /reserve, the prepare phase of the two-phase commit of an atomic batch. The coordinating peer
+// reserveHandles serves POST /reserve, the prepare phase of the two-phase commit of an atomic batch. The coordinating peer
 // uses it to reserve handles (unique names) that this region owns.
-func (c *call) reserve() error {
-	return servePeer(c, func(request handles.ReserveRequest) (any, error) {
+func (c *httpCall) reserveHandles() error {
+	return servePeerRequest(c, func(request handles.ReserveRequest) (any, error) {
 		unfit := func(w handles.ReserveIntent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
 		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
 			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
 		}
-		return c.api.Handles.Reserve(c.ctx, request, c.options.ackWait), nil
+		return c.api.Handles.Reserve(c.ctx, request, c.options.ackTimeout), nil
 	})
 }
 
-// settle serves POST /settle, which resolves an in-doubt two-phase commit that this region coordinated. The caller is a
+// settleReservation serves POST /settle, which resolves an in-doubt two-phase commit that this region coordinated. The caller is a
 // region that still has a handle (unique name) reserved for the batch in question.
-func (c *call) settle() error {
-	return servePeer(c, func(q handles.SettleRequest) (any, error) {
+func (c *httpCall) settleReservation() error {
+	return servePeerRequest(c, func(q handles.SettleRequest) (any, error) {
 		if err := checkKey(q.Name); err != nil {
 			return nil, err
 		}
@@ -31,16 +31,16 @@ func (c *call) settle() error {
 	})
 }
 
-// servePeer decodes a peer's JSON request and responds with the result of serve. It relays a request that is addressed
+// servePeerRequest decodes a peer's JSON request and responds with the result of serve. It relays a request that is addressed
 // to a third region.
-func servePeer[T any](c *call, serve func(T) (any, error)) error {
+func servePeerRequest[T any](c *httpCall, serve func(T) (any, error)) error {
 	if to := string(c.req.QueryArgs().Peek("to")); to != "" && to != c.api.cfg.Region {
 		if c.req.Request.Header.Peek(handles.ForwardOnwardHeader) == nil {
-			return problemOtherRegion.withDetail("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
+			return problemWrongRegion.withDetail("This is %s, not %.64q: check the addresses in topology.yaml.", c.api.cfg.Region, to)
 		}
 		reply, err := c.api.Handles.Send(c.ctx, c.forwardedRequest(true), to)
 		if err == nil {
-			c.relay(reply, "Content-Type")
+			c.relayReply(reply, "Content-Type")
 		}
 		return err
 	}

@@ -23,7 +23,7 @@ const (
 	contentBinary      = "application/octet-stream"
 )
 
-func appendString(b []byte, s string) []byte {
+func appendJSONString(b []byte, s string) []byte {
 	b, _ = jsontext.AppendQuote(b, s) // The only error is invalid UTF-8, which AppendQuote replaces.
 	return b
 }
@@ -34,7 +34,7 @@ func appendTags(b []byte, tags []string) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendString(b, tag)
+		b = appendJSONString(b, tag)
 	}
 	return append(b, ']')
 }
@@ -46,37 +46,37 @@ func appendFields(b []byte, fields []region.Field) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = append(append(appendString(b, f.Name), ':'), f.Value...)
+		b = append(append(appendJSONString(b, f.Name), ':'), f.Value...)
 	}
 	return append(b, '}')
 }
 
-// beginObject starts the response body with {"<name>":"<key>","<member>": and leaves the value to the caller.
-func (c *call) beginObject(name, member string) {
-	c.out = append(append(append(c.out[:0], `{"`...), name...), `":`...)
-	c.out = appendString(c.out, c.key)
-	c.out = append(append(append(c.out, `,"`...), member...), `":`...)
+// beginJSONResponse starts the response body with {"<name>":"<key>","<member>": and leaves the value to the caller.
+func (c *httpCall) beginJSONResponse(name, member string) {
+	c.responseBody = append(append(append(c.responseBody[:0], `{"`...), name...), `":`...)
+	c.responseBody = appendJSONString(c.responseBody, c.key)
+	c.responseBody = append(append(append(c.responseBody, `,"`...), member...), `":`...)
 }
 
 // respondValue responds with the key and its value. text must be JSON.
-func (c *call) respondValue(text string) error {
-	c.beginObject("key", "value")
-	c.out = append(c.out, text...)
-	return c.finishObject(http.StatusOK)
+func (c *httpCall) respondValue(text string) error {
+	c.beginJSONResponse("key", "value")
+	c.responseBody = append(c.responseBody, text...)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
-// respondCount responds with a counter's value.
-func (c *call) respondCount(value string) error {
-	c.beginObject("key", "value")
-	c.out = appendCount(c.out, value)
-	return c.finishObject(http.StatusOK)
+// respondCounterValue responds with a counter's value.
+func (c *httpCall) respondCounterValue(value string) error {
+	c.beginJSONResponse("key", "value")
+	c.responseBody = appendCounterValue(c.responseBody, value)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
 // maxSafeInteger is 2^53-1, JavaScript's Number.MAX_SAFE_INTEGER.
 const maxSafeInteger = "9007199254740991"
 
-// appendCount appends a counter's value. Beyond maxSafeInteger it adds the member "exact", with the value as a string.
-func appendCount(b []byte, value string) []byte {
+// appendCounterValue appends a counter's value. Beyond maxSafeInteger it adds the member "exact", with the value as a string.
+func appendCounterValue(b []byte, value string) []byte {
 	b = append(b, value...)
 	digits := strings.TrimPrefix(value, "-")
 	if len(digits) < len(maxSafeInteger) || len(digits) == len(maxSafeInteger) && digits <= maxSafeInteger {
@@ -85,20 +85,20 @@ func appendCount(b []byte, value string) []byte {
 	return append(append(append(b, `,"exact":"`...), value...), '"')
 }
 
-// finishObject appends the version vector to the JSON object in the response buffer, closes the object, and sends it.
-func (c *call) finishObject(status int) error {
-	c.out = append(c.appendVersion(c.out), '}')
+// finishJSONResponse appends the version vector to the JSON object in the response buffer, closes the object, and sends it.
+func (c *httpCall) finishJSONResponse(status int) error {
+	c.responseBody = append(c.appendVersion(c.responseBody), '}')
 	c.send(status, contentJSON)
 	return nil
 }
 
 // appendVersion appends the JSON member "version_vector".
-func (c *call) appendVersion(b []byte) []byte {
-	return append(append(append(b, `,"version_vector":"`...), c.version.value...), '"')
+func (c *httpCall) appendVersion(b []byte) []byte {
+	return append(append(append(b, `,"version_vector":"`...), c.version.headerValue...), '"')
 }
 
-// respondMinimal responds with 204 to a write that has "Prefer: return=minimal".
-func (c *call) respondMinimal() error {
+// respondNoContent responds with 204 to a write that has "Prefer: return=minimal".
+func (c *httpCall) respondNoContent() error {
 	c.setHeaders(http.StatusNoContent, "")
 	c.req.Response.Header.Set("Preference-Applied", "return=minimal")
 	return nil
@@ -106,58 +106,58 @@ func (c *call) respondMinimal() error {
 
 // encodedVector is a version vector together with its encoding as a header value.
 type encodedVector struct {
-	vector crdt.Vector
-	value  string
+	vector      crdt.Vector
+	headerValue string
 }
 
 // setVersion sets the version vector of the response. The last encoding is cached, because the vector changes only once
 // per commit and most responses share it.
-func (c *call) setVersion(v crdt.Vector) {
-	last := c.api.lastVector.Load()
+func (c *httpCall) setVersion(v crdt.Vector) {
+	last := c.api.lastEncodedVector.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
 		last = &encodedVector{v, c.api.Positions.ShortenVector(v).String()}
-		c.api.lastVector.Store(last)
+		c.api.lastEncodedVector.Store(last)
 	}
 	c.version = last
 }
 
 // setHeaders sets the status, Content-Type and X-Version-Vector of the response.
-func (c *call) setHeaders(status int, contentType string) {
+func (c *httpCall) setHeaders(status int, contentType string) {
 	c.req.SetStatusCode(status)
 	c.req.SetContentType(contentType)
 	if c.version != nil {
-		c.req.Response.Header.Set("X-Version-Vector", c.version.value)
+		c.req.Response.Header.Set("X-Version-Vector", c.version.headerValue)
 	}
 }
 
 // send sets the response's status and headers, and sends the buffered response body.
-func (c *call) send(status int, contentType string) {
+func (c *httpCall) send(status int, contentType string) {
 	c.setHeaders(status, contentType)
-	if len(c.out) == 0 || c.out[len(c.out)-1] == '}' {
-		c.out = append(c.out, '\n')
+	if len(c.responseBody) == 0 || c.responseBody[len(c.responseBody)-1] == '}' {
+		c.responseBody = append(c.responseBody, '\n')
 	}
-	if len(c.out) <= maxCopiedResponse {
-		c.req.SetBody(c.out)
+	if len(c.responseBody) <= maxCopiedResponseBytes {
+		c.req.SetBody(c.responseBody)
 		return
 	}
-	if httpserver.ReserveResponse(c.req, len(c.out)) != nil {
-		c.fail(c.responseMemoryProblem())
+	if httpserver.ReserveResponse(c.req, len(c.responseBody)) != nil {
+		c.respondError(c.noResponseMemoryProblem())
 		return
 	}
-	c.req.Response.SetBodyRaw(c.out) // SetBody would copy into a buffer that the connection retains.
-	c.out = nil
+	c.req.Response.SetBodyRaw(c.responseBody) // SetBody would copy into a buffer that the connection retains.
+	c.responseBody = nil
 }
 
 // respondJSON responds with v as JSON, without HTML escaping. It uses reflection, which is too slow for reads and
 // writes of records.
-func (c *call) respondJSON(v any) error {
-	out := bytes.NewBuffer(c.out[:0])
+func (c *httpCall) respondJSON(v any) error {
+	out := bytes.NewBuffer(c.responseBody[:0])
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(v); err != nil {
 		return err
 	}
-	c.out = out.Bytes()
+	c.responseBody = out.Bytes()
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }

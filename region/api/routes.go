@@ -17,27 +17,27 @@ import (
 // routeKey identifies a route of the form /root, /root/{key} or /root/{key}/action. Paths are neither cleaned nor
 // redirected, because a key may be any text.
 type routeKey struct {
-	root     string
-	segments int
-	action   string
+	firstSegment string
+	segmentCount int
+	action       string
 }
 
 // resource holds the operations of one path pattern.
 type resource struct {
-	pattern        string // path pattern, such as /profile/{key}
-	operations     []*operation
-	hasPinnableKey bool                  // whether the path contains a key that may be pinned to a region
-	allow          string                // value of the Allow header
-	responses      [5]prometheus.Counter // response counters, by status class
+	pattern                string // path pattern, such as /profile/{key}
+	operations             []*operation
+	hasPinnableKey         bool                  // whether the path contains a key that may be pinned to a region
+	allowHeader            string                // value of the Allow header
+	responsesByStatusClass [5]prometheus.Counter // response counters, by status class
 }
 
 // operation describes how one HTTP method on one path pattern is served.
 type operation struct {
-	method      string
-	kind        opKind
-	handle      func(*call) error
-	latency     prometheus.Observer // nil if the operation is not timed
-	runsAtOwner bool                // whether the request is served by the region that owns the handle (unique name)
+	method            string
+	kind              opKind
+	handler           func(*httpCall) error
+	latency           prometheus.Observer // nil if the operation is not timed
+	runsInOwnerRegion bool                // whether the request is served by the region that owns the handle (unique name)
 }
 
 // opKind classifies an operation, and determines the checks that precede its handler. The kinds are ordered: each
@@ -45,85 +45,85 @@ type operation struct {
 type opKind uint8
 
 const (
-	kindUnchecked    opKind = iota // served in any state of the region
-	kindAudit                      // like the later kinds, waits until the region has applied X-Min-Version-Vector
+	kindAlwaysServed opKind = iota // served in any state of the region
+	kindAuditRead                  // like the later kinds, waits until the region has applied X-Min-Version-Vector
 	kindRead                       // reads one record; rejected unless the region is ready
 	kindList                       // lists records; has a latency metric separate from single-record reads
-	kindFeed                       // streams changes indefinitely, so it has no latency metric
+	kindChangeFeed                 // streams changes indefinitely, so it has no latency metric
 	kindReadWithBody               // a read sent as POST; its Origin header is checked, and its body is read
-	kindPeer                       // a request from another region; has no latency metric
+	kindPeerRequest                // a request from another region; has no latency metric
 	kindBatch                      // a batch of writes; this and the later kinds may change data
 	kindWrite                      // a single write; the request is hashed to detect reuse of its idempotency key
 	kindTextEdit                   // a text edit, which may have a larger body than other writes
 )
 
-// maxBody limits the size of a request body or batch line. Text edits are limited by region.MaxEditBytes instead.
-const maxBody = 64 << 10
+// maxBodyBytes limits the size of a request body or batch line. Text edits are limited by region.MaxEditBytes instead.
+const maxBodyBytes = 64 << 10
 
 // route declares the handler for a method and path pattern.
 type route struct {
 	method, path string
 	kind         opKind
-	handle       func(*call) error
+	handler      func(*httpCall) error
 }
 
-// otherRoutes returns the routes that are not specific to one data class, such as /batch and /status.
-func (a *API) otherRoutes() []route {
+// nonClassRoutes returns the routes that are not specific to one data class, such as /batch and /status.
+func (a *API) nonClassRoutes() []route {
 	return []route{
-		{"POST", "/read", kindReadWithBody, (*call).postRead},
-		{"GET", "/changes", kindFeed, (*call).getChanges},
-		{"GET", "/ticket", kindUnchecked, (*call).getTicket},
-		{"POST", "/batch", kindBatch, (*call).postBatch},
-		{"GET", "/digest", kindAudit, withQuery((*call).getDigest)},
-		{"GET", "/ledger", kindAudit, (*call).getLedger},
-		{"GET", "/conflicts", kindAudit, withQuery((*call).getConflicts)},
-		{"POST", "/conflicts/{id}/restore", kindWrite, (*call).restoreConflict},
-		{"POST", "/erasures", kindWrite, (*call).orderErasure},
-		{"POST", "/erasures/preview", kindReadWithBody, (*call).previewErasure},
-		{"GET", "/erasures", kindRead, (*call).listErasures},
-		{"GET", "/erasures/{id}", kindRead, (*call).getErasure},
-		{"POST", "/release/{key}", kindWrite, (*call).releaseStock},
-		{"POST", "/freeze", kindWrite, (*call).freeze},
-		{"GET", "/log/{region}", kindUnchecked, withQuery((*call).getLog)},
-		{"GET", "/snapshot", kindUnchecked, withQuery((*call).getSnapshot)},
-		{"POST", "/reserve", kindPeer, (*call).reserve},
-		{"POST", "/settle", kindPeer, (*call).settle},
-		{"POST", "/give", kindPeer, (*call).transferStock},
-		{"GET", "/status", kindUnchecked, (*call).getStatus},
-		{"GET", "/world", kindUnchecked, (*call).getWorld},
-		{"GET", "/healthz", kindUnchecked, (*call).getHealth},
-		{"GET", "/readyz", kindUnchecked, (*call).getReady},
-		{"GET", "/metrics", kindUnchecked, a.metricsHandler()},
-		{"GET", "/openapi.json", kindUnchecked, (*call).getDescription},
+		{"POST", "/read", kindReadWithBody, (*httpCall).serveBulkRead},
+		{"GET", "/changes", kindChangeFeed, (*httpCall).getChanges},
+		{"GET", "/ticket", kindAlwaysServed, (*httpCall).getFeedTicket},
+		{"POST", "/batch", kindBatch, (*httpCall).postBatch},
+		{"GET", "/digest", kindAuditRead, withQuery((*httpCall).getDigest)},
+		{"GET", "/ledger", kindAuditRead, (*httpCall).getLedger},
+		{"GET", "/conflicts", kindAuditRead, withQuery((*httpCall).getConflicts)},
+		{"POST", "/conflicts/{id}/restore", kindWrite, (*httpCall).restoreConflict},
+		{"POST", "/erasures", kindWrite, (*httpCall).startErasure},
+		{"POST", "/erasures/preview", kindReadWithBody, (*httpCall).previewErasure},
+		{"GET", "/erasures", kindRead, (*httpCall).listErasures},
+		{"GET", "/erasures/{id}", kindRead, (*httpCall).getErasure},
+		{"POST", "/release/{key}", kindWrite, (*httpCall).releaseFrozenStock},
+		{"POST", "/freeze", kindWrite, (*httpCall).freezeEscrowAccount},
+		{"GET", "/log/{region}", kindAlwaysServed, withQuery((*httpCall).getLog)},
+		{"GET", "/snapshot", kindAlwaysServed, withQuery((*httpCall).getSnapshot)},
+		{"POST", "/reserve", kindPeerRequest, (*httpCall).reserveHandles},
+		{"POST", "/settle", kindPeerRequest, (*httpCall).settleReservation},
+		{"POST", "/give", kindPeerRequest, (*httpCall).transferStock},
+		{"GET", "/status", kindAlwaysServed, (*httpCall).getStatus},
+		{"GET", "/world", kindAlwaysServed, (*httpCall).getWorld},
+		{"GET", "/healthz", kindAlwaysServed, (*httpCall).getHealth},
+		{"GET", "/readyz", kindAlwaysServed, (*httpCall).getReadiness},
+		{"GET", "/metrics", kindAlwaysServed, a.metricsHandler()},
+		{"GET", "/openapi.json", kindAlwaysServed, (*httpCall).getOpenAPIDocument},
 	}
 }
 
 func (a *API) buildRoutes() map[routeKey]*resource {
 	routes := map[routeKey]*resource{}
-	for _, o := range slices.Concat(classRoutes(), deleteRoutes(), listRoutes(), a.otherRoutes()) {
+	for _, o := range slices.Concat(singleRecordRoutes(), routesForDeletion(), routesForListing(), a.nonClassRoutes()) {
 		s, _ := splitPath(o.path)
 		if routes[s] == nil {
-			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responses: a.metrics.responseCounters(strings.TrimSuffix(s.root+"."+s.action, "."))}
+			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responsesByStatusClass: a.metrics.responseCounters(strings.TrimSuffix(s.firstSegment+"."+s.action, "."))}
 		}
-		routes[s].add(&operation{o.method, o.kind, o.handle, a.metrics.latencyOf(s.root, o.kind), o.path == "/handle/{name}"})
+		routes[s].add(&operation{o.method, o.kind, o.handler, a.metrics.latencyOf(s.firstSegment, o.kind), o.path == "/handle/{name}"})
 	}
 	return routes
 }
 
 func (r *resource) add(op *operation) {
 	r.operations = append(r.operations, op)
-	if r.allow != "" {
-		r.allow += ", "
+	if r.allowHeader != "" {
+		r.allowHeader += ", "
 	}
-	r.allow += op.method
+	r.allowHeader += op.method
 	if op.method == http.MethodGet {
-		r.allow += ", HEAD"
+		r.allowHeader += ", HEAD"
 	}
 }
 
-func (a *API) metricsHandler() func(*call) error {
+func (a *API) metricsHandler() func(*httpCall) error {
 	page := fasthttpadaptor.NewFastHTTPHandler(promhttp.HandlerFor(a.cfg.Gatherer, promhttp.HandlerOpts{}))
-	return func(c *call) error {
+	return func(c *httpCall) error {
 		if err := c.req.Request.CloseBodyStream(); err != nil { // The net/http adapter would read a body of any size.
 			return readErrorProblem(err)
 		}
@@ -132,20 +132,20 @@ func (a *API) metricsHandler() func(*call) error {
 	}
 }
 
-// origins returns the web origins that may send cross-origin requests.
-func (a *API) origins() httpserver.Origins { return a.cfg.Topology().Origins }
+// allowedOrigins returns the web origins that may send cross-origin requests.
+func (a *API) allowedOrigins() httpserver.Origins { return a.cfg.Topology().Origins }
 
-// route authorizes the caller, and sets c.op and c.key. CORS preflights skip authorization, because browsers send them
+// authorizeAndRoute authorizes the caller, and sets c.op and c.key. CORS preflights skip authorization, because browsers send them
 // without credentials.
-func (c *call) route() error {
+func (c *httpCall) authorizeAndRoute() error {
 	var path string
 	c.uri, path = httpserver.ParseTarget(string(c.req.Request.Header.RequestURI()))
-	if c.api.origins().IsPreflight(c.req) {
+	if c.api.allowedOrigins().IsPreflight(c.req) {
 		_ = c.matchRoute(path) // Called only to set the Allow header.
-		c.op = &operation{handle: func(c *call) error { httpserver.AllowPreflight(c.req); return nil }}
+		c.op = &operation{handler: func(c *httpCall) error { httpserver.AllowPreflight(c.req); return nil }}
 		return nil
 	}
-	if err := c.admit(path); err != nil {
+	if err := c.authorize(path); err != nil {
 		return err
 	}
 	err := c.matchRoute(path)
@@ -156,33 +156,33 @@ func (c *call) route() error {
 	return err
 }
 
-func (c *call) matchRoute(path string) (err error) {
+func (c *httpCall) matchRoute(path string) (err error) {
 	s, key := splitPath(path)
 	found, ok := c.api.routes[s]
 	if !ok {
 		return problemNoRoute.withDetail("No route %s %.100q: %s.", c.method(), path, c.api.noRouteHint(s))
 	}
 	c.resource = found
-	if c.op = found.operation(c.req.Method()); c.op == nil {
-		c.req.Response.Header.Set("Allow", found.allow)
-		return problemWrongMethod.withDetail("Use %s here, not %.20q.", found.allow, c.method())
+	if c.op = found.findOperation(c.req.Method()); c.op == nil {
+		c.req.Response.Header.Set("Allow", found.allowHeader)
+		return problemWrongMethod.withDetail("Use %s here, not %.20q.", found.allowHeader, c.method())
 	}
-	if s.segments == 1 {
+	if s.segmentCount == 1 {
 		return nil
 	}
 	if c.key, err = url.PathUnescape(key); err != nil {
 		return problemMalformed.withDetail("The path is not percent-encoded: write %% as %%25.")
 	}
-	if c.key == "" && s.segments == 2 && c.req.IsGet() && region.ClassNamed(s.root) != 0 {
-		return problemBadKey.withDetail("Name a key, or list records with GET /%s, without the last slash.", s.root)
+	if c.key == "" && s.segmentCount == 2 && c.req.IsGet() && region.ClassNamed(s.firstSegment) != 0 {
+		return problemBadKey.withDetail("Name a key, or list records with GET /%s, without the last slash.", s.firstSegment)
 	}
 	if err = checkKey(c.key); err == nil && found.hasPinnableKey {
-		err = c.api.checkPin(c.key)
+		err = c.api.checkKeyResidency(c.key)
 	}
 	return err
 }
 
-func (r *resource) operation(method []byte) *operation {
+func (r *resource) findOperation(method []byte) *operation {
 	head := string(method) == http.MethodHead
 	for _, op := range r.operations {
 		if op.method == string(method) || head && op.method == http.MethodGet {
@@ -194,7 +194,7 @@ func (r *resource) operation(method []byte) *operation {
 
 // noRouteHint returns advice for a path that matches no route.
 func (a *API) noRouteHint(s routeKey) string {
-	if s.segments == 3 && a.routes[routeKey{root: s.root, segments: 2}] != nil {
+	if s.segmentCount == 3 && a.routes[routeKey{firstSegment: s.firstSegment, segmentCount: 2}] != nil {
 		return "write a / within a key as %2F"
 	}
 	return "see the routes in the manual"
@@ -205,21 +205,21 @@ func (a *API) noRouteHint(s routeKey) string {
 func splitPath(path string) (routeKey, string) {
 	root, rest, more := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if !more {
-		return routeKey{root: root, segments: 1}, ""
+		return routeKey{firstSegment: root, segmentCount: 1}, ""
 	}
 	if path == "/erasures/preview" { // Do not mistake "preview" for the {id} of /erasures/{id}.
-		return routeKey{root: path[1:], segments: 1}, ""
+		return routeKey{firstSegment: path[1:], segmentCount: 1}, ""
 	}
 	key, action, more := strings.Cut(rest, "/")
 	if !more {
-		return routeKey{root: root, segments: 2}, key
+		return routeKey{firstSegment: root, segmentCount: 2}, key
 	}
-	return routeKey{root: root, segments: 3, action: action}, key
+	return routeKey{firstSegment: root, segmentCount: 3, action: action}, key
 }
 
 // withQuery returns a handler that parses the request's query and passes it to handle.
-func withQuery(handle func(*call, url.Values) error) func(*call) error {
-	return func(c *call) error {
+func withQuery(handle func(*httpCall, url.Values) error) func(*httpCall) error {
+	return func(c *httpCall) error {
 		query, err := c.query()
 		if err != nil {
 			return err

@@ -55,7 +55,7 @@ func TestServer_SlowClients(t *testing.T) {
 
 // Who goes on sending is served, however long all of it takes; a few bytes now and then are not enough.
 func TestServer_SteadySenders(t *testing.T) {
-	cfg := api.Config{BodyTimeout: 500 * time.Millisecond, Timeout: time.Millisecond}
+	cfg := api.Config{BodyTimeout: 500 * time.Millisecond, RequestTimeout: time.Millisecond}
 	m := fakeregion.New("us")
 	base := listen(t, build(t, m, cfg, func(p *api.Backends) { p.Writer = punctual{m} }))
 	for part, status := range map[int]int{100: 200, 1: 408} {
@@ -121,7 +121,7 @@ func serveWithShortTimeouts(t *testing.T) (base, address string) {
 
 func hurried() api.Config {
 	const limit = 100 * time.Millisecond
-	return api.Config{HeadTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit}
+	return api.Config{HeaderTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit}
 }
 
 // A stop finishes the requests in progress, closes every connection and takes no more.
@@ -232,12 +232,12 @@ func (c *crowded) Accept() (net.Conn, error) {
 // A database that says nothing holds no peer's request for ever, nor its place (I4, I13).
 func TestServer_PeersDoNotWaitForEver(t *testing.T) {
 	limit := 100 * time.Millisecond
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{Timeout: limit, ChunkTimeout: limit}, func(p *api.Backends) {
-		p.Log = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.EncodedEntry, error) {
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{RequestTimeout: limit, SnapshotChunkTimeout: limit}, func(p *api.Backends) {
+		p.ReadLog = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.EncodedEntry, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}
-		p.Snapshot = func(ctx context.Context, _ string, _ io.Writer) error {
+		p.WriteSnapshot = func(ctx context.Context, _ string, _ io.Writer) error {
 			<-ctx.Done()
 			return ctx.Err()
 		}

@@ -17,9 +17,9 @@ const maxSnapshotTransfers = 2
 
 // getSnapshot streams the region's whole state to the peer named by ?for=. It works even if this region is not ready.
 // Otherwise two regions that each need the other's snapshot to become ready would deadlock.
-func (c *call) getSnapshot(query url.Values) error {
+func (c *httpCall) getSnapshot(query url.Values) error {
 	peer := query.Get("for")
-	if peers := c.api.peers(); !slices.Contains(peers, peer) {
+	if peers := c.api.peerNames(); !slices.Contains(peers, peer) {
 		return problemMalformed.withDetail("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
 	}
 	if c.caller.Region != "" && !c.caller.MayActAs(peer) {
@@ -40,21 +40,21 @@ func (c *call) getSnapshot(query url.Values) error {
 
 // snapshotTransfer streams a snapshot to a peer in chunks.
 type snapshotTransfer struct {
-	*call
-	next       func() ([]byte, error, bool)
-	stop       func()
-	chunkTimer *time.Timer // cancels the transfer if the database takes too long for a chunk
-	log        *slog.Logger
-	bytes      int
+	*httpCall
+	pullChunk    func() ([]byte, error, bool)
+	stopIterator func()
+	chunkTimer   *time.Timer // cancels the transfer if the database takes too long for a chunk
+	log          *slog.Logger
+	bytesSent    int
 }
 
 // sendSnapshot streams a snapshot to peer. It produces the first chunk before sending the headers, so that an early
 // failure becomes an error response.
-func (c *call) sendSnapshot(peer string) error {
+func (c *httpCall) sendSnapshot(peer string) error {
 	ctx, cancel := context.WithCancel(c.ctx)
-	d := snapshotTransfer{call: c, log: c.api.cfg.Logger.With("peer", peer), chunkTimer: time.AfterFunc(c.api.cfg.ChunkTimeout, cancel)}
-	d.next, d.stop = iter.Pull2(func(yield func([]byte, error) bool) {
-		if err := c.api.Snapshot(ctx, peer, yieldWriter(yield)); err != nil {
+	d := snapshotTransfer{httpCall: c, log: c.api.cfg.Logger.With("peer", peer), chunkTimer: time.AfterFunc(c.api.cfg.SnapshotChunkTimeout, cancel)}
+	d.pullChunk, d.stopIterator = iter.Pull2(func(yield func([]byte, error) bool) {
+		if err := c.api.WriteSnapshot(ctx, peer, yieldWriter(yield)); err != nil {
 			yield(nil, err)
 		}
 	})
@@ -66,45 +66,45 @@ func (c *call) sendSnapshot(peer string) error {
 		return err
 	}
 	c.setHeaders(http.StatusOK, contentBinary)
-	c.stream(func(w io.Writer) error { return d.send(w, first) })
+	c.streamResponse(func(w io.Writer) error { return d.sendAllChunks(w, first) })
 	return nil
 }
 
-// nextChunk returns the next chunk of the snapshot, waiting at most ChunkTimeout.
+// parseNextChunk returns the next chunk of the snapshot, waiting at most SnapshotChunkTimeout.
 func (d *snapshotTransfer) nextChunk() ([]byte, error, bool) {
-	d.chunkTimer.Reset(d.api.cfg.ChunkTimeout)
+	d.chunkTimer.Reset(d.api.cfg.SnapshotChunkTimeout)
 	defer d.chunkTimer.Stop()
-	return d.next()
+	return d.pullChunk()
 }
 
 func (d *snapshotTransfer) close() {
-	d.stop()
+	d.stopIterator()
 	d.api.metrics.snapshotsActive.Dec()
 	<-d.api.snapshotSlots
 }
 
-// send writes chunk and all following chunks to w. Timeouts apply per chunk, not to the whole snapshot. An error closes
+// sendAllChunks writes chunk and all following chunks to w. Timeouts apply per chunk, not to the whole snapshot. An error closes
 // the connection, so that the peer notices the failure.
-func (d *snapshotTransfer) send(w io.Writer, chunk []byte) (err error) {
+func (d *snapshotTransfer) sendAllChunks(w io.Writer, chunk []byte) (err error) {
 	for more := true; more && err == nil; {
 		if err = d.write(w, chunk); err == nil {
 			chunk, err, more = d.nextChunk()
 		}
 	}
-	m, took := d.api.metrics, time.Since(d.start).Round(time.Millisecond)
+	m, took := d.api.metrics, time.Since(d.startedAt).Round(time.Millisecond)
 	if err != nil {
 		m.snapshotsAborted.Inc()
-		d.log.Warn("snapshot aborted; the peer will request another", "bytes", d.bytes, "took", took, "err", err)
+		d.log.Warn("snapshot aborted; the peer will request another", "bytes", d.bytesSent, "took", took, "err", err)
 		return err
 	}
 	m.snapshotsSent.Inc()
-	d.log.Info("snapshot sent", "bytes", d.bytes, "took", took)
+	d.log.Info("snapshot sent", "bytes", d.bytesSent, "took", took)
 	return nil
 }
 
 func (d *snapshotTransfer) write(w io.Writer, chunk []byte) error {
 	n, err := w.Write(chunk)
-	d.bytes += n
+	d.bytesSent += n
 	d.api.metrics.snapshotBytes.Add(float64(n))
 	return err
 }

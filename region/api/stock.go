@@ -12,18 +12,18 @@ import (
 	"github.com/pangea-db/pangea/region/escrow"
 )
 
-func (c *call) getStock() error {
+func (c *httpCall) getStock() error {
 	stock, err := c.api.Reader.Stock(c.ctx, c.key)
 	if err != nil {
 		return err
 	}
-	c.out = c.appendStock(appendString(append(c.out[:0], `{"key":`...), c.key), stock)
-	return c.finishObject(http.StatusOK)
+	c.responseBody = c.appendStock(appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key), stock)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
 // appendStock appends the JSON members of a stock (inventory) record: its totals and, per region, the units that are on
 // sale and the units that are frozen (blocked from sale).
-func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
+func (c *httpCall) appendStock(b []byte, stock crdt.Stock) []byte {
 	accounts, units := c.api.Escrow.Positions.EscrowAccounts(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
 	for account, n := range units {
@@ -33,32 +33,32 @@ func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
 			shares[account.Region] += n
 		}
 	}
-	b = appendSums(append(appendLevel(b, accounts.StockLevel(units)), `,"shares":`...), shares)
-	return appendSums(append(b, `,"frozen_in":`...), frozen)
+	b = appendUnitsByRegion(append(appendStockLevel(b, accounts.StockLevel(units)), `,"shares":`...), shares)
+	return appendUnitsByRegion(append(b, `,"frozen_in":`...), frozen)
 }
 
-func appendSums(b []byte, sums map[string]int64) []byte {
+func appendUnitsByRegion(b []byte, sums map[string]int64) []byte {
 	text, _ := json.Marshal(sums) // Marshaling a map of integers cannot fail.
 	return append(b, text...)
 }
 
-func appendLevel(b []byte, l region.StockLevel) []byte {
+func appendStockLevel(b []byte, l region.StockLevel) []byte {
 	b = strconv.AppendInt(append(b, `,"left":`...), l.UnsoldUnits, 10)
 	b = strconv.AppendInt(append(b, `,"here":`...), l.LocalUnits, 10)
 	return strconv.AppendInt(append(b, `,"frozen":`...), l.FrozenUnits, 10)
 }
 
 // changeStock adds, sells or unfreezes units of a stock, depending on op. The request body gives the quantity.
-func (c *call) changeStock(op region.Op) (err error) {
+func (c *httpCall) changeStock(op region.Op) (err error) {
 	if c.options.expires != "" || c.options.mustExist {
 		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
 	}
 	w := region.Write{Op: op, Key: c.key}
-	if w.Amount, err = c.readUnits(op); err != nil {
+	if w.Amount, err = c.readStockQuantity(op); err != nil {
 		return err
 	}
 	var result region.Result
-	err = c.api.Escrow.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackWait), func() (err error) {
+	err = c.api.Escrow.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackTimeout), func() (err error) {
 		result, err = c.commitLocally(w)
 		return err
 	})
@@ -68,33 +68,33 @@ func (c *call) changeStock(op region.Op) (err error) {
 	if err != nil {
 		return err
 	}
-	if c.options.minimal {
-		return c.respondMinimal()
+	if c.options.preferMinimalResponse {
+		return c.respondNoContent()
 	}
-	c.out = appendLevel(appendString(append(c.out[:0], `{"key":`...), c.key), region.ParseStockLevel(result.Value))
-	return c.finishObject(http.StatusOK)
+	c.responseBody = appendStockLevel(appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key), region.ParseStockLevel(result.Value))
+	return c.finishJSONResponse(http.StatusOK)
 }
 
-func (c *call) readUnits(op region.Op) (n int64, err error) {
-	in, err := c.readAmount()
+func (c *httpCall) readStockQuantity(op region.Op) (n int64, err error) {
+	in, err := c.parseAmountBody()
 	if err != nil {
 		return 0, err
 	}
 	switch {
 	case op != region.ReleaseFrozenStock:
-	case !isSet(in[0]):
+	case !isPresentAndNotNull(in[0]):
 		return 0, problemInvalid.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
 	case string(in[0]) == "0":
 		return 0, nil
 	}
-	if n, err = parseUnits(in[0]); err != nil && op == region.ReleaseFrozenStock {
+	if n, err = parseStockQuantity(in[0]); err != nil && op == region.ReleaseFrozenStock {
 		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
 }
 
-// parseUnits parses the quantity (the JSON member "by") of a write to a stock.
-func parseUnits(raw []byte) (int64, error) {
+// parseStockQuantity parses the quantity (the JSON member "by") of a write to a stock.
+func parseStockQuantity(raw []byte) (int64, error) {
 	n, err := parseAmount(raw)
 	if err != nil || n < 1 || n > region.MaxUnitsPerWrite {
 		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxUnitsPerWrite))
@@ -102,12 +102,12 @@ func parseUnits(raw []byte) (int64, error) {
 	return n, nil
 }
 
-// releaseStock puts frozen (blocked) units of a stock back on sale. Only one designated region may do so. A key that is
+// releaseFrozenStock puts frozen (blocked) units of a stock back on sale. Only one designated region may do so. A key that is
 // pinned to a region is released by that region instead.
-func (c *call) releaseStock() error {
-	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
-		p := problemNotReleaser.withDetail("Send the request to %s, or use pangea stock release.", by)
-		p.owner = by
+func (c *httpCall) releaseFrozenStock() error {
+	if by := c.api.StockReleaseRegion(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
+		p := problemWrongReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", by)
+		p.ownerRegion = by
 		return p
 	}
 	err := c.changeStock(region.ReleaseFrozenStock)
@@ -117,13 +117,13 @@ func (c *call) releaseStock() error {
 	return err
 }
 
-// freeze serves POST /freeze. It blocks all sales from this region's current share of the stock (its escrow account),
+// freezeEscrowAccount serves POST /freeze. It blocks all sales from this region's current share of the stock (its escrow account),
 // and opens a new, empty account.
-func (c *call) freeze() error {
+func (c *httpCall) freezeEscrowAccount() error {
 	if c.options.expires != "" || c.options.mustExist || c.hasBody() {
 		return problemMalformed.withDetail("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
 	}
-	account, err := c.api.Freeze(c.ctx)
+	account, err := c.api.FreezeEscrow(c.ctx)
 	if err != nil {
 		return err
 	}
@@ -131,8 +131,8 @@ func (c *call) freeze() error {
 }
 
 // transferStock serves POST /give, by which a peer that is running out of a stock asks for some of this region's units.
-func (c *call) transferStock() error {
-	return servePeer(c, func(q escrow.TransferRequest) (any, error) {
+func (c *httpCall) transferStock() error {
+	return servePeerRequest(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
@@ -143,8 +143,8 @@ func (c *call) transferStock() error {
 	})
 }
 
-// stockProblem maps the errors about insufficient stock to error responses. It returns nil for other errors.
-func stockProblem(err error) *problem {
+// problemForStockError maps the errors about insufficient stock to error responses. It returns nil for other errors.
+func problemForStockError(err error) *problem {
 	if errors.Is(err, region.ErrTooFewFrozenUnits) {
 		return problemInvalid.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
@@ -161,8 +161,8 @@ func stockProblem(err error) *problem {
 	default:
 		p = problemEscrowUnavailable.withDetail("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.LocalUnits, s.Region)
 	}
-	if p.level = &s.StockLevel; !s.SoldOut() {
-		p.region = s.Region
+	if p.stockLevel = &s.StockLevel; !s.SoldOut() {
+		p.blockingRegion = s.Region
 	}
 	return p
 }

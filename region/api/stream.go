@@ -11,22 +11,22 @@ import (
 // bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it finishes
 // the request and releases the request's buffers.
 type bodyStream struct {
-	*call
+	*httpCall
 	write    func(io.Writer) error
 	panicked bool
 }
 
-// stream responds with the output of write, flushing after each Write. If write fails, the connection is closed, so
+// streamResponse responds with the output of write, flushing after each Write. If write fails, the connection is closed, so
 // that the client notices the truncation.
-func (c *call) stream(write func(io.Writer) error) {
+func (c *httpCall) streamResponse(write func(io.Writer) error) {
 	c.streaming = true
-	c.req.Response.SetBodyStream(&bodyStream{call: c, write: write}, -1)
+	c.req.Response.SetBodyStream(&bodyStream{httpCall: c, write: write}, -1)
 }
 
 // streamOrBuffer is like stream, but buffers the whole response for HTTP/1.0 clients, which lack chunked encoding.
-func (c *call) streamOrBuffer(write func(io.Writer) error) error {
+func (c *httpCall) streamOrBuffer(write func(io.Writer) error) error {
 	if c.req.Request.Header.IsHTTP11() {
-		c.stream(write)
+		c.streamResponse(write)
 		return nil
 	}
 	var whole bytes.Buffer
@@ -43,7 +43,7 @@ func (s *bodyStream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
-			s.api.cfg.Logger.Error("response aborted", s.trace.Attr(), s.routeAttr(), "err", err)
+			s.api.cfg.Logger.Error("response aborted", s.trace.Attr(), s.routeLogAttr(), "err", err)
 		}
 	}()
 	return 0, s.write(w)
@@ -58,7 +58,7 @@ func (s *bodyStream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported
 // response.
 func (s *bodyStream) Close() error {
 	if s.streaming {
-		s.end(s.panicked)
+		s.finish(s.panicked)
 	}
 	return nil
 }

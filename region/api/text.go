@@ -14,26 +14,26 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func (c *call) getText() error {
+func (c *httpCall) getText() error {
 	value, err := c.readText()
 	if err != nil {
 		return err
 	}
-	c.beginObject("key", "text")
-	c.out = appendString(c.out, value)
-	c.out = append(c.appendExactVersion(c.out), '}')
+	c.beginJSONResponse("key", "text")
+	c.responseBody = appendJSONString(c.responseBody, value)
+	c.responseBody = append(c.appendExactVersion(c.responseBody), '}')
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
 // appendExactVersion is like appendVersion, but never shortens the vector. A text edit must name the exact version that
 // the client saw.
-func (c *call) appendExactVersion(b []byte) []byte {
+func (c *httpCall) appendExactVersion(b []byte) []byte {
 	return append(append(append(b, `,"version_vector":"`...), c.version.vector.String()...), '"')
 }
 
-// appendVersionOf appends the member "version_vector": exact for texts, and possibly shortened for other classes.
-func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
+// appendVersionForClass appends the member "version_vector": exact for texts, and possibly shortened for other classes.
+func (c *httpCall) appendVersionForClass(b []byte, class region.Class) []byte {
 	if class == region.Text {
 		return c.appendExactVersion(b)
 	}
@@ -41,7 +41,7 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 }
 
 // readText returns the text under c.key, and sets c.version to the exact version of that text.
-func (c *call) readText() (string, error) {
+func (c *httpCall) readText() (string, error) {
 	return readUnlessExpired(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
 		// Use the text's version only if it is ahead of the response's version. Otherwise both identify the same
@@ -53,16 +53,16 @@ func (c *call) readText() (string, error) {
 	})
 }
 
-func (c *call) spliceText() (err error) {
-	in, err := c.readObject("at", "delete", "insert", "seen")
+func (c *httpCall) spliceText() (err error) {
+	in, err := c.parseBodyObject("at", "delete", "insert", "seen")
 	if err != nil {
 		return err
 	}
 	return c.editText(in[0], in[1], in[2], in[3])
 }
 
-// appendText commits an edit that appends chars, a JSON string, to the text.
-func (c *call) appendText(chars []byte) error {
+// commitTextAppend commits an edit that appends chars, a JSON string, to the text.
+func (c *httpCall) commitTextAppend(chars []byte) error {
 	if len(chars) > region.MaxEditBytes {
 		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
@@ -70,7 +70,7 @@ func (c *call) appendText(chars []byte) error {
 }
 
 // editText commits an edit and sends the response. The arguments are JSON values, or nil if absent; see parseSplice.
-func (c *call) editText(at, remove, insert, seen []byte) error {
+func (c *httpCall) editText(at, remove, insert, seen []byte) error {
 	w, err := parseSplice(at, remove, insert, seen)
 	if err != nil {
 		return err
@@ -84,22 +84,22 @@ func (c *call) editText(at, remove, insert, seen []byte) error {
 		return c.outdatedEditProblem()
 	case err != nil:
 		return err
-	case c.options.minimal:
-		return c.respondMinimal()
+	case c.options.preferMinimalResponse:
+		return c.respondNoContent()
 	}
-	return c.readBackProblem(c.getText())
+	return c.wrapReadAfterWriteError(c.getText())
 }
 
 // outdatedEditProblem returns the error response for an edit whose base version was garbage-collected. The response
 // includes the current text, so that the client can redo the edit.
-func (c *call) outdatedEditProblem() error {
+func (c *httpCall) outdatedEditProblem() error {
 	c.setVersion(c.api.Positions.Vector())
 	value, err := c.readText()
 	if err != nil {
 		return err
 	}
 	p := problemOutdatedEdit.withDetail("Nothing was written: redo the edit on this text, and send its version_vector as seen.")
-	p.text = &value
+	p.currentText = &value
 	return p
 }
 
@@ -139,9 +139,9 @@ func parseCharCount(name string, raw []byte, fallback int) (int, error) {
 	return int(n), nil
 }
 
-// editProblem maps the errors of text edits, and region.RetryLaterError, to error responses. It returns nil for other
+// problemForEditError maps the errors of text edits, and region.RetryLaterError, to error responses. It returns nil for other
 // errors.
-func editProblem(err error) *problem {
+func problemForEditError(err error) *problem {
 	later := (*region.RetryLaterError)(nil)
 	switch {
 	case errors.As(err, &later):

@@ -8,9 +8,9 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ticketLifetime is how long a ticket grants access to the change feed. Tickets are reusable, because EventSource
+// feedTicketLifetime is how long a ticket grants access to the change feed. Tickets are reusable, because EventSource
 // reconnects with its original URL.
-const ticketLifetime = time.Hour
+const feedTicketLifetime = time.Hour
 
 // Ticket is the response to GET /ticket.
 type Ticket struct {
@@ -22,8 +22,8 @@ type Ticket struct {
 // from the request, which must already be authorized. Without TLS there is no authentication, so the URL is not signed.
 func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error) {
 	_, raw, _ := strings.Cut(uri, "?")
-	prefixes, after, err := ParseChanges(raw)
-	query, expires := url.Values{"prefix": prefixes}, time.Now().Add(ticketLifetime).UTC().Truncate(time.Second)
+	prefixes, after, err := ParseChangesQuery(raw)
+	query, expires := url.Values{"prefix": prefixes}, time.Now().Add(feedTicketLifetime).UTC().Truncate(time.Second)
 	switch {
 	case err != nil:
 		return Ticket{}, err
@@ -37,7 +37,7 @@ func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error)
 	return Ticket{"/changes?" + query.Encode(), expires}, nil
 }
 
-func (c *call) getTicket() error {
+func (c *httpCall) getFeedTicket() error {
 	ticket, err := NewTicket(c.api.cfg.Trust, c.uri, c.req.Request.Header.Peek("Authorization"))
 	if err != nil {
 		return err
@@ -45,9 +45,9 @@ func (c *call) getTicket() error {
 	return c.respondJSON(ticket)
 }
 
-// Admit authorizes a request. A change feed request with a ticket in its URI is authorized by that ticket, and any
+// AuthorizeRequest authorizes a request. A change feed request with a ticket in its URI is authorized by that ticket, and any
 // other request by its credentials.
-func Admit(t *trust.Trust, r trust.Request, uri []byte) (trust.Caller, *trust.Refusal) {
+func AuthorizeRequest(t *trust.Trust, r trust.Request, uri []byte) (trust.Caller, *trust.Refusal) {
 	if r.Path == "/changes" {
 		_, raw, _ := strings.Cut(string(uri), "?")
 		if query, err := parseQuery(raw); err == nil && query.Has("ticket") {

@@ -8,31 +8,31 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func (c *call) getProfile() error {
+func (c *httpCall) getProfile() error {
 	value, err := readUnlessExpired(c, region.Profile, func() (string, bool, error) { return c.api.Reader.Profile(c.ctx, c.key) })
 	if err != nil {
 		return err
 	}
 	if value == "" { // Valid JSON is never empty, so the profile is absent.
-		return c.absentProblem(region.Ref{Class: region.Profile, Key: c.key})
+		return c.notFoundProblem(region.Ref{Class: region.Profile, Key: c.key})
 	}
 	return c.respondValue(value)
 }
 
-func (c *call) putProfile() (err error) {
+func (c *httpCall) putProfile() (err error) {
 	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return err
 	}
 	return c.replaceProfile(string(c.compactBody))
 }
 
-func (c *call) replaceProfile(value string) error {
+func (c *httpCall) replaceProfile(value string) error {
 	return c.commitAndRespond(region.Write{Op: region.PutProfile, Value: value}, func(region.Result) error {
 		return c.respondValue(value)
 	})
 }
 
-func (c *call) getCounter() error {
+func (c *httpCall) getCounter() error {
 	value, err := readUnlessExpired(c, region.Counter, func() (string, bool, error) {
 		value, err := c.api.Reader.Counter(c.ctx, c.key)
 		return value, value != "", err
@@ -40,12 +40,12 @@ func (c *call) getCounter() error {
 	if err != nil {
 		return err
 	}
-	return c.respondCount(cmp.Or(value, "0"))
+	return c.respondCounterValue(cmp.Or(value, "0"))
 }
 
 // addToCounter adds the amount in the request body, multiplied by sign, to the counter.
-func (c *call) addToCounter(sign int64) (err error) {
-	in, err := c.readAmount()
+func (c *httpCall) addToCounter(sign int64) (err error) {
+	in, err := c.parseAmountBody()
 	if err != nil {
 		return err
 	}
@@ -54,22 +54,22 @@ func (c *call) addToCounter(sign int64) (err error) {
 		return err
 	}
 	return c.commitAndRespond(region.Write{Op: region.IncrCounter, Amount: sign * by}, func(result region.Result) error {
-		return c.respondCount(result.Value)
+		return c.respondCounterValue(result.Value)
 	})
 }
 
-func (c *call) changeTags(op region.Op) error {
-	tag, err := c.readName("tag")
+func (c *httpCall) changeTags(op region.Op) error {
+	tag, err := c.parseNameFromBody("tag")
 	if err != nil {
 		return err
 	}
 	return c.commitAndRespond(region.Write{Op: op, Member: tag}, func(region.Result) error {
-		return c.readBackProblem(c.getTags())
+		return c.wrapReadAfterWriteError(c.getTags())
 	})
 }
 
 // getTags responds with the current tags, which are at least as new as c.version.
-func (c *call) getTags() error {
+func (c *httpCall) getTags() error {
 	tags, err := readUnlessExpired(c, region.Tags, func() ([]string, bool, error) {
 		tags, err := c.api.Reader.Tags(c.ctx, c.key)
 		return tags, len(tags) > 0, err
@@ -77,14 +77,14 @@ func (c *call) getTags() error {
 	if err != nil {
 		return err
 	}
-	c.beginObject("key", "tags")
-	c.out = appendTags(c.out, tags)
-	return c.finishObject(http.StatusOK)
+	c.beginJSONResponse("key", "tags")
+	c.responseBody = appendTags(c.responseBody, tags)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
-func (c *call) getPrefs() error { return c.respondPrefs(true) }
+func (c *httpCall) getPrefs() error { return c.respondPrefs(true) }
 
-func (c *call) patchPrefs() (err error) {
+func (c *httpCall) patchPrefs() (err error) {
 	if c.compactBody, err = compactJSON(c.compactBody, c.body); err != nil {
 		return err
 	}
@@ -100,15 +100,15 @@ func (c *call) patchPrefs() (err error) {
 	return c.changePrefs(fields)
 }
 
-func (c *call) changePrefs(fields []region.Field) error {
+func (c *httpCall) changePrefs(fields []region.Field) error {
 	return c.commitAndRespond(region.Write{Op: region.PatchPrefs, Fields: fields}, func(region.Result) error {
-		return c.readBackProblem(c.respondPrefs(false))
+		return c.wrapReadAfterWriteError(c.respondPrefs(false))
 	})
 }
 
 // respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
 // absent record is returned as an empty object, because a patch may leave no fields.
-func (c *call) respondPrefs(mustExist bool) error {
+func (c *httpCall) respondPrefs(mustExist bool) error {
 	item, err := readUnlessExpired(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Members, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
 		return item, item.Exists, err
@@ -117,17 +117,17 @@ func (c *call) respondPrefs(mustExist bool) error {
 		return err
 	}
 	if !item.Exists && mustExist {
-		return c.absentProblem(region.Ref{Class: region.Prefs, Key: c.key})
+		return c.notFoundProblem(region.Ref{Class: region.Prefs, Key: c.key})
 	}
-	c.beginObject("key", "value")
-	c.out = appendFields(c.out, item.Members)
-	return c.finishObject(http.StatusOK)
+	c.beginJSONResponse("key", "value")
+	c.responseBody = appendFields(c.responseBody, item.Members)
+	return c.finishJSONResponse(http.StatusOK)
 }
 
-// readBackProblem converts a failure to read a record back after a committed write into a 504. Any other error status
+// wrapReadAfterWriteError converts a failure to read a record back after a committed write into a 504. Any other error status
 // would wrongly promise that nothing was written.
-func (c *call) readBackProblem(err error) error {
-	if err == nil && c.rolledBack() {
+func (c *httpCall) wrapReadAfterWriteError(err error) error {
+	if err == nil && c.databaseRolledBack() {
 		err = errors.New("the region's database was rolled back")
 	}
 	if err == nil {

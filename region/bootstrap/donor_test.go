@@ -28,9 +28,9 @@ func serve(t *testing.T, l net.Listener, topo *topology.Topology, name string, g
 	t.Helper()
 	m := fakeregion.New(name)
 	h := handles.New(handles.Config{Region: name, Topology: func() *topology.Topology { return topo }}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
-	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }, ChunkTimeout: 5 * time.Second}, api.Backends{
-		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, Log: m.Log, Status: m.Status,
-		Snapshot: func(ctx context.Context, _ string, w io.Writer) error { return give(ctx, w) },
+	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }, SnapshotChunkTimeout: 5 * time.Second}, api.Backends{
+		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, ReadLog: m.Log, Status: m.Status,
+		WriteSnapshot: func(ctx context.Context, _ string, w io.Writer) error { return give(ctx, w) },
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

@@ -68,7 +68,7 @@ func start(t *testing.T, topo *topology.Topology, name string, l net.Listener) *
 		CatchUpTimeout: 50 * time.Millisecond, OwnerTimeout: 300 * time.Millisecond,
 	}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return topo }}, api.Backends{
-		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status,
+		Writer: m, Reader: m, Positions: m, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
