@@ -69,7 +69,7 @@ func (n *Node) openWriter() {
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStreamForRollback
 	c.IgnoreDeps = guards.CausalWaitOff()
-	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: trackerAdapter{n.tracker}, Heartbeat: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
+	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
 	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }

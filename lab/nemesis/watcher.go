@@ -134,7 +134,7 @@ func (w *watcher) watches(key string) bool {
 func (w *watcher) recordChange(c client.Change) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	whole, err := feed.ParseID(c.Version)
+	whole, err := feed.ParseEventID(c.Version)
 	switch {
 	case err != nil, !c.Start && (len(w.spans) == 0 || !w.watches(c.Key)):
 		w.unexpected = cmp.Or(w.unexpected, fmt.Errorf("%s of %q was sent %+v", w.name, w.prefixes, c))
@@ -143,7 +143,7 @@ func (w *watcher) recordChange(c client.Change) error {
 		w.spans = append(w.spans, span{whole, whole.Clone()})
 	default:
 		w.spans[len(w.spans)-1].upTo.Join(whole)
-		id, _ := crdt.ParseVector(c.Version) // ParseID has validated the version
+		id, _ := crdt.ParseVector(c.Version) // ParseEventID has validated the version
 		for log, seq := range id {
 			w.notified[write{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
 		}

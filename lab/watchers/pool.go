@@ -104,7 +104,7 @@ func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error
 		if current == nil {
 			continue
 		}
-		if id, _ := feed.ParseID(e.ID); err != nil || id.Covers(target) {
+		if id, _ := feed.ParseEventID(e.ID); err != nil || id.Covers(target) {
 			current <- err
 			current = nil
 		}

@@ -60,7 +60,7 @@ func (c *httpCall) getChanges() error {
 	}
 	c.waitForCursor(cursor)
 	w := c.api.Feed.Watch(prefixes)
-	c.cleanup, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
+	c.cleanup, w.HeartbeatsAsEvents = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
 	if err := c.resumeWatcher(w, cursor); err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (c *httpCall) parseWatchRequest() (prefixes []string, cursor crdt.Vector, e
 	if after = cmp.Or(string(head.Peek("Last-Event-ID")), after); err != nil || after == "" {
 		return prefixes, nil, err
 	}
-	if cursor, err = feed.ParseID(after); err != nil {
+	if cursor, err = feed.ParseEventID(after); err != nil {
 		return nil, nil, problemMalformed.withDetail("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
 	}
 	return prefixes, cursor, nil

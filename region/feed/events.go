@@ -10,27 +10,27 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// eventIDs holds the ids of the server-sent events for one log entry. Both ids spell the same version vector, which
+// entryEventIDs holds the ids of the server-sent events for one log entry. Both ids spell the same version vector, which
 // includes the entry.
 //
 // A client that disconnects between two events of the entry must get the entry again when it resumes. So every event
 // but the last has an id that is marked by a leading 0 in the entry's sequence number.
-type eventIDs struct{ partial, last string }
+type entryEventIDs struct{ nonFinalEventID, finalEventID string }
 
-// newEventIDs returns the ids of the server-sent events for entry seq of log. The vector v gives the positions of the
+// newEntryEventIDs returns the ids of the server-sent events for entry seq of log. The vector v gives the positions of the
 // other logs.
-func newEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) eventIDs {
+func newEntryEventIDs(v crdt.Vector, log crdt.Origin, seq uint64) entryEventIDs {
 	v = v.Clone()
 	v[log] = seq
 	last, item, digits := v.String(), crdt.Vector{log: seq}.String(), strconv.FormatUint(seq, 10)
 	marked := strings.TrimSuffix(item, digits) + "0" + digits
-	return eventIDs{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
+	return entryEventIDs{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
 }
 
-// ParseID converts the id of the last event that a client received into the position from which its feed resumes. The
+// ParseEventID converts the id of the last event that a client received into the position from which its feed resumes. The
 // position excludes a log entry whose events were only partly sent. Any version vector is a valid id. Errors wrap
 // crdt.ErrVector.
-func ParseID(id string) (crdt.Vector, error) {
+func ParseEventID(id string) (crdt.Vector, error) {
 	sent, err := crdt.ParseVector(id)
 	if err != nil {
 		return nil, err
@@ -47,62 +47,62 @@ func ParseID(id string) (crdt.Vector, error) {
 	return sent, nil
 }
 
-// flushThreshold is the buffer size at which events are flushed even though more are ready.
-const flushThreshold = 16 << 10
+// flushThresholdBytes is the buffer size at which events are flushed even though more are ready.
+const flushThresholdBytes = 16 << 10
 
 // eventWriter buffers and writes server-sent events. After a write error it writes nothing more.
 type eventWriter struct {
-	w               io.Writer
-	buf             []byte
-	err             error
-	namedHeartbeats bool // send heartbeats as named events: see writeHeartbeat
+	w                  io.Writer
+	buf                []byte
+	err                error
+	heartbeatsAsEvents bool // send heartbeats as named events: see writeHeartbeat
 }
 
-// writeRetry writes the field that makes a browser reconnect one second after the feed ends.
-func (e *eventWriter) writeRetry() { e.buf = append(e.buf, "retry: 1000\n"...) }
+// writeReconnectDelay writes the field that makes a browser reconnect one second after the feed ends.
+func (e *eventWriter) writeReconnectDelay() { e.buf = append(e.buf, "retry: 1000\n"...) }
 
-func (e *eventWriter) writeStart(id string, data []byte) {
+func (e *eventWriter) writeStartEvent(id string, data []byte) {
 	e.buf = append(append(e.buf, "event: start\nid: "...), id...)
 	e.buf = append(append(append(e.buf, "\ndata: "...), data...), "\n\n"...)
 }
 
 // writeHeartbeat writes a heartbeat, which advances the client's last event id.
 //
-// Firefox and polyfills ignore the id of an event without a data field. With namedHeartbeats, the heartbeat therefore
+// Firefox and polyfills ignore the id of an event without a data field. With heartbeatsAsEvents, the heartbeat therefore
 // gets an empty data field, by which Go clients also recognize it. The field is written as "data" without a colon,
 // because simple clients parse every "data:" line as JSON.
 func (e *eventWriter) writeHeartbeat(id string) {
 	e.buf = append(append(e.buf, ": heartbeat\nid: "...), id...)
-	if e.namedHeartbeats {
+	if e.heartbeatsAsEvents {
 		e.buf = append(e.buf, "\nevent: heartbeat\ndata"...)
 	}
 	e.buf = append(e.buf, "\n\n"...)
 }
 
 // writeChanges writes one event for each record that an entry has changed.
-func (e *eventWriter) writeChanges(changes []change, ids eventIDs) {
+func (e *eventWriter) writeChanges(changes []change, ids entryEventIDs) {
 	for i, c := range changes {
-		id := ids.partial
+		id := ids.nonFinalEventID
 		if i == len(changes)-1 {
-			id = ids.last
+			id = ids.finalEventID
 		}
 		e.buf = append(append(append(e.buf, "id: "...), id...), "\ndata: {\"class\":\""...)
 		e.buf = append(append(e.buf, c.Class.String()...), `","key":`...)
 		e.buf, _ = jsontext.AppendQuote(e.buf, c.Key) // fails only on invalid UTF-8, which AppendQuote replaces
-		if e.buf = append(e.buf, "}\n\n"...); len(e.buf) >= flushThreshold {
+		if e.buf = append(e.buf, "}\n\n"...); len(e.buf) >= flushThresholdBytes {
 			_ = e.flush() // the error is sticky, so the next flush returns it
 		}
 	}
 }
 
-// maxRetainedBuffer is the largest buffer capacity that a watcher keeps after a flush.
-const maxRetainedBuffer = 1 << 10
+// maxRetainedBufferBytes is the largest buffer capacity that a watcher keeps after a flush.
+const maxRetainedBufferBytes = 1 << 10
 
 func (e *eventWriter) flush() error {
 	if e.err == nil && len(e.buf) > 0 {
 		_, e.err = e.w.Write(e.buf)
 	}
-	if e.buf = e.buf[:0]; cap(e.buf) > maxRetainedBuffer {
+	if e.buf = e.buf[:0]; cap(e.buf) > maxRetainedBufferBytes {
 		e.buf = nil
 	}
 	return e.err

@@ -12,21 +12,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxQueued limits the number of published events that are waiting to be dispatched to watchers.
-const maxQueued = 1 << 17
+// maxQueuedEvents limits the number of published events that are waiting to be dispatched to watchers.
+const maxQueuedEvents = 1 << 17
 
 // Config configures a Feed. ReadLog and Positions are required.
 type Config struct {
 	// ReadLog returns about maxBytes of log's entries, starting at sequence from, or region.ErrTrimmed.
 	ReadLog   func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	Positions Positions
-	// Heartbeat is the longest time without a message to a watcher. Defaults to 5s.
-	Heartbeat  time.Duration
-	Registerer prometheus.Registerer
+	Positions VectorCompactor
+	// HeartbeatInterval is the longest time without a message to a watcher. Defaults to 5s.
+	HeartbeatInterval time.Duration
+	Registerer        prometheus.Registerer
 }
 
-// Positions is the subset of position.View that converts version vectors to and from event ids.
-type Positions interface {
+// VectorCompactor is the subset of position.View that converts version vectors to and from event ids.
+type VectorCompactor interface {
 	ShortenVector(crdt.Vector) crdt.Vector
 	ExpandVector(crdt.Vector) crdt.Vector
 	WithoutLostEntries(crdt.Vector) crdt.Vector
@@ -34,34 +34,34 @@ type Positions interface {
 
 // Feed distributes one region's record changes to its watchers. It is safe for concurrent use.
 type Feed struct {
-	cfg     Config
-	history *history
-	metrics *metrics
+	cfg      Config
+	logPages *logPageCache
+	metrics  *metrics
 
 	// queueMu is the only lock that the region's writer takes. It is held only briefly, so watchers cannot delay
 	// commits.
-	queueMu     sync.Mutex
-	queue       []commit
-	queued      int // size of the queue: one per commit, plus one per event in the commit's log entries
-	watchers    int
-	dispatching bool // a goroutine is running dispatchLoop
+	queueMu           sync.Mutex
+	queue             []publishedCommit
+	queuedEventCount  int // size of the queue: one per commit, plus one per event in the commit's log entries
+	watcherCount      int
+	dispatcherRunning bool // a goroutine is running dispatchLoop
 
-	mu         sync.Mutex  // guards the fields below and the watchers' backlogs
-	dispatched crdt.Vector // position up to which log entries were handed to watchers; never modified in place
-	index      prefixIndex
+	mu               sync.Mutex  // guards the fields below and the watchers' backlogs
+	dispatchedUpTo   crdt.Vector // position up to which log entries were handed to watchers; never modified in place
+	watchersByPrefix prefixIndex
 }
 
-// commit describes one transaction of the writer: the entries that it applied, and the region's applied vector
+// publishedCommit describes one transaction of the writer: the entries that it applied, and the region's applied vector
 // afterwards.
-type commit struct {
-	applied crdt.Vector
-	entries []*region.Entry
+type publishedCommit struct {
+	appliedVector crdt.Vector
+	entries       []*region.Entry
 }
 
 // New returns a Feed and registers its metrics. It starts no goroutines.
 func New(cfg Config) *Feed {
-	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 5*time.Second)
-	return &Feed{cfg: cfg, history: newHistory(cfg.ReadLog), metrics: newMetrics(cfg.Registerer), index: newPrefixIndex()}
+	cfg.HeartbeatInterval = cmp.Or(cfg.HeartbeatInterval, 5*time.Second)
+	return &Feed{cfg: cfg, logPages: newLogPageCache(cfg.ReadLog), metrics: newMetrics(cfg.Registerer), watchersByPrefix: newPrefixIndex()}
 }
 
 // Publish queues the entries that were applied since the last call, in the order of their application. The writer calls
@@ -70,16 +70,16 @@ func New(cfg Config) *Feed {
 func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()
-	if f.watchers == 0 || f.queued > maxQueued {
+	if f.watcherCount == 0 || f.queuedEventCount > maxQueuedEvents {
 		clear(f.queue)
-		f.queue, f.queued, entries = f.queue[:0], 0, nil
+		f.queue, f.queuedEventCount, entries = f.queue[:0], 0, nil
 	}
-	f.queue, f.queued = append(f.queue, commit{applied, entries}), f.queued+1
+	f.queue, f.queuedEventCount = append(f.queue, publishedCommit{applied, entries}), f.queuedEventCount+1
 	for _, e := range entries {
-		f.queued += len(e.Events)
+		f.queuedEventCount += len(e.Events)
 	}
-	if f.watchers > 0 && !f.dispatching {
-		f.dispatching = true
+	if f.watcherCount > 0 && !f.dispatcherRunning {
+		f.dispatcherRunning = true
 		go f.dispatchLoop()
 	}
 }
@@ -88,46 +88,46 @@ func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 func (f *Feed) dispatchLoop() {
 	for more := true; more; {
 		f.mu.Lock()
-		f.dispatch()
+		f.dispatchQueue()
 		f.mu.Unlock()
 		f.queueMu.Lock()
 		more = len(f.queue) > 0
-		f.dispatching = more
+		f.dispatcherRunning = more
 		f.queueMu.Unlock()
 	}
 }
 
-// dispatch moves the queued entries to the backlogs of matching watchers. The caller must hold mu.
-func (f *Feed) dispatch() {
+// dispatchQueue moves the queued entries to the backlogs of matching watchers. The caller must hold mu.
+func (f *Feed) dispatchQueue() {
 	f.queueMu.Lock()
 	queue := f.queue
-	f.queue, f.queued = nil, 0
+	f.queue, f.queuedEventCount = nil, 0
 	f.queueMu.Unlock()
 	for _, c := range queue {
-		if c.follows(f.dispatched) {
-			f.deliver(c.entries)
+		if c.followsWithoutGap(f.dispatchedUpTo) {
+			f.deliverToWatchers(c.entries)
 		} else {
-			for _, w := range f.index.allWatchers() {
+			for _, w := range f.watchersByPrefix.allWatchers() {
 				f.endWatcher(w, endEntriesSkipped)
 			}
 		}
-		f.dispatched = c.applied
+		f.dispatchedUpTo = c.appliedVector
 	}
 }
 
-// follows reports whether the commit's log entries lead from the version vector before to the commit's own vector, with
+// followsWithoutGap reports whether the commit's log entries lead from the version vector before to the commit's own vector, with
 // no entry missing.
-func (c commit) follows(before crdt.Vector) bool {
-	return c.applied.Covers(before) && before.Missing(c.applied) == uint64(len(c.entries))
+func (c publishedCommit) followsWithoutGap(before crdt.Vector) bool {
+	return c.appliedVector.Covers(before) && before.Missing(c.appliedVector) == uint64(len(c.entries))
 }
 
-func (f *Feed) deliver(entries []*region.Entry) {
-	at, now := f.dispatched.Clone(), time.Now()
+func (f *Feed) deliverToWatchers(entries []*region.Entry) {
+	at, now := f.dispatchedUpTo.Clone(), time.Now()
 	for _, e := range entries {
 		at[e.Origin] = e.Seq
 		var n *notification // created when the first watcher matches
 		for ref := range changedRecords(e) {
-			for w := range f.index.watchersOf(ref.Key) {
+			for w := range f.watchersByPrefix.watchersOf(ref.Key) {
 				if n == nil {
 					n = f.newNotification(e, at.Clone(), now)
 				}
@@ -140,14 +140,14 @@ func (f *Feed) deliver(entries []*region.Entry) {
 // A notification holds the changed keys and event ids of one entry. All matching watchers share it.
 type notification struct {
 	changes   changeList
-	ids       func() eventIDs
+	eventIDs  func() entryEventIDs
 	createdAt time.Time
 }
 
 func (f *Feed) newNotification(e *region.Entry, applied crdt.Vector, now time.Time) *notification {
 	log, seq := e.Origin, e.Seq
-	return &notification{changes: changeList(nil).withEntries(e), createdAt: now, ids: sync.OnceValue(func() eventIDs {
-		return newEventIDs(f.cfg.Positions.ShortenVector(applied), log, seq)
+	return &notification{changes: changeList(nil).withEntries(e), createdAt: now, eventIDs: sync.OnceValue(func() entryEventIDs {
+		return newEntryEventIDs(f.cfg.Positions.ShortenVector(applied), log, seq)
 	})}
 }
 
@@ -155,6 +155,6 @@ func (f *Feed) newNotification(e *region.Entry, applied crdt.Vector, now time.Ti
 func (f *Feed) addWatcherCount(delta int) {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()
-	f.watchers += delta
+	f.watcherCount += delta
 	f.metrics.watchers.Add(float64(delta))
 }

@@ -68,7 +68,7 @@ func TestFeed_HeartbeatsMoveTheVectorAndCheckTheWatcher(t *testing.T) {
 		r.mu.Unlock()
 		time.Sleep(5 * time.Second)
 		r.want("end")
-		s.wantEnded(endRefused, 1)
+		s.wantEnded(endNoLongerAllowed, 1)
 	})
 }
 
@@ -103,12 +103,12 @@ func TestFeed_DoesNotResumeOverAHoleInALog(t *testing.T) {
 
 func TestFeed_CutsOffASlowReader(t *testing.T) {
 	many := []string{"a2"}
-	for i := range maxBacklog {
+	for i := range maxBacklogKeys {
 		many = append(many, fmt.Sprint(i))
 	}
 	for name, fill := range map[string]func(*stage){
 		"too much": func(s *stage) { s.write("us", many...) },
-		"too old":  func(s *stage) { s.write("us", "a2"); time.Sleep(maxDelay + time.Second) },
+		"too old":  func(s *stage) { s.write("us", "a2"); time.Sleep(maxBacklogAge + time.Second) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			play(t, func(s *stage) {
@@ -134,10 +134,10 @@ func TestFeed_NeverHoldsUpTheWriter(t *testing.T) {
 		r := s.watch("")
 		s.Feed.mu.Lock()
 		for seq := range uint64(10) {
-			s.Publish(crdt.Vector{origin("us"): seq + 1}, []*region.Entry{{Origin: origin("us"), Seq: seq + 1, Events: make([]region.Event, maxQueued/4)}})
+			s.Publish(crdt.Vector{origin("us"): seq + 1}, []*region.Entry{{Origin: origin("us"), Seq: seq + 1, Events: make([]region.Event, maxQueuedEvents/4)}})
 		}
-		if s.queued > maxQueued {
-			t.Errorf("%d events are queued", s.queued)
+		if s.queuedEventCount > maxQueuedEvents {
+			t.Errorf("%d events are queued", s.queuedEventCount)
 		}
 		s.Feed.mu.Unlock()
 		r.want("start@us=0 @us=0 end")
@@ -191,17 +191,17 @@ func FuzzIDs(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		_, _ = ParseID(text)
+		_, _ = ParseEventID(text)
 		v, _ := crdt.ParseVector(text)
 		for log, seq := range v {
 			if seq == 0 {
 				continue
 			}
-			ids, before := newEventIDs(v, log, seq), v.Clone()
+			ids, before := newEntryEventIDs(v, log, seq), v.Clone()
 			before[log]--
-			shown, _ := crdt.ParseVector(ids.partial)
-			partial, _ := ParseID(ids.partial)
-			last, _ := ParseID(ids.last)
+			shown, _ := crdt.ParseVector(ids.nonFinalEventID)
+			partial, _ := ParseEventID(ids.nonFinalEventID)
+			last, _ := ParseEventID(ids.finalEventID)
 			if !maps.Equal(shown, v) || !maps.Equal(partial, before) || !maps.Equal(last, v) {
 				t.Errorf("entry %d of %s in %s has the ids %+v, which resume after %s and %s", seq, log, v, ids, partial, last)
 			}

@@ -8,8 +8,8 @@ import (
 
 // prefixIndex finds the watchers whose prefixes match a key.
 type prefixIndex struct {
-	byPrefix      map[string]map[*Watcher]struct{}
-	countByLength []int // element n is the number of watched prefixes of length n
+	byPrefix            map[string]map[*Watcher]struct{}
+	prefixCountByLength []int // element n is the number of watched prefixes of length n
 }
 
 func newPrefixIndex() prefixIndex { return prefixIndex{byPrefix: map[string]map[*Watcher]struct{}{}} }
@@ -18,8 +18,8 @@ func (x *prefixIndex) add(w *Watcher) {
 	for _, prefix := range w.filter.prefixes {
 		if x.byPrefix[prefix] == nil {
 			x.byPrefix[prefix] = map[*Watcher]struct{}{}
-			x.countByLength = append(x.countByLength, make([]int, max(0, len(prefix)+1-len(x.countByLength)))...)
-			x.countByLength[len(prefix)]++
+			x.prefixCountByLength = append(x.prefixCountByLength, make([]int, max(0, len(prefix)+1-len(x.prefixCountByLength)))...)
+			x.prefixCountByLength[len(prefix)]++
 		}
 		x.byPrefix[prefix][w] = struct{}{}
 	}
@@ -30,14 +30,14 @@ func (x *prefixIndex) remove(w *Watcher) {
 	for _, prefix := range w.filter.prefixes {
 		if delete(x.byPrefix[prefix], w); len(x.byPrefix[prefix]) == 0 {
 			delete(x.byPrefix, prefix)
-			x.countByLength[len(prefix)]--
+			x.prefixCountByLength[len(prefix)]--
 		}
 	}
 }
 
 func (x *prefixIndex) watchersOf(key string) iter.Seq[*Watcher] {
 	return func(yield func(*Watcher) bool) {
-		for length, n := range x.countByLength[:min(len(x.countByLength), len(key)+1)] {
+		for length, n := range x.prefixCountByLength[:min(len(x.prefixCountByLength), len(key)+1)] {
 			if n == 0 {
 				continue
 			}

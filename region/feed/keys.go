@@ -51,8 +51,8 @@ func (k changeList) withEntries(entries ...*region.Entry) changeList {
 
 // A keyFilter selects the records that a watcher has subscribed to.
 type keyFilter struct {
-	prefixes         []string // prefixes to look up; none of them is a prefix of another
-	originalPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.NormalizeHandleName) changes none of them
+	prefixes             []string // prefixes to look up; none of them is a prefix of another
+	unnormalizedPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.NormalizeHandleName) changes none of them
 }
 
 // newKeyFilter returns a filter for keys with one of the prefixes, or for all keys if prefixes is empty. Handles
@@ -64,7 +64,7 @@ func newKeyFilter(prefixes []string) (s keyFilter) {
 	all := slices.Clone(prefixes)
 	for _, prefix := range prefixes {
 		if folded := region.NormalizeHandleName(prefix); folded != prefix {
-			all, s.originalPrefixes = append(all, folded), prefixes
+			all, s.unnormalizedPrefixes = append(all, folded), prefixes
 		}
 	}
 	slices.Sort(all)
@@ -82,7 +82,7 @@ func (s keyFilter) matching(k changeList) (found []change) {
 		i, _ := slices.BinarySearchFunc(k, root, func(c change, root string) int { return strings.Compare(c.Key, root) })
 		for ; i < len(k) && strings.HasPrefix(k[i].Key, root); i++ {
 			begins := func(prefix string) bool { return strings.HasPrefix(k[i].Key, prefix) }
-			if s.originalPrefixes == nil || k[i].Class == region.Handle || slices.ContainsFunc(s.originalPrefixes, begins) {
+			if s.unnormalizedPrefixes == nil || k[i].Class == region.Handle || slices.ContainsFunc(s.unnormalizedPrefixes, begins) {
 				found = append(found, k[i])
 			}
 		}

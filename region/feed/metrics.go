@@ -9,18 +9,18 @@ import (
 type metrics struct {
 	watchers    prometheus.Gauge
 	changesSent prometheus.Counter
-	ended       *prometheus.CounterVec
+	feedsEnded  *prometheus.CounterVec
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		watchers:    metric.Gauge(reg, "pangea_feed_watchers", "Clients that are connected to GET /changes."),
 		changesSent: metric.Counter(reg, "pangea_feed_changes_total", "Changes sent to watchers."),
-		ended: metric.CounterVec(reg, "pangea_feed_ended_total",
+		feedsEnded: metric.CounterVec(reg, "pangea_feed_ended_total",
 			"Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.", "reason"),
 	}
-	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endRefused} {
-		m.ended.WithLabelValues(string(why))
+	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endNoLongerAllowed} {
+		m.feedsEnded.WithLabelValues(string(why))
 	}
 	return m
 }

@@ -18,14 +18,14 @@ import (
 // event id never refers to data that cannot be read here.
 func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
 	sent = w.feed.cfg.Positions.ExpandVector(sent)
-	if w.sent = (crdt.Vector{}); !w.startVector.Covers(sent) {
-		w.clientVector = sent
+	if w.sentUpTo = (crdt.Vector{}); !w.startVector.Covers(sent) {
+		w.clientResumeVector = sent
 	}
 	for log, applied := range w.startVector {
-		if w.sent[log] = min(sent[log], applied); w.sent[log] == applied {
+		if w.sentUpTo[log] = min(sent[log], applied); w.sentUpTo[log] == applied {
 			continue
 		}
-		if _, err := w.feed.history.page(ctx, log, w.sent[log]+1); err != nil {
+		if _, err := w.feed.logPages.pageContaining(ctx, log, w.sentUpTo[log]+1); err != nil {
 			return err
 		}
 	}
@@ -36,12 +36,12 @@ func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
 // changes are undone, so the client must read its records again.
 func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 	switch positions := w.feed.cfg.Positions; {
-	case reached.Covers(w.clientVector):
-		w.clientVector = nil
-	case !positions.WithoutLostEntries(w.clientVector).Covers(w.clientVector):
+	case reached.Covers(w.clientResumeVector):
+		w.clientResumeVector = nil
+	case !positions.WithoutLostEntries(w.clientResumeVector).Covers(w.clientResumeVector):
 		id := positions.ShortenVector(reached).String()
-		w.out.writeStart(id, fmt.Appendf(nil, `{"version_vector":%q}`, id))
-		w.clientVector = positions.WithoutLostEntries(w.clientVector)
+		w.out.writeStartEvent(id, fmt.Appendf(nil, `{"version_vector":%q}`, id))
+		w.clientResumeVector = positions.WithoutLostEntries(w.clientResumeVector)
 	}
 }
 
@@ -49,8 +49,8 @@ func (w *Watcher) restartIfEntriesLost(reached crdt.Vector) {
 // stored logs, one log at a time.
 func (w *Watcher) catchUp(ctx context.Context) error {
 	for _, log := range w.startVector.Origins() {
-		for w.sent[log] < w.startVector[log] {
-			p, err := w.feed.history.page(ctx, log, w.sent[log]+1)
+		for w.sentUpTo[log] < w.startVector[log] {
+			p, err := w.feed.logPages.pageContaining(ctx, log, w.sentUpTo[log]+1)
 			if err != nil {
 				return err
 			}
@@ -62,8 +62,8 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 	return nil
 }
 
-func (w *Watcher) sendPage(p *page) error {
-	after, to := w.sent[p.log], min(p.to, w.startVector[p.log])
+func (w *Watcher) sendPage(p *logPage) error {
+	after, to := w.sentUpTo[p.log], min(p.lastSeq, w.startVector[p.log])
 	changes := slices.DeleteFunc(w.filter.matching(p.changes), func(c change) bool { return c.seq <= after || c.seq > to })
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.seq, b.seq) })
 	w.feed.metrics.changesSent.Add(float64(len(changes)))
@@ -73,11 +73,11 @@ func (w *Watcher) sendPage(p *page) error {
 		if n < 0 {
 			n = len(changes)
 		}
-		w.sent[p.log] = seq
-		w.out.writeChanges(changes[:n], newEventIDs(w.catchUpPosition(), p.log, seq))
+		w.sentUpTo[p.log] = seq
+		w.out.writeChanges(changes[:n], newEntryEventIDs(w.catchUpPosition(), p.log, seq))
 		changes = changes[n:]
 	}
-	if w.sent[p.log] = to; time.Since(w.lastHeartbeat) >= w.feed.cfg.Heartbeat {
+	if w.sentUpTo[p.log] = to; time.Since(w.lastHeartbeat) >= w.feed.cfg.HeartbeatInterval {
 		return w.sendHeartbeat(w.catchUpPosition())
 	}
 	return w.out.flush()
@@ -87,8 +87,8 @@ func (w *Watcher) sendPage(p *page) error {
 // shortened by omitting logs whose positions are implied by causality. catchUp does not send in causal order, so every
 // log that is not yet completely sent is listed explicitly.
 func (w *Watcher) catchUpPosition() crdt.Vector {
-	short := w.feed.cfg.Positions.ShortenVector(w.sent).Clone()
-	for log, seq := range w.sent {
+	short := w.feed.cfg.Positions.ShortenVector(w.sentUpTo).Clone()
+	for log, seq := range w.sentUpTo {
 		if seq < w.startVector[log] {
 			short[log] = seq
 		}

@@ -95,7 +95,7 @@ func (s *stage) join(log string, seq uint64) {
 
 func (s *stage) wantEnded(why endReason, n float64) {
 	s.Helper()
-	if got := testutil.ToFloat64(s.metrics.ended.WithLabelValues(string(why))); got != n {
+	if got := testutil.ToFloat64(s.metrics.feedsEnded.WithLabelValues(string(why))); got != n {
 		s.Errorf("%v feeds have ended as %s, want %v", got, why, n)
 	}
 }
@@ -122,7 +122,7 @@ func (s *stage) watch(after string, prefixes ...string) *reader {
 
 func (s *stage) try(after string, prefixes ...string) (*reader, error) {
 	w, r := s.Watch(prefixes), &reader{T: s.T, stall: make(chan struct{}, 1)}
-	if sent, _ := ParseID(after); after != "" {
+	if sent, _ := ParseEventID(after); after != "" {
 		if err := w.Resume(s.Context(), sent); err != nil {
 			w.Close()
 			return nil, err

@@ -9,22 +9,22 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// A watcher is disconnected when its backlog exceeds maxBacklog keys, or when the oldest entry in it has waited for
-// maxDelay.
+// A watcher is disconnected when its backlog exceeds maxBacklogKeys keys, or when the oldest entry in it has waited for
+// maxBacklogAge.
 const (
-	maxBacklog = 1 << 16
-	maxDelay   = 30 * time.Second
+	maxBacklogKeys = 1 << 16
+	maxBacklogAge  = 30 * time.Second
 )
 
 // endReason says why a watcher's feed has ended. Its values are metric labels.
 type endReason string
 
 const (
-	endDisconnected   endReason = "left"    // the client has disconnected, or the region is stopping
-	endTooSlow        endReason = "slow"    // the backlog was too long
-	endEntriesSkipped endReason = "skipped" // the region's state changed without the feed seeing the log entries
-	endLogUnreadable  endReason = "log"     // a log could not be read
-	endRefused        endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or data residency rules have changed
+	endDisconnected    endReason = "left"    // the client has disconnected, or the region is stopping
+	endTooSlow         endReason = "slow"    // the backlog was too long
+	endEntriesSkipped  endReason = "skipped" // the region's state changed without the feed seeing the log entries
+	endLogUnreadable   endReason = "log"     // a log could not be read
+	endNoLongerAllowed endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or data residency rules have changed
 )
 
 // Error implements error.
@@ -32,26 +32,26 @@ func (r endReason) Error() string { return "the feed has ended: " + string(r) }
 
 // Watcher is one client of the feed. Its methods are called by one goroutine.
 type Watcher struct {
-	// NamedHeartbeats sends heartbeats as events named "heartbeat", which a browser's EventSource needs. Set it before
+	// HeartbeatsAsEvents sends heartbeats as events named "heartbeat", which a browser's EventSource needs. Set it before
 	// calling Send.
-	NamedHeartbeats bool
+	HeartbeatsAsEvents bool
 
 	feed        *Feed
 	filter      keyFilter
 	startVector crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
 	wake        chan struct{} // signalled when the backlog grows or the feed ends
 
-	sent          crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
-	clientVector  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
-	out           eventWriter
-	check         func() error
-	lastHeartbeat time.Time
+	sentUpTo           crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
+	clientResumeVector crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
+	out                eventWriter
+	checkStillAllowed  func() error
+	lastHeartbeat      time.Time
 
 	// Feed.mu guards the remaining fields.
-	backlog     []*notification
-	backlogKeys int         // total number of keys in backlog
-	ended       endReason   // why the feed has ended; "" while the watcher is active
-	endVector   crdt.Vector // position up to which changes were queued when the feed ended; nil if the backlog was dropped
+	backlog         []*notification
+	backlogKeyCount int         // total number of keys in backlog
+	endReason       endReason   // why the feed has ended; "" while the watcher is active
+	dispatchedAtEnd crdt.Vector // position up to which changes were queued when the feed ended; nil if the backlog was dropped
 }
 
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
@@ -60,9 +60,9 @@ func (f *Feed) Watch(prefixes []string) *Watcher {
 	f.addWatcherCount(1)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.dispatch() // drain the queue, so that the watcher starts after every acknowledged write
-	w.startVector = f.dispatched
-	f.index.add(w)
+	f.dispatchQueue() // drain the queue, so that the watcher starts after every acknowledged write
+	w.startVector = f.dispatchedUpTo
+	f.watchersByPrefix.add(w)
 	return w
 }
 
@@ -86,26 +86,26 @@ func (w *Watcher) stop(why endReason) {
 func (f *Feed) enqueue(w *Watcher, n *notification) {
 	switch last := len(w.backlog) - 1; {
 	case last >= 0 && w.backlog[last] == n:
-	case last >= 0 && (w.backlogKeys > maxBacklog || n.createdAt.Sub(w.backlog[0].createdAt) > maxDelay):
+	case last >= 0 && (w.backlogKeyCount > maxBacklogKeys || n.createdAt.Sub(w.backlog[0].createdAt) > maxBacklogAge):
 		f.endWatcher(w, endTooSlow)
-		w.backlog, w.endVector = nil, nil
+		w.backlog, w.dispatchedAtEnd = nil, nil
 	default:
-		w.backlog, w.backlogKeys = append(w.backlog, n), w.backlogKeys+len(n.changes)
-		w.signal()
+		w.backlog, w.backlogKeyCount = append(w.backlog, n), w.backlogKeyCount+len(n.changes)
+		w.wakeSender()
 	}
 }
 
 // endWatcher removes w from the index and records why its feed has ended. The caller must hold mu.
 func (f *Feed) endWatcher(w *Watcher, why endReason) {
-	if w.ended == "" {
-		w.ended, w.endVector = why, f.dispatched
-		f.index.remove(w)
-		f.metrics.ended.WithLabelValues(string(why)).Inc()
-		w.signal()
+	if w.endReason == "" {
+		w.endReason, w.dispatchedAtEnd = why, f.dispatchedUpTo
+		f.watchersByPrefix.remove(w)
+		f.metrics.feedsEnded.WithLabelValues(string(why)).Inc()
+		w.wakeSender()
 	}
 }
 
-func (w *Watcher) signal() {
+func (w *Watcher) wakeSender() {
 	select {
 	case w.wake <- struct{}{}:
 	default:
@@ -116,9 +116,9 @@ func (w *Watcher) signal() {
 // has start as its data. Send calls check before each heartbeat, and ends the feed if check fails. It returns an error
 // only if a write has failed.
 func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
-	w.out, w.check, w.lastHeartbeat = eventWriter{w: to, namedHeartbeats: w.NamedHeartbeats}, check, time.Now()
-	err := w.sendInitial(ctx, start)
-	for timer := time.NewTimer(w.feed.cfg.Heartbeat); err == nil; {
+	w.out, w.checkStillAllowed, w.lastHeartbeat = eventWriter{w: to, heartbeatsAsEvents: w.HeartbeatsAsEvents}, check, time.Now()
+	err := w.sendStartOrCatchUp(ctx, start)
+	for timer := time.NewTimer(w.feed.cfg.HeartbeatInterval); err == nil; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -126,7 +126,7 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 			err = w.sendBacklog(false)
 		case <-timer.C:
 			err = w.sendBacklog(true)
-			timer.Reset(w.feed.cfg.Heartbeat)
+			timer.Reset(w.feed.cfg.HeartbeatInterval)
 		}
 	}
 	if why, ok := errors.AsType[endReason](err); ok {
@@ -135,14 +135,14 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 	return w.out.flush()
 }
 
-// sendInitial sends the "start" event or, to a resuming watcher, the changes that it has missed.
-func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
-	if w.out.writeRetry(); w.sent == nil {
-		w.out.writeStart(w.feed.cfg.Positions.ShortenVector(w.startVector).String(), start)
+// sendStartOrCatchUp sends the "start" event or, to a resuming watcher, the changes that it has missed.
+func (w *Watcher) sendStartOrCatchUp(ctx context.Context, start []byte) error {
+	if w.out.writeReconnectDelay(); w.sentUpTo == nil {
+		w.out.writeStartEvent(w.feed.cfg.Positions.ShortenVector(w.startVector).String(), start)
 		return w.out.flush()
 	}
 	w.out.writeHeartbeat(w.catchUpPosition().String())
-	if err := w.out.flush(); err != nil || w.sent.Covers(w.startVector) {
+	if err := w.out.flush(); err != nil || w.sentUpTo.Covers(w.startVector) {
 		return err
 	}
 	err := w.catchUp(ctx)
@@ -160,12 +160,12 @@ func (w *Watcher) sendInitial(ctx context.Context, start []byte) error {
 func (w *Watcher) sendBacklog(heartbeat bool) error {
 	backlog, reached, ended := w.takeBacklog()
 	for _, n := range backlog {
-		if time.Since(n.createdAt) > maxDelay {
+		if time.Since(n.createdAt) > maxBacklogAge {
 			return endTooSlow
 		}
 		changes := w.filter.matching(n.changes)
 		w.feed.metrics.changesSent.Add(float64(len(changes)))
-		w.out.writeChanges(changes, n.ids())
+		w.out.writeChanges(changes, n.eventIDs())
 	}
 	if reached != nil && (heartbeat || ended != "") {
 		w.restartIfEntriesLost(reached)
@@ -184,18 +184,18 @@ func (w *Watcher) sendBacklog(heartbeat bool) error {
 func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, ended endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
-	backlog, w.backlog, w.backlogKeys = w.backlog, nil, 0
-	if w.ended != "" {
-		return backlog, w.endVector, w.ended
+	backlog, w.backlog, w.backlogKeyCount = w.backlog, nil, 0
+	if w.endReason != "" {
+		return backlog, w.dispatchedAtEnd, w.endReason
 	}
-	return backlog, w.feed.dispatched, ""
+	return backlog, w.feed.dispatchedUpTo, ""
 }
 
 // sendHeartbeat sends a heartbeat whose event id is the version vector sent. This advances an idle client's resume
 // position, which would otherwise end up pointing at log entries that are no longer retained.
 func (w *Watcher) sendHeartbeat(sent crdt.Vector) error {
-	if w.check() != nil {
-		return endRefused
+	if w.checkStillAllowed() != nil {
+		return endNoLongerAllowed
 	}
 	w.lastHeartbeat = time.Now()
 	w.out.writeHeartbeat(sent.String())
