@@ -39,13 +39,13 @@ type Store interface {
 	election.Store
 	eraser.Store
 	gc.Store
-	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	Peers(ctx context.Context, names []string) ([]store.Peer, error)
+	ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	RegisterAndListPeers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error
 	SaveCompleteness(ctx context.Context, c region.WriteWatermarks) error
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	RowCounts(ctx context.Context) (store.RowCounts, error)
-	Sizes(ctx context.Context) (store.Sizes, error)
+	DiskUsage(ctx context.Context) (store.DiskUsage, error)
 	Problems() []region.Problem
 	Address() string
 	Close()

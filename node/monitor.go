@@ -155,7 +155,7 @@ func (k *monitor) capturePeersIfSaveDue() bool {
 func (k *monitor) currentPeerRows() (peers []store.Peer) {
 	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
-			Region: p.Region, Registered: p.Registered, Reported: p.LastReportAt, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
+			Region: p.Region, HoldsLogRetention: p.Registered, LastReportAt: p.LastReportAt, LogHead: p.Head, StoredUpTo: p.Stored, AppliedUpTo: p.Applied,
 		})
 	}
 	return peers
@@ -163,8 +163,8 @@ func (k *monitor) currentPeerRows() (peers []store.Peer) {
 
 // samePeerProgress reports whether a peer has reported nothing new since it was saved.
 func samePeerProgress(now, saved store.Peer) bool {
-	return now.Region == saved.Region && now.Registered == saved.Registered && now.Head == saved.Head &&
-		maps.Equal(now.Stored, saved.Stored) && maps.Equal(now.Applied, saved.Applied)
+	return now.Region == saved.Region && now.HoldsLogRetention == saved.HoldsLogRetention && now.LogHead == saved.LogHead &&
+		maps.Equal(now.StoredUpTo, saved.StoredUpTo) && maps.Equal(now.AppliedUpTo, saved.AppliedUpTo)
 }
 
 // abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It does nothing

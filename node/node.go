@@ -134,9 +134,9 @@ func (n *Node) waitDatabaseOpen(ctx context.Context) bool {
 		return false
 	}
 	for !n.peersLoaded {
-		peers, err := n.store.Peers(ctx, n.topology.Load().Peers(n.cfg.Region))
+		peers, err := n.store.RegisterAndListPeers(ctx, n.topology.Load().Peers(n.cfg.Region))
 		for _, p := range peers {
-			n.tracker.RestorePeer(p.Region, p.Registered, p.Reported, p.Stored, p.Applied)
+			n.tracker.RestorePeer(p.Region, p.HoldsLogRetention, p.LastReportAt, p.StoredUpTo, p.AppliedUpTo)
 		}
 		if err == nil {
 			n.peersLoaded = true

@@ -49,8 +49,8 @@ func (n *Node) peerDialer() trust.Dial {
 
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
-		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.LogEntriesPerPartition,
-		PartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
+		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, EntriesPerPartition: n.cfg.LogEntriesPerPartition,
+		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
 	})
 	return err
 }
@@ -69,7 +69,7 @@ func (n *Node) openWriter() {
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStreamForRollback
 	c.IgnoreDeps = guards.CausalWaitOff()
-	n.feed = feed.New(feed.Config{ReadLog: n.store.Log, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
+	n.feed = feed.New(feed.Config{ReadLog: n.store.ReadLog, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
 	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }

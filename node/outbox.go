@@ -14,7 +14,7 @@ import (
 // the writer knows to be durable. A newer entry may already be visible in the database, but must not reach peers while
 // its write can still be reported to the client as failed (I1).
 func (n *Node) readLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
-	records, err := n.store.Log(ctx, log, from, maxBytes)
+	records, err := n.store.ReadLog(ctx, log, from, maxBytes)
 	local := n.tracker.Local()
 	switch {
 	case err != nil || log.Region != n.cfg.Region:
@@ -42,7 +42,7 @@ func (o outbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]regi
 }
 
 func (o outbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
-	floors, err := o.node.store.FirstRetained(ctx)
+	floors, err := o.node.store.FirstRetainedSeqs(ctx)
 	if err != nil {
 		return n, err
 	}

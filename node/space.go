@@ -25,7 +25,7 @@ type storageMeasurement struct {
 	firstRetained           crdt.Vector
 	logBytes                map[crdt.Origin]int64 // size of each log in bytes
 	rows                    store.RowCounts
-	sizes                   store.Sizes
+	sizes                   store.DiskUsage
 	peers                   []position.PeerState
 	retainedBytesByPeer     map[string]int64   // log bytes retained for each peer
 	retainedBytesGrowthRate map[string]float64 // growth of retainedBytesByPeer per second, by peer
@@ -39,7 +39,7 @@ func (k *monitor) measureStorage(ctx context.Context) error {
 	}
 	// Publish the bytes retained for each peer first, so that the metrics already show the cause when a peer is
 	// de-registered.
-	k.space.Store(&spaceUsage{k.space.Load().stores, m.retainedBytesByPeer, m.sizes.WALWritten})
+	k.space.Store(&spaceUsage{k.space.Load().stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
 	k.updateRegistrations(m)
 	m.peers = k.node.tracker.View().Peers()
 	stores, err := k.spaceUsageOfStores(m)
@@ -47,7 +47,7 @@ func (k *monitor) measureStorage(ctx context.Context) error {
 		return err
 	}
 	k.appliedAtLastMeasurement = k.node.tracker.Local().Applied
-	k.space.Store(&spaceUsage{stores, m.retainedBytesByPeer, m.sizes.WALWritten})
+	k.space.Store(&spaceUsage{stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
 	return nil
 }
 
@@ -57,7 +57,7 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *storageMeasurement, e
 		ownLog: local.Origin, stored: local.Stored, logBytes: map[crdt.Origin]int64{},
 		peers: k.node.tracker.View().Peers(), retainedBytesByPeer: map[string]int64{}, retainedBytesGrowthRate: map[string]float64{},
 	}
-	if m.firstRetained, err = k.node.store.FirstRetained(ctx); err != nil {
+	if m.firstRetained, err = k.node.store.FirstRetainedSeqs(ctx); err != nil {
 		return nil, err
 	}
 	for log := range local.Stored {
@@ -68,7 +68,7 @@ func (k *monitor) takeMeasurement(ctx context.Context) (_ *storageMeasurement, e
 	if m.rows, err = k.node.store.RowCounts(ctx); err != nil {
 		return nil, err
 	}
-	if m.sizes, err = k.node.store.Sizes(ctx); err != nil {
+	if m.sizes, err = k.node.store.DiskUsage(ctx); err != nil {
 		return nil, err
 	}
 	for _, p := range m.peers {
@@ -99,7 +99,7 @@ func (k *monitor) spaceUsageOfStores(m *storageMeasurement) ([]region.StorageUsa
 			LimitDescription: "deleting the oldest; the ledger keeps their sums",
 		},
 		{
-			Name: "idempotency", Size: m.rows.Idempotency, Unit: "rows",
+			Name: "idempotency", Size: m.rows.IdempotencyKeys, Unit: "rows",
 			LimitDescription: fmt.Sprintf("deleting keys after %s", limits.IdempotencyKeyTTL),
 		},
 		{
@@ -107,7 +107,7 @@ func (k *monitor) spaceUsageOfStores(m *storageMeasurement) ([]region.StorageUsa
 			LimitDescription: "deleting those that every region has, de-registered ones too; the last field of an object is kept",
 		},
 		{
-			Name: "database", Size: m.sizes.Database, Unit: "bytes",
+			Name: "database", Size: m.sizes.DatabaseBytes, Unit: "bytes",
 			LimitDescription: "what clients store, and the limits of outbox and inbox, which are part of it",
 		},
 	}
@@ -118,9 +118,9 @@ func (k *monitor) spaceUsageOfStores(m *storageMeasurement) ([]region.StorageUsa
 		}
 		stores = append(stores, disk)
 	}
-	if m.sizes.WAL >= 0 {
+	if m.sizes.WALBytes >= 0 {
 		stores = append(stores, region.StorageUsage{
-			Name: "wal", Size: m.sizes.WAL, Unit: "bytes",
+			Name: "wal", Size: m.sizes.WALBytes, Unit: "bytes",
 			LimitDescription: "checkpoints, by max_wal_size of Postgres; not while a replication slot or an archiver lags",
 		})
 	}

@@ -17,7 +17,7 @@ import (
 
 // Store persists the region's vote. The revision counts the saves, and is 0 if no vote is stored. See package store.
 type Store interface {
-	Vote(ctx context.Context) (v region.Vote, revision int64, err error)
+	LoadVote(ctx context.Context) (v region.Vote, revision int64, err error)
 	SaveVote(ctx context.Context, v region.Vote, revision int64) error
 }
 

@@ -74,7 +74,7 @@ type disk struct {
 	revision int64
 }
 
-func (d *disk) Vote(context.Context) (region.Vote, int64, error) {
+func (d *disk) LoadVote(context.Context) (region.Vote, int64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.vote, d.revision, nil

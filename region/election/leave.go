@@ -45,7 +45,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		// The vote is not loaded, so this region cannot know whether a quorum depends on it. It may leave only if the
 		// database has no vote at all.
 		if !voting {
-			_, revision, err := c.store.Vote(ctx)
+			_, revision, err := c.store.LoadVote(ctx)
 			return err == nil && revision == 0
 		}
 		a := vote.Assignment

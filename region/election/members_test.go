@@ -19,7 +19,7 @@ func (w *world) believe(next region.World, names ...string) {
 
 // vote is what a member has stored.
 func (w *world) vote(name string) region.Vote {
-	v, _, _ := w.members[name].disk.Vote(context.Background())
+	v, _, _ := w.members[name].disk.LoadVote(context.Background())
 	return v
 }
 

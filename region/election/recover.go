@@ -23,7 +23,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	if !v.HasAllOwnHandleWrites || !v.acknowledgedByPeer() || time.Now().Before(c.nextVoteSaveAt) {
 		return false
 	}
-	vote, revision, err := c.store.Vote(ctx)
+	vote, revision, err := c.store.LoadVote(ctx)
 	if err != nil {
 		return false
 	}

@@ -81,7 +81,7 @@ type retainedData struct {
 
 func (e *Eraser) loadOldestRetained(ctx context.Context) (k retainedData, err error) {
 	k.tombstonesCollectedUpTo = e.TombstonesCollectedUpTo()
-	if k.firstRetainedEntries, err = e.Store.FirstRetained(ctx); err == nil {
+	if k.firstRetainedEntries, err = e.Store.FirstRetainedSeqs(ctx); err == nil {
 		k.ErasureResidue, err = e.Store.ErasureResidue(ctx)
 	}
 	return k, err
@@ -90,7 +90,7 @@ func (e *Eraser) loadOldestRetained(ctx context.Context) (k retainedData, err er
 // describeBlockingData names the kind of retained data, such as log entries, that may still contain what the erasure
 // must remove. It returns "" if there is none.
 func (k retainedData) describeBlockingData(view position.View, e store.Erasure) string {
-	if !k.OldestIdempotencyKey.IsZero() && !k.OldestIdempotencyKey.After(e.Since) {
+	if !k.OldestIdempotencyKeyAt.IsZero() && !k.OldestIdempotencyKeyAt.After(e.StageStartedAt) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
 	for log, last := range e.AffectedEntries {
@@ -103,7 +103,7 @@ func (k retainedData) describeBlockingData(view position.View, e store.Erasure) 
 			return "tombstones, until every region has applied the deletion"
 		}
 	}
-	for log, first := range k.OldestRelease {
+	for log, first := range k.OldestHandleTombstones {
 		if first <= e.AffectedEntries[log] {
 			return "rows of released handles, until every region has applied the release"
 		}

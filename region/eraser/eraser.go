@@ -25,7 +25,7 @@ type Store interface {
 	EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (int64, error)
 	ErasureResidue(ctx context.Context) (store.ErasureResidue, error)
 	AnalyzeTables(ctx context.Context) error
-	FirstRetained(ctx context.Context) (crdt.Vector, error)
+	FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error)
 }
 
 // Deps holds the dependencies of an Eraser.
@@ -117,7 +117,7 @@ func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	}
 	blocked := r.blockedReason(view)
 	for _, r.lastScanned = range page {
-		if r.backlog.AddBacklogItem(r.lastScanned.Since); r.backlog.Backlog == 1 {
+		if r.backlog.AddBacklogItem(r.lastScanned.StageStartedAt); r.backlog.Backlog == 1 {
 			r.backlog.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(blockingRegions(view, r.lastScanned)))
 		}
 	}

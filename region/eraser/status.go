@@ -40,7 +40,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	}
 	if away := view.UnavailablePeers(); len(away) > 0 {
 		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
-	} else if row.Stage == region.StageDeleting && time.Since(row.Since) > time.Minute {
+	} else if row.Stage == region.StageDeleting && time.Since(row.StageStartedAt) > time.Minute {
 		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone is kept until that time."
 	}
 	return s, true, nil

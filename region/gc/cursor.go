@@ -29,13 +29,13 @@ type expiryCursor struct {
 // expiryRange is a range in the time-ordered index of record expiries. Its start is exclusive, and its end is
 // inclusive.
 type expiryRange struct {
-	after store.LifecyclePart
+	after store.LifecycleRow
 	until region.Expiry
 }
 
 // positionBefore returns the position in the expiry index just before all records that expire at the given time.
-func positionBefore(at region.Expiry) store.LifecyclePart {
-	return store.LifecyclePart{Register: crdt.Register{Value: string(at)}}
+func positionBefore(at region.Expiry) store.LifecycleRow {
+	return store.LifecycleRow{Register: crdt.Register{Value: string(at)}}
 }
 
 // reset makes the job rescan all expiries.
@@ -71,7 +71,7 @@ func (c *expiryCursor) nextRange(pins string, until time.Time, seen crdt.Vector)
 
 // advance moves the cursor past the expiries that the job has just read. finished is true if they end the current
 // range. It reports whether the round has more to scan.
-func (c *expiryCursor) advance(read []store.LifecyclePart, finished bool) (more bool) {
+func (c *expiryCursor) advance(read []store.LifecycleRow, finished bool) (more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if finished {
@@ -83,7 +83,7 @@ func (c *expiryCursor) advance(read []store.LifecyclePart, finished bool) (more 
 }
 
 // hasPassed reports whether the cursor may have passed the time of an expiry.
-func (c *expiryCursor) hasPassed(expiry store.LifecyclePart) bool {
+func (c *expiryCursor) hasPassed(expiry store.LifecycleRow) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return region.Expiry(expiry.Value) <= c.scannedUpTo
@@ -91,7 +91,7 @@ func (c *expiryCursor) hasPassed(expiry store.LifecyclePart) bool {
 
 // rescanWhenStable schedules an expiry to be scanned again once the version vector that all regions have applied has
 // changed.
-func (c *expiryCursor) rescanWhenStable(expiry store.LifecyclePart) {
+func (c *expiryCursor) rescanWhenStable(expiry store.LifecycleRow) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := region.Expiry(expiry.Value)
@@ -99,7 +99,7 @@ func (c *expiryCursor) rescanWhenStable(expiry store.LifecyclePart) {
 }
 
 // rescanNextRound schedules expiry to be scanned again in the next round.
-func (c *expiryCursor) rescanNextRound(expiry store.LifecyclePart) {
+func (c *expiryCursor) rescanNextRound(expiry store.LifecycleRow) {
 	c.rescanWhenStable(expiry)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -53,7 +53,7 @@ func (c *Collector) newExpiryJobs() []*expiryJob {
 }
 
 // rescanIfCursorPassed schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
-func (c *Collector) rescanIfCursorPassed(expiry store.LifecyclePart) {
+func (c *Collector) rescanIfCursorPassed(expiry store.LifecycleRow) {
 	for _, j := range c.expiredRecordJobs {
 		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.View(), expiry) {
 			j.cursor.rescanWhenStable(expiry)
@@ -63,7 +63,7 @@ func (c *Collector) rescanIfCursorPassed(expiry store.LifecyclePart) {
 
 // isResponsibleFor reports whether this job, rather than another expiry job, deletes the record. That depends on
 // whether the key is pinned, and on which region set the expiry.
-func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecyclePart) bool {
+func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecycleRow) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
 		return j.pinnedKeysOnly && home == j.Region
 	}
@@ -132,7 +132,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 
 // selectDueExpiries picks the expired records that may be deleted now from a page of the expiry index. It stops at the
 // size limits of one step, and also returns how many items of the page it examined.
-func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, page []store.LifecyclePart, seen crdt.Vector) (due []store.LifecyclePart, read int, p Progress) {
+func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, page []store.LifecycleRow, seen crdt.Vector) (due []store.LifecycleRow, read int, p Progress) {
 	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < maxTextBytesPerTx; read++ {
 		switch expiry := page[read]; {
 		case !j.isResponsibleFor(view, expiry):
@@ -142,7 +142,7 @@ func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, p
 			due = append(due, expiry)
 			p.AddBacklogItem(expiredSince(expiry))
 			if expiry.Class == region.Text {
-				size, err := j.Store.LoadTexts(ctx, expiry.Key)
+				size, err := j.Store.PreloadTexts(ctx, expiry.Key)
 				if err != nil { // the writer will retry the load and report the error
 					size = maxTextBytesPerTx
 				}
@@ -155,7 +155,7 @@ func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, p
 
 // deleteRecords deletes the given expired records, unless their expiry has changed. Failed deletions are retried in the
 // next round.
-func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart, seen crdt.Vector) (failure error) {
+func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecycleRow, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
 		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, BaseVersion: seen}
@@ -172,8 +172,8 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecyclePart
 
 // estimateBlockedBacklog reports the backlog of a blocked job, estimated from one page of the oldest expired records.
 func (j *expiryJob) estimateBlockedBacklog(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(view.MedianClockTime()), rowsPerScanPage)
-	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecyclePart) bool { return !j.isResponsibleFor(view, e) }) {
+	page, err := j.Store.ExpiredRecords(ctx, store.LifecycleRow{}, region.ExpiryAt(view.MedianClockTime()), rowsPerScanPage)
+	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecycleRow) bool { return !j.isResponsibleFor(view, e) }) {
 		p.AddBacklogItem(expiredSince(expiry))
 		p.WaitsFor = why
 	}
@@ -181,7 +181,7 @@ func (j *expiryJob) estimateBlockedBacklog(ctx context.Context, view position.Vi
 }
 
 // expiredSince returns the time of an expiry, or the time when it was set if that is later.
-func expiredSince(expiry store.LifecyclePart) time.Time {
+func expiredSince(expiry store.LifecycleRow) time.Time {
 	at, _ := region.Expiry(expiry.Value).Time()
 	if set := expiry.Stamp.Time(); set.After(at) {
 		return set

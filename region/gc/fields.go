@@ -43,10 +43,10 @@ func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 		if t.Stamp > horizon.MinClock {
 			j.stableAtRoundStart = nil
 		}
-		if !t.MayBeLast && !horizon.CanCollect(t.Meta) {
+		if !t.MayBeRecordsLastRow && !horizon.CanCollect(t.Meta) {
 			j.backlog.addBlockedTombstone(view, t.Meta)
 		}
-		return t.MayBeLast || !horizon.CanCollect(t.Meta)
+		return t.MayBeRecordsLastRow || !horizon.CanCollect(t.Meta)
 	})
 	if len(page) == 0 || unchanged {
 		j.lastScanned = state.Member{}

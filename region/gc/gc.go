@@ -17,18 +17,18 @@ import (
 
 // Store is the region's database. Its methods are documented in package store.
 type Store interface {
-	ExpiredRecords(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error)
-	HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)
-	ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
-	RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error)
+	ExpiredRecords(ctx context.Context, after store.LifecycleRow, by region.Expiry, limit int) ([]store.LifecycleRow, error)
+	TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error)
+	ListRecordMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
+	ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error)
 	FieldTombstones(ctx context.Context, after state.Member, limit int) ([]store.FieldTombstone, error)
-	ReleasedHandles(ctx context.Context, after string, limit int) ([]store.LifecyclePart, error)
-	CollectableTexts(ctx context.Context, after string, limit int) ([]string, error)
-	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
+	ReleasedHandles(ctx context.Context, after string, limit int) ([]store.LifecycleRow, error)
+	TextsNeedingGC(ctx context.Context, after string, limit int) ([]string, error)
+	PreloadTexts(ctx context.Context, keys ...string) (size int, err error)
 
-	FirstRetained(ctx context.Context) (crdt.Vector, error)
-	DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
-	DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
+	FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error)
+	DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
+	DeleteOldLogEntries(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
 	PurgeIdempotencyKeys(ctx context.Context, age time.Duration, limit int64) (int64, error)
 	PurgeConflicts(ctx context.Context, keep, limit int64) (int64, error)
 }
@@ -115,7 +115,7 @@ func (c *Collector) NotifyCommit(rows *state.Rows) {
 				c.hasSoftDeletedRows.Store(true)
 			}
 			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {
-				c.rescanIfCursorPassed(store.LifecyclePart{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
+				c.rescanIfCursorPassed(store.LifecycleRow{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
 			}
 		}
 	}

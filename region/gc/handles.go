@@ -39,13 +39,13 @@ func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
 		return p, nil
 	}
 	stable := view.StableVector()
-	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecyclePart) bool { return stable[p.Origin] < p.Seq })
+	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecycleRow) bool { return stable[p.Origin] < p.Seq })
 	j.lastScanned, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
 	err = j.dropTombstones(ctx, due)
 	return j.unfinishedProgress(Progress{Backlog: j.backlog}, len(due)), err
 }
 
-func (j *releasedHandleJob) dropTombstones(ctx context.Context, due []store.LifecyclePart) error {
+func (j *releasedHandleJob) dropTombstones(ctx context.Context, due []store.LifecycleRow) error {
 	rows := state.NewRows()
 	for _, p := range due {
 		rows.AddWriteReads(&region.Write{Op: region.ReleaseHandle, Key: p.Key})

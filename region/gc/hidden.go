@@ -45,7 +45,7 @@ func (j *softDeletedRowsJob) step(ctx context.Context) (Progress, error) {
 
 // findRecords loads the next page of records that have soft-deleted rows, restricted to one class.
 func (j *softDeletedRowsJob) findRecords(ctx context.Context) error {
-	page, err := j.Store.HidingTombstones(ctx, j.lastScanned, rowsPerScanPage)
+	page, err := j.Store.TombstonesHidingRows(ctx, j.lastScanned, rowsPerScanPage)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (j *softDeletedRowsJob) dropNextPage(ctx context.Context) error {
 		}
 	}
 	slices.Sort(keys)
-	members, err := j.Store.ListMembers(ctx, j.lastScanned.Class, keys, j.lastDropped, j.rowLimit)
+	members, err := j.Store.ListRecordMembers(ctx, j.lastScanned.Class, keys, j.lastDropped, j.rowLimit)
 	if err != nil {
 		return err
 	}

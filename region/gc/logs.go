@@ -45,7 +45,7 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	if !trim && view.Local() == j.stateAtLastRead {
 		return p, nil
 	}
-	floors, failure := j.Store.FirstRetained(ctx)
+	floors, failure := j.Store.FirstRetainedSeqs(ctx)
 	if failure == nil {
 		j.firstRetained, j.stateAtLastRead = floors, view.Local()
 		j.Tracker.SetFirstRetained(floors)
@@ -67,11 +67,11 @@ func (j *logTrimJob) trim(ctx context.Context, view position.View) (more bool, e
 			seq = min(seq, settled[log])
 		}
 		if ended := view.LogEnded(log); ended || j.firstRetained[log] <= seq {
-			_, failure := j.Store.DropBelow(ctx, log, seq+1, ended)
+			_, failure := j.Store.DropLogPartitionsBelow(ctx, log, seq+1, ended)
 			err = errors.Join(err, failure)
 		}
 		if j.firstRetained[log] <= seq {
-			n, failure := j.Store.DeleteAged(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), maxEntriesPerTrim)
+			n, failure := j.Store.DeleteOldLogEntries(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), maxEntriesPerTrim)
 			more, err = more || n >= maxEntriesPerTrim, errors.Join(err, failure)
 		}
 	}

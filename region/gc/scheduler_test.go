@@ -100,7 +100,7 @@ func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 	round := func(why, world string, until int64, stable uint64, want ...expiryRange) {
 		t.Helper()
 		var got []expiryRange
-		for more := true; more; more = c.advance([]store.LifecyclePart{}, true) {
+		for more := true; more; more = c.advance([]store.LifecycleRow{}, true) {
 			got = append(got, c.nextRange(world, time.UnixMilli(until), crdt.Vector{us: stable}))
 		}
 		if !slices.Equal(got, want) {

@@ -41,7 +41,7 @@ func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
 		return j.backlog, nil
 	}
 	if len(j.pendingKeys) == 0 {
-		if j.pendingKeys, err = j.Store.CollectableTexts(ctx, j.lastListedKey, maxRowsPerTx); err != nil || len(j.pendingKeys) == 0 {
+		if j.pendingKeys, err = j.Store.TextsNeedingGC(ctx, j.lastListedKey, maxRowsPerTx); err != nil || len(j.pendingKeys) == 0 {
 			j.roundDone = err == nil
 			return Progress{}, err
 		}
@@ -63,7 +63,7 @@ func (j *textTombstoneJob) beginRound(ctx context.Context) error {
 	if !skip || DescribeUnreachable(view) == "" {
 		return nil
 	}
-	keys, err := j.Store.CollectableTexts(ctx, "", rowsPerScanPage)
+	keys, err := j.Store.TextsNeedingGC(ctx, "", rowsPerScanPage)
 	if len(keys) > 0 {
 		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachable(view)}
 	}
@@ -87,7 +87,7 @@ func (j *textTombstoneJob) collectHeavilyEdited(ctx context.Context) (Progress, 
 func (j *textTombstoneJob) collect(ctx context.Context, stable crdt.Vector, keys ...string) (finished int, err error) {
 	rows, n := state.NewRows(), 0
 	for size := 0; n < len(keys) && size < maxTextBytesPerTx; n++ {
-		more, err := j.Store.LoadTexts(ctx, keys[n])
+		more, err := j.Store.PreloadTexts(ctx, keys[n])
 		if err != nil {
 			return 0, err
 		}

@@ -28,7 +28,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
 		j.lastScanned, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.View()), Progress{}
 	}
-	page, err := j.Store.RecordTombstones(ctx, j.lastScanned, j.rowLimit)
+	page, err := j.Store.ListRecordTombstones(ctx, j.lastScanned, j.rowLimit)
 	if err != nil {
 		return j.backlog, err
 	}
@@ -56,13 +56,13 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 
 // selectCollectable returns the records in the page whose tombstones may be garbage-collected now. It counts the other
 // tombstones as backlog.
-func (j *tombstoneJob) selectCollectable(page []store.LifecyclePart, view position.View, horizon state.GCHorizon) (due []region.Ref) {
+func (j *tombstoneJob) selectCollectable(page []store.LifecycleRow, view position.View, horizon state.GCHorizon) (due []region.Ref) {
 	for _, part := range page {
-		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
-		case strings.HasPrefix(part.Name, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
+		switch tombstone := state.TombstoneOf(part.PartName, part.Register); {
+		case strings.HasPrefix(part.PartName, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
 		case horizon.CanCollect(tombstone):
 			due = append(due, part.Ref)
-		case part.Name != state.ExpiryRowName: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
+		case part.PartName != state.ExpiryRowName: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
 			j.backlog.addBlockedTombstone(view, tombstone)
 		default:
 			j.backlog.Backlog++
@@ -73,10 +73,10 @@ func (j *tombstoneJob) selectCollectable(page []store.LifecyclePart, view positi
 
 // removeOrphanedExpiries removes the expiries left behind by records that a local write deleted or emptied, once every
 // region has applied that write.
-func (j *tombstoneJob) removeOrphanedExpiries(ctx context.Context, page []store.LifecyclePart, horizon state.GCHorizon) error {
+func (j *tombstoneJob) removeOrphanedExpiries(ctx context.Context, page []store.LifecycleRow, horizon state.GCHorizon) error {
 	var writes []region.Write
 	for _, part := range page {
-		if part.Name == state.EmptiedByRowName && horizon.CanCollect(part.Meta) {
+		if part.PartName == state.EmptiedByRowName && horizon.CanCollect(part.Meta) {
 			writes = append(writes, region.Write{Op: region.RemoveOrphanedExpiry, RecordClass: part.Class, Key: part.Key, BaseVersion: horizon.Stable})
 		}
 	}

@@ -37,8 +37,8 @@ type Reader interface {
 	Handle(ctx context.Context, name string) (region.HandleState, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
-	// Spellings returns the other stored handle names whose normalized form (region.NormalizeHandleName) equals folded.
-	Spellings(folded string) []string
+	// UnnormalizedHandleNames returns the other stored handle names whose normalized form (region.NormalizeHandleName) equals folded.
+	UnnormalizedHandleNames(folded string) []string
 }
 
 // Positions provides the replication progress and reachability of this region and its peers. See package position.

@@ -20,7 +20,7 @@ func (h *Handles) allPeersNormalizeNames() bool {
 // While a region runs an older build, all regions store names as they are written.
 func (h *Handles) StoredSpelling(ctx context.Context, name string) (string, error) {
 	folded := region.NormalizeHandleName(name)
-	others := h.deps.Reader.Spellings(folded)
+	others := h.deps.Reader.UnnormalizedHandleNames(folded)
 	if folded == name && len(others) == 0 || !h.allPeersNormalizeNames() {
 		return name, nil
 	}

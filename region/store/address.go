@@ -26,7 +26,7 @@ func (c Config) poolConfig() (*pgxpool.Config, error) {
 		return nil, errors.New("the database's address is not a valid connection string: check -postgres, or postgres in topology.yaml, and the files that it names")
 	}
 	conn := pool.ConnConfig
-	if err := stripClientKeywords(conn); err != nil {
+	if err := stripLibpqOnlyKeywords(conn); err != nil {
 		return nil, err
 	}
 	conn.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -76,7 +76,7 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 	if err != nil {
 		return nil, classifyConnectError(err)
 	}
-	if err := s.checkPooler(ctx, c); err != nil {
+	if err := s.checkNoConnectionPooler(ctx, c); err != nil {
 		_ = c.Close(ctx)
 		return nil, err
 	}

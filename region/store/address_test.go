@@ -118,7 +118,7 @@ func TestStore_ARefusedSetting(t *testing.T) {
 		"sslmod=disable": "sslmod", "work_mem=much": "work_mem", "data_directory=/x": "data_directory", "log_statement=none": "log_statement",
 		"options='-c sslmod=x'": "sslmod", "options=--x": "--x", "DateStyle=x": "DateStyle",
 	} {
-		if err := acquire(t, store.Config{DSN: bare + setting}); !errors.Is(err, store.ErrAddress) || !strings.Contains(err.Error(), named) {
+		if err := acquire(t, store.Config{DSN: bare + setting}); !errors.Is(err, store.ErrUnusableDSN) || !strings.Contains(err.Error(), named) {
 			t.Errorf("with %s: got %v, want that the address has it", setting, err)
 		}
 	}
@@ -147,7 +147,7 @@ func TestStore_ANewPassword(t *testing.T) {
 		defer s.Close()
 		for _, password := range []string{"first", "second"} {
 			use(password)
-			session, err := s.Acquire(t.Context(), 3*time.Second)
+			session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 			if err != nil {
 				t.Fatalf("with the %s password in %s: %v", password, what, err)
 			}
@@ -171,7 +171,7 @@ func acquire(t *testing.T, cfg store.Config) error {
 	if strings.Contains(s.Address(), "hunter2") {
 		t.Errorf("the address shows the password: %s", s.Address())
 	}
-	session, err := s.Acquire(t.Context(), 3*time.Second)
+	session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func TestAcquire_ADeadWriterIsNoticed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	session, err := s.Acquire(t.Context(), 3*time.Second)
+	session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	// queriesPerClass is how many read queries may run at once on the table of one data class.
-	queriesPerClass = 2
-	readTimeout     = 5 * time.Second
+	// maxConcurrentQueriesPerTable is how many read queries may run at once on the table of one data class.
+	maxConcurrentQueriesPerTable = 2
+	readTimeout                  = 5 * time.Second
 )
 
 // readBatcher reads the rows of one data class from the cache, and coalesces concurrent cache misses into one query. An
 // idle region queries at once; under load, a query serves all callers that arrived while earlier queries ran. A query
 // always starts after the calls that it serves, so a caller sees everything committed before its call.
 type readBatcher[K comparable, R any] struct {
-	store        *Store
-	cache        *rowcache.Table[K, R] // nil if this table's rows are not cached
-	selectByKeys string                // query for all rows of the keys in $1
-	scan         scanner[R]
+	store           *Store
+	cache           *rowcache.Table[K, R] // nil if this table's rows are not cached
+	selectByKeysSQL string                // query for all rows of the keys in $1
+	scan            rowScanner[R]
 
-	mu      sync.Mutex
-	pending *readBatch[R] // collects the keys for the next query; nil if no caller is waiting
-	running int           // number of queries in progress
+	mu             sync.Mutex
+	pendingBatch   *readBatch[R] // collects the keys for the next query; nil if no caller is waiting
+	runningQueries int           // number of queries in progress
 }
 
 // readBatch holds the keys of one query and, once done is closed, its result.
@@ -62,15 +62,15 @@ func (r *readBatcher[K, R]) forEachRow(ctx context.Context, key string, visit fu
 func (r *readBatcher[K, R]) enqueue(key string) *readBatch[R] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.pending == nil {
-		r.pending = &readBatch[R]{keys: map[string]bool{}, done: make(chan struct{})}
+	if r.pendingBatch == nil {
+		r.pendingBatch = &readBatch[R]{keys: map[string]bool{}, done: make(chan struct{})}
 	}
-	r.pending.keys[key] = true
-	if r.running < queriesPerClass {
-		r.running++
+	r.pendingBatch.keys[key] = true
+	if r.runningQueries < maxConcurrentQueriesPerTable {
+		r.runningQueries++
 		go r.run()
 	}
-	return r.pending
+	return r.pendingBatch
 }
 
 // run executes pending batches until none is left.
@@ -92,17 +92,17 @@ func (r *readBatcher[K, R]) run() {
 func (r *readBatcher[K, R]) takePending() *readBatch[R] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.pending
-	if r.pending = nil; b == nil {
-		r.running--
+	b := r.pendingBatch
+	if r.pendingBatch = nil; b == nil {
+		r.runningQueries--
 	}
 	return b
 }
 
 func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found rowcache.Rows[R], err error) {
-	err = r.store.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+	err = r.store.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		batch := &pgx.Batch{}
-		batch.Queue(r.selectByKeys, keys).Query(func(rows pgx.Rows) (err error) {
+		batch.Queue(r.selectByKeysSQL, keys).Query(func(rows pgx.Rows) (err error) {
 			found, err = collectByKey(rows, r.scan)
 			return err
 		})
@@ -110,7 +110,7 @@ func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found row
 		return session, commits, r.store.pool.SendBatch(ctx, batch).Close()
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read rows: %w", MarkNoEffect(err))
+		return nil, fmt.Errorf("read rows: %w", WrapAsNothingWritten(err))
 	}
 	return found, nil
 }

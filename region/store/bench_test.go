@@ -89,7 +89,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 	r.applied[head.Origin] = head.Seq
 	p := state.NewPlan(state.NewTx("us", rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: r.applied, FirstOrdinal: head.Ordinal + 1, CommittedAt: begin,
-	}, head.Floor, state.HLC)
+	}, head.MaxPurgedStamp, state.HLC)
 	for i := range group {
 		if _, err := p.PlanWrite(&group[i]); err != nil {
 			b.Fatal(err)
@@ -99,7 +99,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 	merged := time.Now()
 	took.merge += merged.Sub(read)
 
-	r.commit(b, &store.Commit{Entry: &p.Entry, Rows: rows, Account: &p.Ledger})
+	r.commit(b, &store.Commit{LocalEntry: &p.Entry, Rows: rows, LedgerDelta: &p.Ledger})
 	took.commit += time.Since(merged)
 }
 
@@ -121,7 +121,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 
 	last := run[len(run)-1]
 	r.commit(b, &store.Commit{
-		Inbox: run, Rows: rows, Account: &tx.Ledger,
+		ReceivedEntries: run, Rows: rows, LedgerDelta: &tx.Ledger,
 		Positions: map[crdt.Origin]region.LogProgress{last.Origin: {
 			Stored: last.Seq, Checksum: last.Checksum, Applied: last.Seq, Ordinal: last.LastOrdinal(),
 		}},
@@ -130,7 +130,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 }
 
 func (r *stage) fill(b *testing.B, rows *state.Rows) (done time.Time) {
-	if err := r.Fill(b.Context(), rows); err != nil {
+	if err := r.LoadReadSet(b.Context(), rows); err != nil {
 		b.Fatal(err)
 	}
 	return time.Now()

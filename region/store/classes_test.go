@@ -10,9 +10,9 @@ import (
 
 func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 	var listed []region.Class
-	classes := newClassStores(&Store{})
+	classes := newDataClassStores(&Store{})
 	for _, c := range classes.all() {
-		listed = append(listed, c.describe().class)
+		listed = append(listed, c.layout().class)
 	}
 	if !slices.Equal(listed, region.Classes()) {
 		t.Errorf("the store has %v, want %v", listed, region.Classes())
@@ -20,16 +20,16 @@ func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 }
 
 func TestClasses_ANewFormatIsANewSchema(t *testing.T) {
-	classes := newClassStores(&Store{})
+	classes := newDataClassStores(&Store{})
 	for _, class := range classes.all() {
-		if l := class.describe(); l.class.MinFormat() >= format.Deletion { // its first event raises the version
-			l.minSchema = schemaVersionFor(l.class.MinFormat())
+		if l := class.layout(); l.class.MinFormat() >= format.Deletion { // its first event raises the version
+			l.minSchemaVersion = schemaVersionFor(l.class.MinFormat())
 		}
 	}
 	for _, a := range classes.all() {
 		for _, b := range classes.all() {
-			if older, newer := a.describe(), b.describe(); older.class.MinFormat() < newer.class.MinFormat() && older.minSchema >= newer.minSchema {
-				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.minSchema, older.class)
+			if older, newer := a.layout(), b.layout(); older.class.MinFormat() < newer.class.MinFormat() && older.minSchemaVersion >= newer.minSchemaVersion {
+				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.minSchemaVersion, older.class)
 			}
 		}
 	}

@@ -6,23 +6,23 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// registerColumnCodec registers columnCodec for text and bigint arrays.
-func registerColumnCodec(m *pgtype.Map) {
+// registerFastArrayCodec registers fastArrayCodec for text and bigint arrays.
+func registerFastArrayCodec(m *pgtype.Map) {
 	for _, oid := range []uint32{pgtype.TextArrayOID, pgtype.Int8ArrayOID} {
 		if t, ok := m.TypeForOID(oid); ok {
 			if codec, ok := t.Codec.(*pgtype.ArrayCodec); ok {
-				m.RegisterType(&pgtype.Type{Name: t.Name, OID: oid, Codec: columnCodec{codec}})
+				m.RegisterType(&pgtype.Type{Name: t.Name, OID: oid, Codec: fastArrayCodec{codec}})
 			}
 		}
 	}
 }
 
-// columnCodec encodes slices of strings and integers as Postgres arrays. It avoids the per-element allocation of pgx's
+// fastArrayCodec encodes slices of strings and integers as Postgres arrays. It avoids the per-element allocation of pgx's
 // codec, to which it delegates all other types.
-type columnCodec struct{ *pgtype.ArrayCodec }
+type fastArrayCodec struct{ *pgtype.ArrayCodec }
 
 // PlanEncode implements pgtype.Codec.
-func (c columnCodec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value any) pgtype.EncodePlan {
+func (c fastArrayCodec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value any) pgtype.EncodePlan {
 	var element uint32
 	switch value.(type) {
 	case []string, []*string:
@@ -36,7 +36,7 @@ func (c columnCodec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value a
 	return c.ArrayCodec.PlanEncode(m, oid, format, value)
 }
 
-// arrayEncodePlan is the pgtype.EncodePlan of columnCodec.
+// arrayEncodePlan is the pgtype.EncodePlan of fastArrayCodec.
 type arrayEncodePlan struct{}
 
 // Encode appends value in Postgres's binary format of arrays (array_recv).

@@ -12,7 +12,7 @@ import (
 func TestColumnCodec_EncodesAsPgx(t *testing.T) {
 	text, empty := "ü \x00?", ""
 	own, pgxs := pgtype.NewMap(), pgtype.NewMap()
-	registerColumnCodec(own)
+	registerFastArrayCodec(own)
 	for _, c := range []struct {
 		oid   uint32
 		value any

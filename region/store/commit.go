@@ -15,28 +15,28 @@ import (
 
 // Commit holds the changes of one writer transaction.
 type Commit struct {
-	Entry     *region.Entry                      // encoded new entry of the region's own log; nil if there is none
-	Inbox     []*region.Entry                    // log entries received from other regions, to be stored even if not yet applied
-	Positions map[crdt.Origin]region.LogProgress // new positions of the logs that advanced
-	Rows      *state.Rows
-	Account   *state.LedgerDelta
-	Floor     crdt.Stamp // highest timestamp of a garbage-collected tombstone; 0 if there is none
-	NoWait    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
+	LocalEntry      *region.Entry                      // encoded new entry of the region's own log; nil if there is none
+	ReceivedEntries []*region.Entry                    // log entries received from other regions, to be stored even if not yet applied
+	Positions       map[crdt.Origin]region.LogProgress // new positions of the logs that advanced
+	Rows            *state.Rows
+	LedgerDelta     *state.LedgerDelta
+	MaxPurgedStamp  crdt.Stamp // highest timestamp of a garbage-collected tombstone; 0 if there is none
+	FailIfLocked    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
 }
 
 // entries returns all log entries that the commit stores, local and remote.
 func (c *Commit) entries() []*region.Entry {
-	if c.Entry == nil {
-		return c.Inbox
+	if c.LocalEntry == nil {
+		return c.ReceivedEntries
 	}
-	return append([]*region.Entry{c.Entry}, c.Inbox...)
+	return append([]*region.Entry{c.LocalEntry}, c.ReceivedEntries...)
 }
 
 // Commit writes c in one transaction and one round trip, and returns once the transaction is durable (I1). It returns
 // region.ErrFenced if another process has written, and ErrUnknownOutcome if the commit is in doubt. After any other
 // error nothing was committed.
 func (w *Session) Commit(ctx context.Context, c *Commit) error {
-	if c.NoWait { // Set the timeout first, because preparing the statements takes locks too.
+	if c.FailIfLocked { // Set the timeout first, because preparing the statements takes locks too.
 		if err := w.setLockTimeout(ctx, "5ms"); err != nil {
 			return err
 		}
@@ -46,34 +46,34 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 		return err
 	}
 	next := w.head
-	next.Floor = max(next.Floor, c.Floor)
-	next.Commits, next.Format = next.Commits+1, max(next.Format, c.Rows.NewestAppliedFormat)
-	if c.Entry != nil {
-		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
+	next.MaxPurgedStamp = max(next.MaxPurgedStamp, c.MaxPurgedStamp)
+	next.CommitCount, next.MaxAppliedFormat = next.CommitCount+1, max(next.MaxAppliedFormat, c.Rows.NewestAppliedFormat)
+	if c.LocalEntry != nil {
+		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
 	}
 	// Postgres runs a pipelined batch as one implicit transaction, so BEGIN and COMMIT are not needed.
 	batch := &pgx.Batch{}
-	w.queueHead(batch, next)
-	version := w.queueRows(batch, c.Rows)
-	queueLedgerDelta(batch, c.Account)
-	queueEntries(batch, c.entries())
-	queuePositions(batch, c.Positions)
-	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	w.queueLogHeadUpdate(batch, next)
+	version := w.queueRowWrites(batch, c.Rows)
+	queueLedgerDelta(batch, c.LedgerDelta)
+	queueEntryInserts(batch, c.entries())
+	queuePositionUpserts(batch, c.Positions)
+	if err := w.checkCommitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		if errors.Is(err, ErrUnknownOutcome) || errors.Is(err, region.ErrFenced) {
 			w.store.cache.Clear() // The database may have changed, so any cached row may be stale.
 		}
 		return err
 	}
 	w.schemaVersion = version
-	w.store.cache.Update(c.Rows, w.appliedAfter(c, next))
-	w.setDurableHead(next)
+	w.store.cache.Update(c.Rows, w.appliedVectorAfter(c, next))
+	w.publishDurableLogHead(next)
 	maps.Copy(w.positions, c.Positions)
 	return nil
 }
 
-// appliedAfter returns the region's applied version vector after the commit c, or nil if the commit changes no text
+// appliedVectorAfter returns the region's applied version vector after the commit c, or nil if the commit changes no text
 // record. The cache needs the vector because a text is always read together with its exact version.
-func (w *Session) appliedAfter(c *Commit, next Head) crdt.Vector {
+func (w *Session) appliedVectorAfter(c *Commit, next LogHead) crdt.Vector {
 	if len(c.Rows.Text) == 0 {
 		return nil
 	}
@@ -87,24 +87,24 @@ func (w *Session) appliedAfter(c *Commit, next Head) crdt.Vector {
 	return v
 }
 
-// advanceHead updates log_head, and fences a stale writer: if the epoch or commit count is not the expected one, it
+// advanceLogHeadSQL updates log_head, and fences a stale writer: if the epoch or commit count is not the expected one, it
 // calls the SQL function advance_head, which aborts the transaction (I12). Calling the function unconditionally would
 // make a small transaction 10% slower.
-const advanceHead = `update log_head set
+const advanceLogHeadSQL = `update log_head set
 	cycle = case when epoch = $1 and cycle = $2 then cycle + 1 else advance_head($1, $2, $3, $4, $5, $6, $7)::text::bigint end,
 	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`
 
-func (w *Session) queueHead(b *pgx.Batch, next Head) {
-	b.Queue(advanceHead, w.head.Origin.Epoch, w.head.Commits, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.Floor)
+func (w *Session) queueLogHeadUpdate(b *pgx.Batch, next LogHead) {
+	b.Queue(advanceLogHeadSQL, w.head.Origin.Epoch, w.head.CommitCount, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.MaxPurgedStamp)
 }
 
 var (
-	insertEntries   = newInsert("entry", "origin text, seq bigint, first_ordinal bigint, events int, committed_at timestamptz, payload bytea", "")
-	upsertPositions = newInsert("positions", "origin text, stored bigint, checksum bytea, applied bigint, ordinal bigint",
+	insertEntries   = newInsertStatement("entry", "origin text, seq bigint, first_ordinal bigint, events int, committed_at timestamptz, payload bytea", "")
+	upsertPositions = newInsertStatement("positions", "origin text, stored bigint, checksum bytea, applied bigint, ordinal bigint",
 		"on conflict (origin) do update set stored = excluded.stored, checksum = excluded.checksum, applied = excluded.applied, ordinal = excluded.ordinal")
 )
 
-func queueEntries(b *pgx.Batch, entries []*region.Entry) {
+func queueEntryInserts(b *pgx.Batch, entries []*region.Entry) {
 	if len(entries) == 0 {
 		return
 	}
@@ -123,7 +123,7 @@ func queueEntries(b *pgx.Batch, entries []*region.Entry) {
 	insertEntries.queue(b, in.origin, in.seq, in.ordinal, in.events, in.at, in.payload)
 }
 
-func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.LogProgress) {
+func queuePositionUpserts(b *pgx.Batch, positions map[crdt.Origin]region.LogProgress) {
 	if len(positions) == 0 {
 		return
 	}
@@ -148,7 +148,7 @@ func (w *Session) preparePartitions(ctx context.Context, c *Commit) error {
 		if err := w.ensurePartition(ctx, w.conn, e.Origin, e.Seq); err != nil {
 			return err
 		}
-		if err := w.splitIfFull(ctx, e); err != nil {
+		if err := w.splitPartitionIfFull(ctx, e); err != nil {
 			return err
 		}
 	}

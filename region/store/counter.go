@@ -13,24 +13,24 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func newCounters(s *Store) *table[string, crdt.Shares] {
+func newCounterTable(s *Store) *classTable[string, crdt.Shares] {
 	const rows = "select key, origin, p + taken_p, n + taken_n, taken_p, taken_n, born, ended from counter"
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Shares] { return r.Counter }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Shares]{
 		Measure:       func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
 		CloneForWrite: maps.Clone[crdt.Shares],
 	})
-	return &table[string, crdt.Shares]{
+	return &classTable[string, crdt.Shares]{
 		tableLayout: tableLayout{
 			class: region.Counter, table: "counter",
-			selectKeys:   "select key from counter where ended is null",
-			selectParts:  "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
-			selectReport: "select key, sum(p - n) as value from counter where ended is null group by key",
+			selectKeysSQL:          "select key from counter where ended is null",
+			selectRecordContentSQL: "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
+			selectForReportViewSQL: "select key, sum(p - n) as value from counter where ended is null group by key",
 		},
-		readBatcher: readBatcher[string, crdt.Shares]{store: s, cache: cache, selectByKeys: rows + " where key = any($1) order by key", scan: scanCounters},
-		cells:       cells, put: putCounters, toRow: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
-		selectRange:  rows + whereInRange("counter", "key") + " order by key, origin",
-		selectDigest: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
+		readBatcher: readBatcher[string, crdt.Shares]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key", scan: scanCounters},
+		txRowsOf:    cells, queueChangedRows: putCounters, toSnapshotRow: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
+		selectKeyRangeSQL:   rows + whereInRange("counter", "key") + " order by key, origin",
+		selectDigestRowsSQL: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
 	}
 }
 
@@ -45,29 +45,29 @@ func (s *Store) Counter(ctx context.Context, key string) (value string, err erro
 }
 
 var (
-	upsertCounters = newInsert("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
+	upsertCounters = newInsertStatement("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
 		`on conflict (key, origin) do update set p = excluded.p, n = excluded.n,
 			taken_p = excluded.taken_p, taken_n = excluded.taken_n, born = excluded.born, ended = excluded.ended`)
 	deleteCounters = deleteSQL("counter", "key text, origin text")
 )
 
-// shareRows collects rows of the counter table, one slice per column, for a bulk statement.
-type shareRows struct {
-	keys, origins          []string
-	ps, ns, takenP, takenN []int64
-	born                   []uint64
-	ended                  []*string
+// counterRowBatch collects rows of the counter table, one slice per column, for a bulk statement.
+type counterRowBatch struct {
+	keys, originLogs                                             []string
+	increments, decrements, deletedIncrements, deletedDecrements []int64
+	firstWriteSeqs                                               []uint64
+	deletionVectors                                              []*string
 }
 
-func (c *shareRows) add(key string, origin crdt.Origin, s crdt.Share) {
-	c.keys, c.origins = append(c.keys, key), append(c.origins, origin.String())
-	c.ps, c.ns = append(c.ps, s.Left().P), append(c.ns, s.Left().N)
-	c.takenP, c.takenN = append(c.takenP, s.Taken.P), append(c.takenN, s.Taken.N)
-	c.born, c.ended = append(c.born, s.Born), append(c.ended, vectorColumn(s.Ended))
+func (c *counterRowBatch) add(key string, origin crdt.Origin, s crdt.Share) {
+	c.keys, c.originLogs = append(c.keys, key), append(c.originLogs, origin.String())
+	c.increments, c.decrements = append(c.increments, s.Left().P), append(c.decrements, s.Left().N)
+	c.deletedIncrements, c.deletedDecrements = append(c.deletedIncrements, s.Taken.P), append(c.deletedDecrements, s.Taken.N)
+	c.firstWriteSeqs, c.deletionVectors = append(c.firstWriteSeqs, s.Born), append(c.deletionVectors, vectorOrNull(s.Ended))
 }
 
 func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
-	var put, gone shareRows
+	var put, gone counterRowBatch
 	for key, cell := range cells {
 		for origin, share := range cell.Old {
 			if _, remains := cell.New[origin]; !remains {
@@ -81,10 +81,10 @@ func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(deleteCounters, gone.keys, gone.origins)
+		b.Queue(deleteCounters, gone.keys, gone.originLogs)
 	}
 	if len(put.keys) > 0 {
-		upsertCounters.queue(b, put.keys, put.origins, put.ps, put.ns, put.takenP, put.takenN, put.born, put.ended)
+		upsertCounters.queue(b, put.keys, put.originLogs, put.increments, put.decrements, put.deletedIncrements, put.deletedDecrements, put.firstWriteSeqs, put.deletionVectors)
 	}
 }
 
@@ -96,10 +96,10 @@ func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) erro
 		origin    crdt.Origin
 		share     crdt.Share
 		ended     pgtype.Text
-		parsed    = vectorCache{}
+		parsed    = parsedVectorCache{}
 		c         crdt.Shares
 	)
-	columns := []any{&key, scanOrigin(&origin), &share.P, &share.N, &share.Taken.P, &share.Taken.N, &share.Born, &ended}
+	columns := []any{&key, newOriginScanner(&origin), &share.P, &share.N, &share.Taken.P, &share.Taken.N, &share.Born, &ended}
 	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
 		if share.Ended, err = parsed.parse(ended); err != nil {
 			return err

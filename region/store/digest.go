@@ -47,12 +47,12 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			return err
 		}
 		d.Vector = vector.String()
-		pins, err := s.readPins(ctx, tx)
+		pins, err := s.readPinnedPrefixes(ctx, tx)
 		if err != nil {
 			return err
 		}
 		for _, c := range s.classes.all() {
-			of := c.describe().class
+			of := c.layout().class
 			if class != 0 && of != class {
 				continue
 			}
@@ -69,7 +69,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 	return d, wrapUnavailable("compute the digest", err)
 }
 
-func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
+func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
 	var (
 		out     region.ClassDigest
 		total   hashSum
@@ -77,7 +77,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins r
 		keys    = map[string]hashSum{}
 	)
 	visit := func(key, row string) {
-		if pins.IsPinned(c.describe().class, key) {
+		if pins.IsPinned(c.layout().class, key) {
 			return
 		}
 		h := hashRow(key, row)
@@ -89,9 +89,9 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c classStore, pins r
 			}
 		}
 	}
-	err := c.digest(ctx, tx, visit)
-	if lifecycles := s.classes.lifecycles[c.describe().class]; lifecycles != nil && err == nil {
-		err = lifecycles.digest(ctx, tx, visit)
+	err := c.forEachDigestRow(ctx, tx, visit)
+	if lifecycles := s.classes.lifecycles[c.layout().class]; lifecycles != nil && err == nil {
+		err = lifecycles.forEachDigestRow(ctx, tx, visit)
 	}
 	out.Digest = total.String()
 	if detail {

@@ -13,7 +13,7 @@
 //   - I12: a Session holds the region's advisory lock, and each of its transactions starts with a compare-and-increment
 //     of the commit count in log_head (column "cycle"). A process that lost the lock without noticing gets
 //     region.ErrFenced there.
-//   - I2, I4: the region's own log has no gaps. Only its oldest entries are removed, by DropBelow and DeleteAged.
+//   - I2, I4: the region's own log has no gaps. Only its oldest entries are removed, by DropLogPartitionsBelow and DeleteOldLogEntries.
 //   - I14: the entries of all logs share one table, and only the table log_head records which log the region appends
 //     to. The region can therefore start a new log (a new epoch) without moving any entry.
 //

@@ -12,34 +12,34 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// durablePoint identifies the last commit that the writer knows to be durable. Readers check their results against it,
+// lastDurableCommit identifies the last commit that the writer knows to be durable. Readers check their results against it,
 // because the database can differ in both directions. It is older if it was restored from a backup. It is newer if a
 // commit was waiting for a standby when the connection broke: that commit becomes visible, but is lost if the standby
 // is promoted.
-type durablePoint struct {
-	session       uuid.UUID     // ID of the writer session, as stored in log_head.writer
-	sessionNumber int64         // serial number of the writer session within this process, assigned by EnableReads
-	startCommits  int64         // commit count when the session opened
-	commits       int64         // total number of writer transactions up to the last durable one
-	closed        bool          // whether the session has closed
-	superseded    chan struct{} // closed when a newer durablePoint replaces this one
+type lastDurableCommit struct {
+	sessionID         uuid.UUID     // ID of the writer session, as stored in log_head.writer
+	sessionNumber     int64         // serial number of the writer session within this process, assigned by EnableReads
+	commitCountAtOpen int64         // commit count when the session opened
+	commitCount       int64         // total number of writer transactions up to the last durable one
+	sessionClosed     bool          // whether the session has closed
+	superseded        chan struct{} // closed when a newer lastDurableCommit replaces this one
 }
 
 // selectLastCommit selects the ID of the session that committed last, and the commit count.
 const selectLastCommit = "select writer, cycle from log_head where one"
 
-// nextSessionTimeout bounds how long readers wait for the writer to reconnect.
-const nextSessionTimeout = time.Second
+// writerReconnectTimeout bounds how long readers wait for the writer to reconnect.
+const writerReconnectTimeout = time.Second
 
 var errSessionLost = fmt.Errorf("%w: the writer has lost its connection, or another copy has taken the database's place", region.ErrUnavailable)
 
-func (s *Store) setDurable(d durablePoint) {
+func (s *Store) publishDurableCommit(d lastDurableCommit) {
 	d.superseded = make(chan struct{})
-	close(s.durable.Swap(&d).superseded)
+	close(s.lastDurable.Swap(&d).superseded)
 }
 
-// wait blocks until the writer publishes a newer durablePoint, or ctx is cancelled.
-func (d *durablePoint) wait(ctx context.Context) error {
+// waitSuperseded blocks until the writer publishes a newer lastDurableCommit, or ctx is cancelled.
+func (d *lastDurableCommit) waitSuperseded(ctx context.Context) error {
 	select {
 	case <-d.superseded:
 		return nil
@@ -48,11 +48,11 @@ func (d *durablePoint) wait(ctx context.Context) error {
 	}
 }
 
-// readDurable calls read, and waits until the data that read saw is durable. To identify that data, read must also
+// readAndWaitDurable calls read, and waits until the data that read saw is durable. To identify that data, read must also
 // query the table log_head, and return its session ID and commit count. If the writer has lost its connection,
-// readDurable waits until it reconnects, and calls read again.
-func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
-	for start := s.durable.Load(); ; {
+// readAndWaitDurable waits until it reconnects, and calls read again.
+func (s *Store) readAndWaitDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
+	for start := s.lastDurable.Load(); ; {
 		session, commits, err := read()
 		if err != nil {
 			return err
@@ -60,7 +60,7 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 		if ok, err := s.waitDurable(ctx, start, session, commits); ok || err != nil {
 			return err
 		}
-		if start, err = s.nextSession(ctx, start); err != nil {
+		if start, err = s.waitForNextSession(ctx, start); err != nil {
 			return err
 		}
 	}
@@ -71,30 +71,30 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 //
 // It returns false if the read cannot be trusted: the read saw another writer session or data older than start, or the
 // session closed before the commit became durable.
-func (s *Store) waitDurable(ctx context.Context, start *durablePoint, session uuid.UUID, commits int64) (bool, error) {
-	for now := start; session == now.session && commits >= start.commits; now = s.durable.Load() {
-		if commits <= now.commits || now.closed {
-			return commits <= now.commits, nil
+func (s *Store) waitDurable(ctx context.Context, start *lastDurableCommit, session uuid.UUID, commits int64) (bool, error) {
+	for now := start; session == now.sessionID && commits >= start.commitCount; now = s.lastDurable.Load() {
+		if commits <= now.commitCount || now.sessionClosed {
+			return commits <= now.commitCount, nil
 		}
-		if err := now.wait(ctx); err != nil {
+		if err := now.waitSuperseded(ctx); err != nil {
 			return false, err
 		}
 	}
 	return false, nil
 }
 
-// nextSession waits until the writer has reconnected after the commit start. It fails if the database may have lost
+// waitForNextSession waits until the writer has reconnected after the commit start. It fails if the database may have lost
 // that commit, because a reader could then return data older than the version vector of its response.
-func (s *Store) nextSession(ctx context.Context, start *durablePoint) (*durablePoint, error) {
-	limited, cancel := context.WithTimeout(ctx, nextSessionTimeout)
+func (s *Store) waitForNextSession(ctx context.Context, start *lastDurableCommit) (*lastDurableCommit, error) {
+	limited, cancel := context.WithTimeout(ctx, writerReconnectTimeout)
 	defer cancel()
-	now := s.durable.Load()
-	for ; now.sessionNumber == start.sessionNumber; now = s.durable.Load() {
-		if now.wait(limited) != nil {
+	now := s.lastDurable.Load()
+	for ; now.sessionNumber == start.sessionNumber; now = s.lastDurable.Load() {
+		if now.waitSuperseded(limited) != nil {
 			return nil, cmp.Or(ctx.Err(), errSessionLost)
 		}
 	}
-	if now.sessionNumber > start.sessionNumber+1 || now.startCommits < start.commits {
+	if now.sessionNumber > start.sessionNumber+1 || now.commitCountAtOpen < start.commitCount {
 		return nil, errSessionLost
 	}
 	return now, nil
@@ -109,7 +109,7 @@ func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 		}
 	}
 	defer end()
-	err := s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+	err := s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		end()
 		if tx, err = s.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}); err == nil {
 			err = tx.QueryRow(ctx, selectLastCommit).Scan(&session, &commits)

@@ -12,10 +12,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// identityExprs are SQL expressions that identify a database by cluster ID, timeline and object IDs. A restored dump, a
+// databaseIdentityExprs are SQL expressions that identify a database by cluster ID, timeline and object IDs. A restored dump, a
 // promoted standby and a copy made from a template each differ in one of these; a file copy of the whole cluster does
 // not. The first expression that the server permits is used, because some hosted servers hide their WAL position.
-var identityExprs = []string{
+var databaseIdentityExprs = []string{
 	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objectIDsExpr,
 	"(select system_identifier from pg_control_system()) || '//' || " + objectIDsExpr,
 	"'//' || " + objectIDsExpr,
@@ -23,26 +23,26 @@ var identityExprs = []string{
 
 const objectIDsExpr = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
-// rolledBackIdentity is a database identity that matches no real database. It is stored when a rollback is detected, so
+// rolledBackDatabaseMarker is a database identity that matches no real database. It is stored when a rollback is detected, so
 // that the identity check fails until the region starts a new log (a new epoch).
-const rolledBackIdentity = "x/x/x/x"
+const rolledBackDatabaseMarker = "x/x/x/x"
 
-// checkIdentity detects whether the database was replaced, for example by a restored dump. It compares the database's
+// checkDatabaseIdentity detects whether the database was replaced, for example by a restored dump. It compares the database's
 // identity with the identity stored when the region's current log began, and records any mismatch in the session.
-func (w *Session) checkIdentity(ctx context.Context) (err error) {
+func (w *Session) checkDatabaseIdentity(ctx context.Context) (err error) {
 	var was, is string
-	for _, w.identityExpr = range identityExprs {
-		if err = w.conn.QueryRow(ctx, "select identity, "+w.identityExpr+" from log_head").Scan(&was, &is); !isRestricted(err) {
+	for _, w.databaseIdentitySQL = range databaseIdentityExprs {
+		if err = w.conn.QueryRow(ctx, "select identity, "+w.databaseIdentitySQL+" from log_head").Scan(&was, &is); !isFunctionUnavailable(err) {
 			break
 		}
 	}
 	switch {
 	case err == nil && was == "":
 		_, err = w.conn.Exec(ctx, "update log_head set identity = $1", is)
-	case err == nil && was == rolledBackIdentity:
-		w.identityMismatch = "the database is marked as an older copy"
+	case err == nil && was == rolledBackDatabaseMarker:
+		w.databaseMismatchReason = "the database is marked as an older copy"
 	case err == nil && !sameDatabase(was, is):
-		w.identityMismatch = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
+		w.databaseMismatchReason = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
 	}
 	return wrapUnavailable("identify the database", err)
 }
@@ -59,29 +59,29 @@ func sameDatabase(was, is string) bool {
 	return true
 }
 
-// IdentityMismatch describes the sign that the database was replaced or restored since the region's current log
+// DatabaseMismatchReason describes the sign that the database was replaced or restored since the region's current log
 // began. It returns "" if there is none.
-func (w *Session) IdentityMismatch() string { return w.identityMismatch }
+func (w *Session) DatabaseMismatchReason() string { return w.databaseMismatchReason }
 
-// Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
-func (w *Session) Suspicion() region.RollbackSuspicion { return w.suspicion }
+// RollbackSuspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
+func (w *Session) RollbackSuspicion() region.RollbackSuspicion { return w.rollbackSuspicion }
 
-// SetSuspicion stores the reason to suspect that the database has lost writes. It returns region.ErrFenced if another
+// SetRollbackSuspicion stores the reason to suspect that the database has lost writes. It returns region.ErrFenced if another
 // process has written.
 //
-// If the reason is region.SuspectRollback, SetSuspicion also resets state that a restored backup may have made stale:
+// If the reason is region.SuspectRollback, SetRollbackSuspicion also resets state that a restored backup may have made stale:
 //
 //   - It deletes the region's election vote.
 //   - It resumes retaining logs for all peers, because an absent peer may have returned since the backup.
-//   - It marks the database, so that later sessions report an IdentityMismatch until the region starts a new log.
-func (w *Session) SetSuspicion(ctx context.Context, d region.RollbackSuspicion) error {
+//   - It marks the database, so that later sessions report an DatabaseMismatchReason until the region starts a new log.
+func (w *Session) SetRollbackSuspicion(ctx context.Context, d region.RollbackSuspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
-		d, w.head.Origin.Epoch, w.head.Commits, d == region.SuspectRollback, rolledBackIdentity)
+		d, w.head.Origin.Epoch, w.head.CommitCount, d == region.SuspectRollback, rolledBackDatabaseMarker)
 	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
 		return err
 	}
-	w.suspicion = d
+	w.rollbackSuspicion = d
 	return nil
 }
 
@@ -102,27 +102,27 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	if old.Seq > 0 {
 		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
-	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
+	next := LogHead{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, MaxPurgedStamp: old.MaxPurgedStamp, CommitCount: old.CommitCount + 1, MaxAppliedFormat: old.MaxAppliedFormat}
 	batch := &pgx.Batch{}
-	w.queueHead(batch, old)
-	queuePositions(batch, ended)
-	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identityExpr,
+	w.queueLogHeadUpdate(batch, old)
+	queuePositionUpserts(batch, ended)
+	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.databaseIdentitySQL,
 		epoch, next.Checksum[:], suspicion)
 	account := w.escrowAccount.ForNewLog(next.Origin)
-	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.BalanceVerified, next.Commits)
-	batch.Queue(upsertSynced, w.synced, next.Commits)
-	if err := w.commitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.BalanceVerified, next.CommitCount)
+	batch.Queue(upsertSyncedWithPeers, w.syncedWithPeers, next.CommitCount)
+	if err := w.checkCommitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}
 	maps.Copy(w.positions, ended)
-	w.setDurableHead(next)
-	w.identityMismatch, w.suspicion, w.escrowAccount = "", suspicion, account
-	return w.advanceConflictIDs(ctx)
+	w.publishDurableLogHead(next)
+	w.databaseMismatchReason, w.rollbackSuspicion, w.escrowAccount = "", suspicion, account
+	return w.advanceConflictIDSequence(ctx)
 }
 
-// advanceConflictIDs keeps conflict IDs unique after a restore. Each epoch of the region's log has its own range of
+// advanceConflictIDSequence keeps conflict IDs unique after a restore. Each epoch of the region's log has its own range of
 // IDs, and the Postgres sequence is raised to the start of the current range.
-func (w *Session) advanceConflictIDs(ctx context.Context) error {
+func (w *Session) advanceConflictIDSequence(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
 		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflictNumber(w.head.Origin.Epoch))
 	return wrapUnavailable("number the conflicts", err)

@@ -83,7 +83,7 @@ func begin(t *testing.T, dsn string) *sql.Tx {
 
 func join(t *testing.T, session *store.Session, waiting []*region.Entry, end region.LogProgress) {
 	t.Helper()
-	j, err := session.BeginInstall(t.Context())
+	j, err := session.BeginSnapshotInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func join(t *testing.T, session *store.Session, waiting []*region.Entry, end reg
 // wantLog reads a log from an entry on; a nil want means that it must be empty.
 func wantLog(t *testing.T, s *store.Store, log crdt.Origin, from uint64, want []*region.Entry) {
 	t.Helper()
-	records, err := s.Log(t.Context(), log, from, 1<<20)
+	records, err := s.ReadLog(t.Context(), log, from, 1<<20)
 	if err != nil || len(records) != len(want) {
 		t.Fatalf("%s from %d: %d entries, %v; want %d", log, from, len(records), err, len(want))
 	}
@@ -112,14 +112,14 @@ func wantLog(t *testing.T, s *store.Store, log crdt.Origin, from uint64, want []
 
 func wantTrimmed(t *testing.T, s *store.Store, log crdt.Origin, from uint64) {
 	t.Helper()
-	if records, err := s.Log(t.Context(), log, from, 1<<20); !errors.Is(err, region.ErrTrimmed) {
+	if records, err := s.ReadLog(t.Context(), log, from, 1<<20); !errors.Is(err, region.ErrTrimmed) {
 		t.Errorf("%s from %d: %d entries, %v; want %v", log, from, len(records), err, region.ErrTrimmed)
 	}
 }
 
 func wantFloors(t *testing.T, s *store.Store, want string) {
 	t.Helper()
-	if floors, err := s.FirstRetained(t.Context()); err != nil || floors.String() != want {
+	if floors, err := s.FirstRetainedSeqs(t.Context()); err != nil || floors.String() != want {
 		t.Errorf("floors are %s, %v; want %s", floors, err, want)
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// valuesInSpansSQL returns a query for the distinct values of column within a list of key ranges. $3 is the pagination
+// valuesInKeyRangesSQL returns a query for the distinct values of column within a list of key ranges. $3 is the pagination
 // cursor, and $4 is the limit per range. from and below name the array parameters with the ranges' bounds. table must
 // end with a WHERE clause.
-func valuesInSpansSQL(table, column, from, below string) string {
+func valuesInKeyRangesSQL(table, column, from, below string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
 }
 
-func spanBounds(spans []region.KeyRange) (from, below []string) {
+func keyRangeBounds(spans []region.KeyRange) (from, below []string) {
 	for _, s := range spans {
 		from, below = append(from, s.From), append(below, s.Below)
 	}
@@ -33,7 +33,7 @@ func (s *Store) FindErasable(ctx context.Context, class region.Class, spans regi
 	if class == region.Handle {
 		return s.queryErasable(ctx, erasableHandlesSQL(), spans.HandleNames, after, limit)
 	}
-	return s.queryErasable(ctx, s.classes.layoutOf(class).erasableSQL(), spans.Keys, after, limit)
+	return s.queryErasable(ctx, s.classes.layoutOf(class).findErasableSQL(), spans.Keys, after, limit)
 }
 
 // createClaimantIndex creates the index that lets HandlesByClaimant paginate within one claimant's handles. It replaces
@@ -57,26 +57,26 @@ func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.KeyRange, 
 // queryErasable runs a query for records to erase. It passes the lower and upper bounds of the key ranges as $1 and $2,
 // followed by args.
 func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.KeyRange, args ...any) ([]region.ErasureMatch, error) {
-	from, below := spanBounds(spans)
+	from, below := keyRangeBounds(spans)
 	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
 	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[region.ErasureMatch])
 	return page, wrapUnavailable("search for what is to be erased", err)
 }
 
-// erasableSQL returns the query of Store.FindErasable. Its last column says whether a deletion must still be written
+// findErasableSQL returns the query of Store.FindErasable. Its last column says whether a deletion must still be written
 // for the record. That is so if the record exists or has an expiry time. It is also so if the record has no tombstone,
 // because its leftover rows would never be garbage-collected.
-func (l *tableLayout) erasableSQL() string {
+func (l *tableLayout) findErasableSQL() string {
 	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
 			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.selectKeys, lifecycle, whereExpiry, valuesInSpansSQL(l.table+" where true", "key", "$1", "$2"), valuesInSpansSQL(lifecycle, "key", "$1", "$2"))
+		l.selectKeysSQL, lifecycle, whereIsExpiryRow, valuesInKeyRangesSQL(l.table+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
 }
 
 func erasableHandlesSQL() string {
-	return `select name, coalesce(claimant, ''), not (` + whereReleased + `) from handle where name = any(array(` +
-		valuesInSpansSQL("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
+	return `select name, coalesce(claimant, ''), not (` + whereHandleReleased + `) from handle where name = any(array(` +
+		valuesInKeyRangesSQL("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
 // EraseConflicts deletes up to limit logged conflicts that may contain erased data: those in the given key ranges, and
@@ -84,9 +84,9 @@ func erasableHandlesSQL() string {
 //
 // If any of the erasures in ids has already finished deleting, it deletes nothing and returns region.ErrErasureStageChanged.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
-	keys, keysEnd := spanBounds(spans.Keys)
-	names, namesEnd := spanBounds(spans.HandleNames)
-	claimants, claimantsEnd := spanBounds(spans.Claimants)
+	keys, keysEnd := keyRangeBounds(spans.Keys)
+	names, namesEnd := keyRangeBounds(spans.HandleNames)
+	claimants, claimantsEnd := keyRangeBounds(spans.Claimants)
 	movedOn := false
 	err = s.pool.QueryRow(ctx, `with moved as (select from erasure where id = any($1) and stage > 1), gone as (delete from conflicts where id = any(array(
 		select id from unnest($3::text[], $4::text[]) span(low, high) cross join lateral (
@@ -109,8 +109,8 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.E
 // ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
 // erasure must wait until such rows have aged out.
 type ErasureResidue struct {
-	OldestIdempotencyKey time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
-	OldestRelease        crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
+	OldestIdempotencyKeyAt time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
+	OldestHandleTombstones crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
 }
 
 // ErasureResidue looks up the oldest rows that may still contain erased data: idempotency keys, and tombstones of
@@ -118,10 +118,10 @@ type ErasureResidue struct {
 func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error) {
 	var at *time.Time
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
-		l.OldestRelease, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereReleased+" group by origin")
+		l.OldestHandleTombstones, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereHandleReleased+" group by origin")
 	}
 	if at != nil {
-		l.OldestIdempotencyKey = *at
+		l.OldestIdempotencyKeyAt = *at
 	}
 	return l, wrapUnavailable("look for old idempotency keys and released handles", err)
 }
@@ -131,7 +131,7 @@ func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error
 func (s *Store) AnalyzeTables(ctx context.Context) error {
 	tables := []string{"life", "conflicts", "idempotency", "erasure"}
 	for _, class := range s.classes.all() {
-		tables = append(tables, class.describe().table)
+		tables = append(tables, class.layout().table)
 	}
 	rows, _ := s.pool.Query(ctx, `select distinct c.oid::regclass::text from pg_class c join pg_stats on tablename = relname and schemaname = current_schema()
 		where (c.oid = any($1::text[]::regclass[]) or c.oid in (select relid from pg_partition_tree('entry')))

@@ -25,15 +25,15 @@ create table erasure (
 	state text not null                                    -- JSON; it has the subject in stage 1 only
 );
 create index erasure_waiting on erasure (stage, since, id) where stage < 3;
-create index handle_released on handle (name) where ` + whereReleased + `;
+create index handle_released on handle (name) where ` + whereHandleReleased + `;
 create index conflicts_key on conflicts (key collate "C");
 create index conflicts_handles on conflicts (id) where class = 'handle';
 end if; end $$`
 
 // Erasure is the stored progress of one request to permanently erase data: a row of the table "erasure".
 type Erasure struct {
-	ID    string
-	Since time.Time // when the erasure entered its current stage, by the database's clock
+	ID             string
+	StageStartedAt time.Time // when the erasure entered its current stage, by the database's clock
 	*region.Erasure
 }
 
@@ -41,7 +41,7 @@ const selectErasures = "select id, since, state from erasure"
 
 func scanErasure(row pgx.CollectableRow) (e Erasure, err error) {
 	var text string
-	if err := row.Scan(&e.ID, &e.Since, &text); err != nil {
+	if err := row.Scan(&e.ID, &e.StageStartedAt, &text); err != nil {
 		return e, err
 	}
 	if e.Erasure, err = region.ParseErasure(text); err != nil {
@@ -64,7 +64,7 @@ func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
 // page. Finished erasures (region.StageErased) cannot be listed.
 func (s *Store) Erasures(ctx context.Context, stage region.ErasureStage, after Erasure, limit int) ([]Erasure, error) {
 	rows, _ := s.pool.Query(ctx, selectErasures+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
-		int16(stage), after.Since, after.ID, limit)
+		int16(stage), after.StageStartedAt, after.ID, limit)
 	page, err := pgx.CollectRows(rows, scanErasure)
 	return page, wrapUnavailable("read erasures", err)
 }
@@ -82,7 +82,7 @@ func queueReadErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.E
 	})
 }
 
-var upsertErasures = newInsert("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
+var upsertErasures = newInsertStatement("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
 	since = case when erasure.stage = excluded.stage then erasure.since else clock_timestamp() end`)
 
 func putErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.Erasure]) {
@@ -107,7 +107,7 @@ func (s *Snapshot) erasureRows() iter.Seq2[state.Row, error] {
 		for rows.Next() {
 			e, err := scanErasure(rows)
 			if err == nil {
-				err = each(e.ID, "", e.WithoutPinned(s.pins))
+				err = each(e.ID, "", e.WithoutPinned(s.pinnedPrefixes))
 			}
 			if err != nil {
 				return err

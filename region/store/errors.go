@@ -21,8 +21,8 @@ var (
 	ErrEncoding = errors.New("the database must have the encoding UTF8")
 )
 
-// fencedCode is the SQLSTATE that the SQL function advance_head raises when another process has written.
-const fencedCode = "PF001"
+// fencedSQLState is the SQLSTATE that the SQL function advance_head raises when another process has written.
+const fencedSQLState = "PF001"
 
 // IsDataError reports whether Postgres rejected a statement because of its data: a data exception, a constraint
 // violation or an exceeded limit. A retry would fail again, but other writes may succeed.
@@ -31,8 +31,8 @@ func IsDataError(err error) bool {
 	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "54")
 }
 
-// IsDenied reports whether a trigger or a missing privilege stopped a statement. Reconnecting would not help.
-func IsDenied(err error) bool {
+// IsStatementDenied reports whether a trigger or a missing privilege stopped a statement. Reconnecting would not help.
+func IsStatementDenied(err error) bool {
 	code := asPgError(err).Code
 	return IsStatementError(err) && (strings.HasPrefix(code, "P0") || code == "42501")
 }
@@ -53,9 +53,9 @@ func IsLockTimeout(err error) bool { return IsStatementError(err) && lockTimedOu
 // written.
 func IsStatementError(err error) bool { return asPgError(err).SeverityUnlocalized == "ERROR" }
 
-// isRestricted reports whether a function is unavailable on this server or to this role, as is common on hosted
+// isFunctionUnavailable reports whether a function is unavailable on this server or to this role, as is common on hosted
 // Postgres.
-func isRestricted(err error) bool {
+func isFunctionUnavailable(err error) bool {
 	return slices.Contains([]string{"42501", "55000", "0A000"}, asPgError(err).Code)
 }
 
@@ -69,12 +69,12 @@ func asPgError(err error) *pgconn.PgError {
 	return &pgconn.PgError{}
 }
 
-// commitError classifies the error of a transaction as fenced, aborted, or of unknown outcome.
-func commitError(err error) error {
+// classifyCommitError classifies the error of a transaction as fenced, aborted, or of unknown outcome.
+func classifyCommitError(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case asPgError(err).Code == fencedCode:
+	case asPgError(err).Code == fencedSQLState:
 		return fmt.Errorf("%w: %s", region.ErrFenced, asPgError(err).Message)
 	case IsStatementError(err):
 		return fmt.Errorf("commit: %w", err)
@@ -92,13 +92,13 @@ func checkFencedUpdate(action string, tag pgconn.CommandTag, err error) error {
 	return wrapUnavailable(action, err)
 }
 
-// commitOutcome is like commitError, but also treats a cancelled wait for the synchronous standby as an unknown
+// checkCommitOutcome is like classifyCommitError, but also treats a cancelled wait for the synchronous standby as an unknown
 // outcome. Postgres reports success in that case, and only sends a notice.
-func (w *Session) commitOutcome(err error) error {
+func (w *Session) checkCommitOutcome(err error) error {
 	if err == nil && w.standbyWaitCancelled {
 		return fmt.Errorf("%w: the wait for the standby was cancelled", ErrUnknownOutcome)
 	}
-	return commitError(err)
+	return classifyCommitError(err)
 }
 
 // onNotice records a notice that the wait for the synchronous standby was cancelled. It matches the name of the
@@ -116,13 +116,13 @@ func wrapUnavailable(what string, err error) error {
 	case errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%s: %w", what, err)
 	default:
-		return fmt.Errorf("%s: %w", what, MarkNoEffect(err))
+		return fmt.Errorf("%s: %w", what, WrapAsNothingWritten(err))
 	}
 }
 
-// MarkNoEffect wraps err in region.ErrUnavailable, which promises callers that nothing was written. If Postgres
+// WrapAsNothingWritten wraps err in region.ErrUnavailable, which promises callers that nothing was written. If Postgres
 // rejected a statement, the message says so instead of calling the database unavailable.
-func MarkNoEffect(err error) error {
+func WrapAsNothingWritten(err error) error {
 	switch {
 	case errors.Is(err, region.ErrUnavailable):
 		return err

@@ -32,7 +32,7 @@ func (w *Session) EscrowAccount() region.EscrowAccount { return w.escrowAccount 
 // SetEscrowVerified stores whether the database is known to hold every sale from its escrow account. It returns
 // region.ErrFenced if another process has written.
 func (w *Session) SetEscrowVerified(ctx context.Context, verified bool) error {
-	tag, err := w.conn.Exec(ctx, upsertEscrowAccount, w.escrowAccount.Name.Epoch, verified, w.head.Commits)
+	tag, err := w.conn.Exec(ctx, upsertEscrowAccount, w.escrowAccount.Name.Epoch, verified, w.head.CommitCount)
 	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	f()
 	w.store.cache.Update(rows, nil)
 	next := w.head
-	next.Commits++
-	w.setDurableHead(next)
+	next.CommitCount++
+	w.publishDurableLogHead(next)
 }
 
 // KnowsAllKeys reports whether the cache knows of which keys there are profiles, and sets.

@@ -10,20 +10,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Fill loads every row that a transaction has asked for in rows (its read set), from the cache or in one round trip to
+// LoadReadSet loads every row that a transaction has asked for in rows (its read set), from the cache or in one round trip to
 // the database. If the names of tags or fields must be listed first, that takes further round trips.
-func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
-	if err := rows.ResolveMembers(lister{w, ctx}); err != nil {
+func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
+	if err := rows.ResolveMembers(recordMemberLister{w, ctx}); err != nil {
 		return err
 	}
 	batch := &pgx.Batch{}
 	for class := range rows.Lifecycles {
-		w.store.classes.lifecycles[class].fill(batch, rows)
+		w.store.classes.lifecycles[class].queueReads(batch, rows)
 	}
 	for _, class := range w.store.classes.all() {
-		class.fill(batch, rows)
+		class.queueReads(batch, rows)
 	}
-	w.store.classes.fillSweep(batch, rows)
+	w.store.classes.queueGCSweepReads(batch, rows)
 	queueReadIdempotency(batch, rows.Idempotency)
 	queueReadErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
@@ -32,16 +32,16 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return wrapUnavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// lister lists the tags and fields of records while a transaction's read set is loaded. It implements
+// recordMemberLister lists the tags and fields of records while a transaction's read set is loaded. It implements
 // state.MemberLister.
-type lister struct {
+type recordMemberLister struct {
 	*Session
 	ctx context.Context
 }
 
 // FieldsAfter lists the fields of the given prefs (map) records that may survive a deletion. These are the fields
 // written later than the version vector after, and the fields for which a second (shadow) value is stored.
-func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
+func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {
 		logs, seqs = append(logs, log.String()), append(seqs, seq)
@@ -55,7 +55,7 @@ func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, e
 
 // FirstMembers returns the first tag or field names of each record in limits, up to that record's limit. It queries
 // only the records that are not cached.
-func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
+func (w recordMemberLister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
 	names, classes := map[region.Ref][]string{}, &w.store.classes
 	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.MemberNames, region.Prefs: classes.prefs.cache.MemberNames}
 	keys, counts := map[region.Class][]string{}, map[region.Class][]int64{}
@@ -68,7 +68,7 @@ func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string
 	}
 	for class := range keys {
 		found, _ := w.conn.Query(w.ctx, "select wanted, name from unnest($1::text[], $2::bigint[]) asked(wanted, most) cross join lateral ("+
-			classes.layoutOf(class).selectMembers+" limit most) member(name)", keys[class], counts[class])
+			classes.layoutOf(class).selectMemberNamesSQL+" limit most) member(name)", keys[class], counts[class])
 		ref, name := region.Ref{Class: class}, ""
 		if _, err := pgx.ForEachRow(found, []any{&ref.Key, &name}, func() error { names[ref] = append(names[ref], name); return nil }); err != nil {
 			return nil, wrapUnavailable("list the members of records", err)
@@ -77,26 +77,26 @@ func (w lister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string
 	return names, nil
 }
 
-// queueRows queues the statements that store the changed rows. It returns the schema version that the database will
+// queueRowWrites queues the statements that store the changed rows. It returns the schema version that the database will
 // have after the commit.
-func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
+func (w *Session) queueRowWrites(b *pgx.Batch, rows *state.Rows) int32 {
 	s, version := w.store, w.schemaVersion
-	if rows.NewestAppliedFormat > w.head.Format {
+	if rows.NewestAppliedFormat > w.head.MaxAppliedFormat {
 		s.mayHaveDeletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
 		version = max(version, schemaVersionFor(rows.NewestAppliedFormat))
 	}
 	for class := range rows.Lifecycles {
-		s.classes.lifecycles[class].write(b, rows)
+		s.classes.lifecycles[class].queueWrites(b, rows)
 	}
 	for _, class := range s.classes.all() {
-		if class.describe().class == rows.Sweep.Class {
-			s.classes.writeSweep(b, rows)
+		if class.layout().class == rows.Sweep.Class {
+			s.classes.queueGCSweepDeletes(b, rows)
 			continue
 		}
 		before := b.Len()
-		class.write(b, rows)
+		class.queueWrites(b, rows)
 		if b.Len() > before {
-			version = max(version, class.describe().minSchema)
+			version = max(version, class.layout().minSchemaVersion)
 		}
 	}
 	if version > w.schemaVersion {
@@ -105,7 +105,7 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	queueWriteIdempotency(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)
 	for name := range rows.Handle {
-		s.spellings.add(name)
+		s.unnormalizedHandles.add(name)
 	}
 	return version
 }

@@ -17,9 +17,9 @@ func appliedFormatSQL() string {
 	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaVersionFor(format.Deletion), schemaVersionFor(0))
 }
 
-func (w *Session) loadFormat(ctx context.Context) error {
-	err := w.conn.QueryRow(ctx, "select version, ("+appliedFormatSQL()+") from schema_version").Scan(&w.schemaVersion, &w.head.Format)
-	if w.head.Format > 0 {
+func (w *Session) loadFormatVersion(ctx context.Context) error {
+	err := w.conn.QueryRow(ctx, "select version, ("+appliedFormatSQL()+") from schema_version").Scan(&w.schemaVersion, &w.head.MaxAppliedFormat)
+	if w.head.MaxAppliedFormat > 0 {
 		w.store.mayHaveDeletions.Store(true)
 	}
 	return wrapUnavailable("read the schema's version", err)

@@ -21,9 +21,9 @@ alter table handle add column reserved text collate "C";
 create index handle_reserved on handle (reserved) where reserved is not null;
 end if; end $$`
 
-// whereReleased is the SQL condition for the tombstones of handles (unique names): rows that are neither claimed nor
+// whereHandleReleased is the SQL condition for the tombstones of handles (unique names): rows that are neither claimed nor
 // reserved.
-const whereReleased = "claimant is null and reserved is null"
+const whereHandleReleased = "claimant is null and reserved is null"
 
 // selectHandles selects rows of the handle table with the columns that scanRegisters expects. It combines the claimant
 // and the reservation into one value, an encoded region.HandleState.
@@ -31,31 +31,33 @@ const selectHandles = "select name, '', nullif(concat(claimant, chr(9) || reserv
 
 // handleStore stores handles (unique names). Handles are never cached, so that every read or claim reaches the database
 // and thereby checks that this process still holds the region's lock (I10).
-type handleStore struct{ *table[string, crdt.Register] }
+type handleStore struct {
+	*classTable[string, crdt.Register]
+}
 
-func newHandles(s *Store) handleStore {
-	return handleStore{&table[string, crdt.Register]{
+func newHandleStore(s *Store) handleStore {
+	return handleStore{&classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Handle, table: "handle", keyColumn: "name", createSQL: addReservedColumn, rowsAreEvents: true,
-			selectKeys:   "select name as key from handle where claimant is not null",
-			selectParts:  "select '', claimant from handle where name = wanted and claimant is not null",
-			selectReport: "select name as key, claimant as value from handle where claimant is not null",
+			class: region.Handle, table: "handle", keyColumn: "name", createSQL: addReservedColumn, ledgerCountsRows: true,
+			selectKeysSQL:          "select name as key from handle where claimant is not null",
+			selectRecordContentSQL: "select '', claimant from handle where name = wanted and claimant is not null",
+			selectForReportViewSQL: "select name as key, claimant as value from handle where claimant is not null",
 		},
-		readBatcher: readBatcher[string, crdt.Register]{store: s, selectByKeys: selectHandles + " where name = any($1)", scan: scanRegisters},
-		cells:       func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle },
-		put:         putHandles, toRow: registerRow,
-		selectRange: selectHandles + whereInRange("handle", "name") + " order by name",
-		selectDigest: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
-			fmt.Sprintf("where not (%s) or (%s) < %d", whereReleased, appliedFormatSQL(), format.Erasure), // From format.Erasure on, regions purge tombstones at different times, so the digest omits them.
+		readBatcher:      readBatcher[string, crdt.Register]{store: s, selectByKeysSQL: selectHandles + " where name = any($1)", scan: scanRegisters},
+		txRowsOf:         func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle },
+		queueChangedRows: putHandles, toSnapshotRow: rowFromRegister,
+		selectKeyRangeSQL: selectHandles + whereInRange("handle", "name") + " order by name",
+		selectDigestRowsSQL: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
+			fmt.Sprintf("where not (%s) or (%s) < %d", whereHandleReleased, appliedFormatSQL(), format.Erasure), // From format.Erasure on, regions purge tombstones at different times, so the digest omits them.
 	}}
 }
 
-func (h handleStore) fill(b *pgx.Batch, rows *state.Rows) {
+func (h handleStore) queueReads(b *pgx.Batch, rows *state.Rows) {
 	cells := rows.Handle
 	if len(cells) == 0 {
 		return
 	}
-	b.Queue(h.selectByKeys, slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
+	b.Queue(h.selectByKeysSQL, slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
 		return scanRegisters(rows, func(name, _ string, r crdt.Register) error {
 			*cells[name] = state.RowChange[crdt.Register]{Old: r, New: r}
 			return nil
@@ -63,12 +65,12 @@ func (h handleStore) fill(b *pgx.Batch, rows *state.Rows) {
 	})
 }
 
-var upsertHandles = newInsert("handle", "name text, claimant text, reserved text, "+versionColumns,
-	"on conflict (name) do update set claimant = excluded.claimant, reserved = excluded.reserved, "+setVersionColumns)
+var upsertHandles = newInsertStatement("handle", "name text, claimant text, reserved text, "+versionColumns,
+	"on conflict (name) do update set claimant = excluded.claimant, reserved = excluded.reserved, "+setVersionColumnsSQL)
 
 func putHandles(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) {
 	var (
-		c, gone             registerRows
+		c, gone             registerRowBatch
 		claimants, reserved []*string
 	)
 	for name, cell := range cells {
@@ -84,7 +86,7 @@ func putHandles(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) 
 		b.Queue(deleteSQL("handle", "name text"), gone.keys)
 	}
 	if len(c.keys) > 0 {
-		upsertHandles.queue(b, c.keys, claimants, reserved, c.stamps, c.origins, c.seqs, c.ordinals)
+		upsertHandles.queue(b, c.keys, claimants, reserved, c.timestamps, c.originLogs, c.entrySeqs, c.eventOrdinals)
 	}
 }
 
@@ -114,10 +116,10 @@ func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Res
 
 // ReleasedHandles returns up to limit tombstones of released handles (unique names), in name order, starting after the
 // given name.
-func (s *Store) ReleasedHandles(ctx context.Context, after string, limit int) (page []LifecyclePart, err error) {
-	rows, _ := s.pool.Query(ctx, selectHandles+" where "+whereReleased+" and name > $1 order by name limit $2", after, limit)
+func (s *Store) ReleasedHandles(ctx context.Context, after string, limit int) (page []LifecycleRow, err error) {
+	rows, _ := s.pool.Query(ctx, selectHandles+" where "+whereHandleReleased+" and name > $1 order by name limit $2", after, limit)
 	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {
-		page = append(page, LifecyclePart{Ref: region.Ref{Class: region.Handle, Key: name}, Register: r})
+		page = append(page, LifecycleRow{Ref: region.Ref{Class: region.Handle, Key: name}, Register: r})
 		return nil
 	})
 	return page, wrapUnavailable("list released handles", err)

@@ -55,12 +55,12 @@ func TestStore_AHostedServer(t *testing.T) {
 	}
 	defer s.Close()
 	for range 2 {
-		session, err := s.Acquire(t.Context(), 3*time.Second)
+		session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if session.IdentityMismatch() != "" {
-			t.Errorf("the same database is taken for another one: %s", session.IdentityMismatch())
+		if session.DatabaseMismatchReason() != "" {
+			t.Errorf("the same database is taken for another one: %s", session.DatabaseMismatchReason())
 		}
 		for name, want := range map[string]string{"synchronous_commit": "on", "jit": "off", "statement_timeout": "0", "idle_in_transaction_session_timeout": "3min"} {
 			if got, err := session.Setting(t.Context(), name); got != want {
@@ -70,7 +70,7 @@ func TestStore_AHostedServer(t *testing.T) {
 		session.Close()
 	}
 	for range 2 {
-		if z, err := s.Sizes(t.Context()); err != nil || z.Database == 0 || z.WALWritten != 0 || z.WAL != -1 {
+		if z, err := s.DiskUsage(t.Context()); err != nil || z.DatabaseBytes == 0 || z.WALBytesWritten != 0 || z.WALBytes != -1 {
 			t.Errorf("measured %+v, %v; want the size of the database only", z, err)
 		}
 	}
@@ -86,12 +86,12 @@ func TestStore_APrivilegeThatComesLater(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		session, err := s.Acquire(t.Context(), 3*time.Second)
+		session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if session.IdentityMismatch() != "" {
-			t.Errorf("after %s: %s", statement, session.IdentityMismatch())
+		if session.DatabaseMismatchReason() != "" {
+			t.Errorf("after %s: %s", statement, session.DatabaseMismatchReason())
 		}
 		session.Close()
 		s.Close()

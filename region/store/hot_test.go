@@ -61,7 +61,7 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 		for i := range group {
 			rows.AddWriteReads(&group[i])
 		}
-		if err := session.Fill(t.Context(), rows); err != nil {
+		if err := session.LoadReadSet(t.Context(), rows); err != nil {
 			t.Fatal(err)
 		}
 		if err := session.Commit(t.Context(), plan(t, session, rows, group)); err != nil {
@@ -92,7 +92,7 @@ func TestSession_FindsATagOfALargeSet(t *testing.T) {
 				want = 0
 			}
 			rows.AddWriteReads(&region.Write{Op: region.AddTag, Key: "large", Member: tag})
-			if err := session.Fill(t.Context(), rows); err != nil {
+			if err := session.LoadReadSet(t.Context(), rows); err != nil {
 				t.Fatal(err)
 			}
 			if got := rows.Tags[state.Member{Key: "large", Name: tag}].New; len(got) != want {
@@ -107,7 +107,7 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 	head := session.Head()
 	p := state.NewPlan(state.NewTx("us", rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: crdt.Vector{head.Origin: head.Seq}, FirstOrdinal: head.Ordinal + 1, CommittedAt: time.Now(),
-	}, head.Floor, state.HLC)
+	}, head.MaxPurgedStamp, state.HLC)
 	for i := range group {
 		if _, err := p.PlanWrite(&group[i]); err != nil && !errors.Is(err, text.ErrPlace) {
 			t.Fatal(err)
@@ -116,10 +116,10 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 	for _, doc := range rows.Text {
 		doc.Collect(crdt.Vector{head.Origin: head.Seq / 2}, 3)
 	}
-	c := &store.Commit{Rows: rows, Account: &p.Ledger}
+	c := &store.Commit{Rows: rows, LedgerDelta: &p.Ledger}
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
-		c.Entry = &p.Entry
+		c.LocalEntry = &p.Entry
 	}
 	return c
 }
@@ -157,7 +157,7 @@ func remembered(t *testing.T, dsn string, s *store.Store, session *store.Session
 	rows := state.NewRows()
 	put := region.Write{Op: region.PutProfile, Key: "k", Value: value}
 	rows.AddWriteReads(&put)
-	if err := session.Fill(t.Context(), rows); err != nil {
+	if err := session.LoadReadSet(t.Context(), rows); err != nil {
 		t.Fatal(err)
 	}
 	if err := session.Commit(t.Context(), plan(t, session, rows, []region.Write{put})); err != nil {
@@ -180,7 +180,7 @@ func TestSession_AJoinLeavesNothingToReaders(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	remembered(t, dsn, s, session, "1")
-	j, err := session.BeginInstall(t.Context())
+	j, err := session.BeginSnapshotInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +194,7 @@ func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	remembered(t, dsn, s, session, "1")
-	j, err := session.BeginInstall(t.Context())
+	j, err := session.BeginSnapshotInstall(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,7 +211,7 @@ func TestSession_RowsReadDuringAnInstallAreEvicted(t *testing.T) {
 	wantProfile(t, s, "joined")
 	planned := state.NewRows()
 	planned.AddWriteReads(&region.Write{Op: region.PutProfile, Key: "k"})
-	if err := session.Fill(t.Context(), planned); err != nil || planned.Profile["k"].New != joined {
+	if err := session.LoadReadSet(t.Context(), planned); err != nil || planned.Profile["k"].New != joined {
 		t.Errorf("the session plans on %+v, %v", planned.Profile["k"].New, err)
 	}
 }
@@ -223,7 +223,7 @@ func TestSession_AnUnknownOutcomeLeavesNothingToReaders(t *testing.T) {
 	rows := remembered(t, dsn, s, session, "1")
 	exec(t, dsn, `select pg_terminate_backend(pid) from pg_locks where locktype = 'advisory' and granted
 		and database = (select oid from pg_database where datname = current_database())`)
-	c := &store.Commit{Rows: rows, Account: new(state.LedgerDelta)}
+	c := &store.Commit{Rows: rows, LedgerDelta: new(state.LedgerDelta)}
 	if err := session.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknownOutcome) {
 		t.Fatalf("the commit on a dead session: %v", err)
 	}

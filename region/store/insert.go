@@ -11,12 +11,12 @@ import (
 // insertStatement holds the single-row and multi-row forms of an INSERT.
 type insertStatement struct{ singleRow, multiRow string }
 
-// newInsert builds the INSERT statements for the named table. columns is a list such as "key text, seq bigint", and
+// newInsertStatement builds the INSERT statements for the named table. columns is a list such as "key text, seq bigint", and
 // onConflict is an optional ON CONFLICT clause.
 //
 // The multi-row form takes one array per column, and unnests them in the select list; in a FROM clause Postgres would
 // copy each array to a tuple store. Most transactions write a single row, for which arrays would double the cost.
-func newInsert(name, columns, onConflict string) insertStatement {
+func newInsertStatement(name, columns, onConflict string) insertStatement {
 	var names, one, several []string
 	for i, column := range strings.Split(columns, ", ") {
 		column, kind, _ := strings.Cut(column, " ")

@@ -14,15 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Install is the transaction that merges another region's snapshot, including its log positions, into the database.
-type Install struct {
-	session *Session
-	tx      pgx.Tx
-	format  format.Version // newest log format of the rows written so far
+// SnapshotInstallTx is the transaction that merges another region's snapshot, including its log positions, into the database.
+type SnapshotInstallTx struct {
+	session      *Session
+	tx           pgx.Tx
+	maxRowFormat format.Version // newest log format of the rows written so far
 }
 
-// BeginInstall starts installing a snapshot. Call Commit or Rollback before using the session again.
-func (w *Session) BeginInstall(ctx context.Context) (*Install, error) {
+// BeginSnapshotInstall starts installing a snapshot. Call Commit or Rollback before using the session again.
+func (w *Session) BeginSnapshotInstall(ctx context.Context) (*SnapshotInstallTx, error) {
 	if err := w.loadPartitions(ctx); err != nil {
 		return nil, err
 	}
@@ -31,10 +31,10 @@ func (w *Session) BeginInstall(ctx context.Context) (*Install, error) {
 		return nil, wrapUnavailable("begin installing a snapshot", err)
 	}
 	w.store.cache.Clear() // The snapshot may change any row.
-	j := &Install{session: w, tx: tx}
+	j := &SnapshotInstallTx{session: w, tx: tx}
 	batch := &pgx.Batch{}
 	batch.Queue(enableSeqScan)
-	w.queueHead(batch, w.head)
+	w.queueLogHeadUpdate(batch, w.head)
 	if err := j.send(ctx, batch); err != nil {
 		j.Rollback(ctx)
 		return nil, err
@@ -43,39 +43,39 @@ func (w *Session) BeginInstall(ctx context.Context) (*Install, error) {
 }
 
 // Rollback aborts the installation. After Commit it does nothing.
-func (j *Install) Rollback(ctx context.Context) {
-	j.session.store.partitionChanges.Add(1)
+func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
+	j.session.store.partitionGeneration.Add(1)
 	if j.tx.Rollback(ctx) == nil {
 		j.session.EnableReads()
 	}
 }
 
 // WriteRows writes rows that were merged with the snapshot, and updates the write accounting (the ledger) to match.
-func (j *Install) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
+func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
-	j.session.queueRows(batch, rows)
-	j.format = max(j.format, rows.NewestAppliedFormat)
+	j.session.queueRowWrites(batch, rows)
+	j.maxRowFormat = max(j.maxRowFormat, rows.NewestAppliedFormat)
 	queueLedgerDelta(batch, account)
 	return j.send(ctx, batch)
 }
 
 // StoreEntries stores log entries that came with the snapshot and that the database does not have yet.
-func (j *Install) StoreEntries(ctx context.Context, entries []*region.Entry) error {
+func (j *SnapshotInstallTx) StoreEntries(ctx context.Context, entries []*region.Entry) error {
 	for _, e := range entries {
 		if err := j.session.ensurePartition(ctx, j.tx, e.Origin, e.Seq); err != nil {
 			return err
 		}
 	}
 	batch := &pgx.Batch{}
-	queueEntries(batch, entries)
+	queueEntryInserts(batch, entries)
 	return j.send(ctx, batch)
 }
 
-func (j *Install) send(ctx context.Context, batch *pgx.Batch) error {
+func (j *SnapshotInstallTx) send(ctx context.Context, batch *pgx.Batch) error {
 	if batch.Len() == 0 {
 		return nil
 	}
-	return commitError(j.tx.SendBatch(ctx, batch).Close())
+	return classifyCommitError(j.tx.SendBatch(ctx, batch).Close())
 }
 
 // Commit stores the new log positions and commits the snapshot installation.
@@ -83,34 +83,34 @@ func (j *Install) send(ctx context.Context, batch *pgx.Batch) error {
 // It also corrects the ledger, which counts this region's writes by outcome, to match the rows that now exist (I9). A
 // write whose row has disappeared counts as superseded, because a snapshot does not show whether it lost a conflict. A
 // row that the ledger did not know counts as a committed write.
-func (j *Install) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
+func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
-	queueDeleteBeforeGaps(batch, w.positions, logs)
-	queuePositions(batch, logs)
+	queueDeleteEntriesBeforeGaps(batch, w.positions, logs)
+	queuePositionUpserts(batch, logs)
 	batch.Queue("update log_head set clock = $1", floor)
 	batch.Queue(w.store.classes.reconcileLedgerSQL(), w.head.Origin.Region)
 	if err := j.send(ctx, batch); err != nil {
 		return err
 	}
-	if err := w.commitOutcome(j.tx.Commit(ctx)); err != nil {
+	if err := w.checkCommitOutcome(j.tx.Commit(ctx)); err != nil {
 		if !errors.Is(err, ErrUnknownOutcome) {
 			w.EnableReads() // The transaction was aborted, so reads of the old state can resume.
 		}
 		return err
 	}
-	w.head.Commits++
-	w.head.Floor, w.head.Format = floor, max(w.head.Format, j.format)
+	w.head.CommitCount++
+	w.head.MaxPurgedStamp, w.head.MaxAppliedFormat = floor, max(w.head.MaxAppliedFormat, j.maxRowFormat)
 	maps.Copy(w.positions, logs)
-	w.store.partitionChanges.Add(1)
+	w.store.partitionGeneration.Add(1)
 	w.EnableReads()
 	return nil
 }
 
-// queueDeleteBeforeGaps keeps the stored logs free of gaps. If a snapshot moves a log's position past the last entry
+// queueDeleteEntriesBeforeGaps keeps the stored logs free of gaps. If a snapshot moves a log's position past the last entry
 // stored here, the entries in between are never fetched. The function therefore queues the deletion of that log's older
 // entries.
-func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProgress) {
+func queueDeleteEntriesBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProgress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
 			b.Queue("delete from "+logEntriesSQL(log)+" and seq <= $1", stored)
@@ -120,7 +120,7 @@ func queueDeleteBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProg
 
 // reconcileLedgerSQL returns a statement that corrects the write accounting (the ledger) of region $1, so that its
 // count of surviving writes equals the number of rows that those writes have in the tables.
-func (c *classStores) reconcileLedgerSQL() string {
+func (c *dataClassStores) reconcileLedgerSQL() string {
 	return "with " + c.liveRowsCTE() + `,
 	booked as (
 		select class, origin, committed - merged - superseded - concurrent - clock_skew - removed - lost as n from ledger),

@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// stripClientKeywords removes libpq's client-side keywords from conn. pgx would send them to the server, which would
+// stripLibpqOnlyKeywords removes libpq's client-side keywords from conn. pgx would send them to the server, which would
 // reject them. It returns an error for a security setting that pgx cannot honour.
-func stripClientKeywords(conn *pgx.ConnConfig) error {
+func stripLibpqOnlyKeywords(conn *pgx.ConnConfig) error {
 	params := conn.RuntimeParams
 	if addresses := params["hostaddr"]; addresses != "" {
 		if err := applyHostaddr(conn, strings.Split(addresses, ",")); err != nil {
@@ -22,7 +22,7 @@ func stripClientKeywords(conn *pgx.ConnConfig) error {
 		}
 	}
 	params["application_name"] = cmp.Or(params["application_name"], params["fallback_application_name"])
-	for name, harmless := range clientKeywords {
+	for name, harmless := range ignorableLibpqKeywords {
 		if value, ok := params[name]; ok && harmless != nil && !slices.Contains(harmless, value) {
 			return fmt.Errorf("the database's address has a value for %s that pangea does not support: leave it out", name)
 		}
@@ -31,8 +31,8 @@ func stripClientKeywords(conn *pgx.ConnConfig) error {
 	return nil
 }
 
-// clientKeywords maps each libpq keyword that pgx lacks to the values that are safe to ignore. nil means any value.
-var clientKeywords = map[string][]string{
+// ignorableLibpqKeywords maps each libpq keyword that pgx lacks to the values that are safe to ignore. nil means any value.
+var ignorableLibpqKeywords = map[string][]string{
 	"hostaddr": nil, "fallback_application_name": nil, "load_balance_hosts": nil, "sslcompression": nil, "sslkeylogfile": nil,
 	"keepalives": nil, "keepalives_idle": nil, "keepalives_interval": nil, "keepalives_count": nil, "tcp_user_timeout": nil,
 	"gsslib": nil, "gssdelegation": nil, "gssencmode": {"disable", "prefer"},

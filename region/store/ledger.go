@@ -12,9 +12,9 @@ import (
 
 // liveRowsCTE returns the common table expression "live", which counts the existing rows by data class and by the log
 // that wrote them.
-func (c *classStores) liveRowsCTE() string {
-	return "live as (" + c.joinSQL(" union all ", func(l *tableLayout) string {
-		if !l.rowsAreEvents {
+func (c *dataClassStores) liveRowsCTE() string {
+	return "live as (" + c.joinSQLFragments(" union all ", func(l *tableLayout) string {
+		if !l.ledgerCountsRows {
 			return ""
 		}
 		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %s group by origin", l.class, l.table)

@@ -7,13 +7,13 @@ import (
 )
 
 var (
-	upsertLedger = newInsert("ledger",
+	upsertLedger = newInsertStatement("ledger",
 		"origin text, class text, committed bigint, merged bigint, superseded bigint, concurrent bigint, clock_skew bigint, removed bigint, lost bigint",
 		`on conflict (origin, class) do update set
 			committed = ledger.committed + excluded.committed, merged = ledger.merged + excluded.merged,
 			superseded = ledger.superseded + excluded.superseded, concurrent = ledger.concurrent + excluded.concurrent,
 			clock_skew = ledger.clock_skew + excluded.clock_skew, removed = ledger.removed + excluded.removed, lost = ledger.lost + excluded.lost`)
-	insertConflicts = newInsert("conflicts", "class text, key text, field text, reason text, "+
+	insertConflicts = newInsertStatement("conflicts", "class text, key text, field text, reason text, "+
 		"lost_value text, lost_stamp bigint, lost_origin text, lost_seq bigint, lost_ordinal bigint, "+
 		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint", "")
 )
@@ -21,14 +21,14 @@ var (
 // queueLedgerDelta queues the statements that add a transaction's counts of writes by outcome to the ledger table, and
 // that record the transaction's conflicts (I9).
 func queueLedgerDelta(b *pgx.Batch, a *state.LedgerDelta) {
-	queueTallies(b, a.EventCounts)
-	queueConflicts(b, a.Conflicts)
+	queueLedgerCounts(b, a.EventCounts)
+	queueConflictInserts(b, a.Conflicts)
 	if a.DeleteAllConflicts {
 		b.Queue("delete from conflicts")
 	}
 }
 
-func queueTallies(b *pgx.Batch, tallies map[state.LedgerKey]*state.EventCounts) {
+func queueLedgerCounts(b *pgx.Batch, tallies map[state.LedgerKey]*state.EventCounts) {
 	if len(tallies) == 0 {
 		return
 	}
@@ -46,14 +46,14 @@ func queueTallies(b *pgx.Batch, tallies map[state.LedgerKey]*state.EventCounts) 
 	upsertLedger.queue(b, c.origins, c.classes, c.committed, c.merged, c.superseded, c.concurrent, c.clockSkew, c.removed, c.lost)
 }
 
-func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
+func queueConflictInserts(b *pgx.Batch, conflicts []state.Conflict) {
 	if len(conflicts) == 0 {
 		return
 	}
 	var (
 		classes, keys, reasons []string
 		fields                 []*string
-		lost, won              registerRows
+		lost, won              registerRowBatch
 	)
 	for i := range conflicts {
 		c := &conflicts[i]
@@ -63,6 +63,6 @@ func queueConflicts(b *pgx.Batch, conflicts []state.Conflict) {
 		won.addValue(c.Winner)
 	}
 	insertConflicts.queue(b, classes, keys, fields, reasons,
-		lost.values, lost.stamps, lost.origins, lost.seqs, lost.ordinals,
-		won.values, won.stamps, won.origins, won.seqs, won.ordinals)
+		lost.values, lost.timestamps, lost.originLogs, lost.entrySeqs, lost.eventOrdinals,
+		won.values, won.timestamps, won.originLogs, won.entrySeqs, won.eventOrdinals)
 }

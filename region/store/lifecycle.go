@@ -14,23 +14,23 @@ import (
 )
 
 // lifecycleTable stores the lifecycles (tombstones and expiries) of the records of one class.
-type lifecycleTable = table[string, state.Lifecycle]
+type lifecycleTable = classTable[string, state.Lifecycle]
 
 const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 
 func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
 	cells := func(r *state.Rows) map[string]*state.RowChange[state.Lifecycle] { return r.Lifecycles[class] }
-	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: measureLifecycle, CopySharedMemory: detachLifecycle, CloneForWrite: state.Lifecycle.Clone})
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: lifecycleCacheSize, CopySharedMemory: cloneLifecycleStrings, CloneForWrite: state.Lifecycle.Clone})
 	return &lifecycleTable{
 		tableLayout: tableLayout{class: class, table: rows},
-		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeys: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
-		cells:       cells, put: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
-		selectDigest: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereExpiry,
+		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
+		txRowsOf:    cells, queueChangedRows: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
+		selectDigestRowsSQL: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereIsExpiryRow,
 	}
 }
 
-func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
+func lifecycleCacheSize(l state.Lifecycle) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
@@ -41,10 +41,10 @@ func measureLifecycle(l state.Lifecycle) (rows, bytes int) {
 	return 1, bytes
 }
 
-// detachLifecycle returns l with copies of its strings. The originals may point into a log entry's buffer, which the
+// cloneLifecycleStrings returns l with copies of its strings. The originals may point into a log entry's buffer, which the
 // cache would otherwise keep alive.
-func detachLifecycle(l state.Lifecycle) state.Lifecycle {
-	keep, shadows := registerValues().CopySharedMemory, l.RevivableWrites
+func cloneLifecycleStrings(l state.Lifecycle) state.Lifecycle {
+	keep, shadows := cacheOpsForRegisters().CopySharedMemory, l.RevivableWrites
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
 		l.RevivableWrites = map[string]crdt.Register{}
 	}
@@ -76,13 +76,13 @@ func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle
 }
 
 var (
-	upsertLifecycles = newInsert("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumns)
+	upsertLifecycles = newInsertStatement("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumnsSQL)
 	deleteLifecycles = deleteSQL("life", "class text, key text, part text")
 )
 
 func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.RowChange[state.Lifecycle]) {
 	var put, gone struct {
-		registerRows
+		registerRowBatch
 		classes []string
 	}
 	for key, cell := range cells {
@@ -99,7 +99,7 @@ func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.Row
 		b.Queue(deleteLifecycles, gone.classes, gone.keys, gone.fields)
 	}
 	if len(put.keys) > 0 {
-		upsertLifecycles.queue(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
+		upsertLifecycles.queue(b, put.classes, put.keys, put.fields, put.values, put.timestamps, put.originLogs, put.entrySeqs, put.eventOrdinals)
 	}
 }
 
@@ -139,23 +139,23 @@ func (s *Store) Expires(ctx context.Context, ref region.Ref) (region.Expiry, err
 	return lifecycle.Expires(), err
 }
 
-// LifecyclePart is one row of a record's lifecycle, such as its expiry or a tombstone.
-type LifecyclePart struct {
+// LifecycleRow is one row of a record's lifecycle, such as its expiry or a tombstone.
+type LifecycleRow struct {
 	region.Ref
-	Name string
+	PartName string
 	crdt.Register
 }
 
-// RecordTombstones returns up to limit tombstones for garbage collection, starting after the given record. Every row of
+// ListRecordTombstones returns up to limit tombstones for garbage collection, starting after the given record. Every row of
 // the lifecycle table counts as a tombstone unless it holds an expiry time.
-func (s *Store) RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
-	return s.queryLifecycleParts(ctx, whereTombstone+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
+func (s *Store) ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecycleRow, error) {
+	return s.queryLifecycleRows(ctx, whereTombstone+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
 }
 
 // ExpiredRecords returns the expiry rows of up to limit records that expire at or before cutoff, earliest first. after
 // is the last row of the previous page.
-func (s *Store) ExpiredRecords(ctx context.Context, after LifecyclePart, cutoff region.Expiry, limit int) ([]LifecyclePart, error) {
-	return s.queryLifecycleParts(ctx, whereExpiry+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
+func (s *Store) ExpiredRecords(ctx context.Context, after LifecycleRow, cutoff region.Expiry, limit int) ([]LifecycleRow, error) {
+	return s.queryLifecycleRows(ctx, whereIsExpiryRow+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
 		after.Value, className(after.Class), after.Key, string(cutoff), limit)
 }
 
@@ -167,11 +167,11 @@ func className(class region.Class) string {
 	return class.String()
 }
 
-func (s *Store) queryLifecycleParts(ctx context.Context, where string, args ...any) (page []LifecyclePart, err error) {
+func (s *Store) queryLifecycleRows(ctx context.Context, where string, args ...any) (page []LifecycleRow, err error) {
 	rows, _ := s.pool.Query(ctx, "select key, class || ' ' || part, value, stamp, origin, seq, ordinal from life where "+where, args...)
 	err = scanRegisters(rows, func(key, name string, r crdt.Register) error {
 		class, part, _ := strings.Cut(name, " ")
-		page = append(page, LifecyclePart{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
+		page = append(page, LifecycleRow{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
 		return nil
 	})
 	return page, wrapUnavailable("read tombstones and expiries", err)

@@ -21,7 +21,7 @@ create table life (
 	ordinal bigint not null,
 	primary key (class, key, part)
 );
-create index life_ends on life (value, class, key) where ` + whereExpiry + `;
+create index life_ends on life (value, class, key) where ` + whereIsExpiryRow + `;
 create index life_tombstones on life (class, key) where ` + whereTombstone + `;
 alter table counter
 	add column born    bigint not null default 0,  -- entry of the share's first write
@@ -31,22 +31,22 @@ alter table counter
 create or replace view counter_value as
 	select key, sum(p - n) as value from counter where ended is null group by key;
 create or replace view tag_members as
-	select key, array_agg(distinct tag order by tag) as tags from tags where ` + whereTagVisible + ` group by key;
+	select key, array_agg(distinct tag order by tag) as tags from tags where ` + whereTagNotDeleted + ` group by key;
 end if; end $$`
 
 const (
-	// whereExpiry is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
-	whereExpiry    = "part = 'expires' and value is not null"
-	whereTombstone = "(part <> 'expires' or value is null)"
-	// whereTagVisible is the SQL condition that excludes tags that are deleted but not yet purged.
-	whereTagVisible = `not exists (select from life
+	// whereIsExpiryRow is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
+	whereIsExpiryRow = "part = 'expires' and value is not null"
+	whereTombstone   = "(part <> 'expires' or value is null)"
+	// whereTagNotDeleted is the SQL condition that excludes tags that are deleted but not yet purged.
+	whereTagNotDeleted = `not exists (select from life
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
 
-// whereVisible returns the SQL condition that excludes rows of table that are deleted but not yet purged. Only the
+// whereNotDeleted returns the SQL condition that excludes rows of table that are deleted but not yet purged. Only the
 // deletion of a very large record leaves such rows behind. That is rare, so the condition skips the per-row check if
 // the data class has no such record.
-func whereVisible(class region.Class, table string) string {
+func whereNotDeleted(class region.Class, table string) string {
 	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
-		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, whereHidesRows)
+		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, whereTombstoneHidesRows)
 }

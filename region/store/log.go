@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Log reads a page of log, starting at sequence number from. The page holds about maxBytes, and at least one entry if
+// ReadLog reads a page of log, starting at sequence number from. The page holds about maxBytes, and at least one entry if
 // any exists. Log returns region.ErrTrimmed if the first entry is no longer retained.
-func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+func (s *Store) ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	var (
 		stored  uint64
 		records []region.EncodedEntry
@@ -24,7 +24,7 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 	batch.Queue("select coalesce(max(stored), 0) from vector where origin = $1", log.String()).
 		QueryRow(func(row pgx.Row) error { return row.Scan(&stored) })
 	batch.Queue(logPageSQL(log), from, maxBytes).Query(func(rows pgx.Rows) (err error) {
-		records, err = pgx.CollectRows(rows, scanRecord)
+		records, err = pgx.CollectRows(rows, scanEncodedEntry)
 		return err
 	})
 	if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
@@ -39,15 +39,15 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 	return records, nil
 }
 
-// ReadInbox reads a page of another region's log like Store.Log, but on the writer's connection.
-func (w *Session) ReadInbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+// ReadReceivedEntries reads a page of another region's log like Store.ReadLog, but on the writer's connection.
+func (w *Session) ReadReceivedEntries(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	rows, _ := w.conn.Query(ctx, logPageSQL(log), from, maxBytes)
-	records, err := pgx.CollectRows(rows, scanRecord)
+	records, err := pgx.CollectRows(rows, scanEncodedEntry)
 	return records, wrapUnavailable("read the inbox", err)
 }
 
-// Entry reads an entry of any log; ok is false if it is not stored.
-func (w *Session) Entry(ctx context.Context, log crdt.Origin, seq uint64) (e *region.Entry, ok bool, err error) {
+// ReadLogEntry reads an entry of any log; ok is false if it is not stored.
+func (w *Session) ReadLogEntry(ctx context.Context, log crdt.Origin, seq uint64) (e *region.Entry, ok bool, err error) {
 	var payload []byte
 	err = w.conn.QueryRow(ctx, "select payload from "+logEntriesSQL(log)+" and seq = $1", seq).Scan(&payload)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -78,7 +78,7 @@ func logEntriesSQL(log crdt.Origin) string {
 	return "entry where origin = '" + strings.ReplaceAll(log.String(), "'", "''") + "'"
 }
 
-func scanRecord(row pgx.CollectableRow) (r region.EncodedEntry, err error) {
+func scanEncodedEntry(row pgx.CollectableRow) (r region.EncodedEntry, err error) {
 	err = row.Scan(&r.Seq, &r.Payload)
 	return r, err
 }

@@ -44,7 +44,7 @@ func database(t testing.TB) string {
 
 func openAt(t testing.TB, dsn string, partition uint64) (*store.Store, *store.Session) {
 	t.Helper()
-	return openWith(t, store.Config{DSN: dsn, PartitionEntries: partition})
+	return openWith(t, store.Config{DSN: dsn, EntriesPerPartition: partition})
 }
 
 func openWith(t testing.TB, cfg store.Config) (*store.Store, *store.Session) {
@@ -55,7 +55,7 @@ func openWith(t testing.TB, cfg store.Config) (*store.Store, *store.Session) {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	session, err := s.Acquire(t.Context(), 3*time.Second)
+	session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func save(t *testing.T, s *store.Session, log []*region.Entry) {
 		commits = nil
 		for _, e := range log {
 			c := commitOf(nil)
-			c.Entry = e
+			c.LocalEntry = e
 			commits = append(commits, c)
 		}
 	}
@@ -104,7 +104,7 @@ func save(t *testing.T, s *store.Session, log []*region.Entry) {
 // commitOf stores entries of another log.
 func commitOf(log []*region.Entry) *store.Commit {
 	rows := state.NewRows()
-	c := &store.Commit{Inbox: log, Rows: rows, Account: &state.NewTx("us", rows).Ledger}
+	c := &store.Commit{ReceivedEntries: log, Rows: rows, LedgerDelta: &state.NewTx("us", rows).Ledger}
 	if len(log) > 0 {
 		last := log[len(log)-1]
 		c.Positions = map[crdt.Origin]region.LogProgress{last.Origin: {Stored: last.Seq, Checksum: last.Checksum}}

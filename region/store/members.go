@@ -11,39 +11,39 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// memberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
-type memberColumns struct {
-	name  string                   // SQL expression for the member's name, as used in state.MemberRange
-	order string                   // primary key columns that identify a tag, field or text run within its record
-	parse func(name string) string // returns SQL that converts a member's name to primary key values; the empty name sorts first
+// recordMemberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
+type recordMemberColumns struct {
+	nameExpr         string                   // SQL expression for the member's name, as used in state.MemberRange
+	orderByColumns   string                   // primary key columns that identify a tag, field or text run within its record
+	nameToColumnsSQL func(name string) string // returns SQL that converts a member's name to primary key values; the empty name sorts first
 }
 
-func memberColumnsOf(class region.Class) memberColumns {
+func memberColumnsOf(class region.Class) recordMemberColumns {
 	if class == region.Text {
-		return memberColumns{"origin || ' ' || lpad(letter::text, 19, '0')", "origin, letter", func(name string) string {
+		return recordMemberColumns{"origin || ' ' || lpad(letter::text, 19, '0')", "origin, letter", func(name string) string {
 			return fmt.Sprintf("split_part(%[1]s, ' ', 1), ('0' || split_part(%[1]s, ' ', 2))::bigint", name)
 		}}
 	}
 	column := map[region.Class]string{region.Tags: "tag", region.Prefs: "field"}[class]
-	return memberColumns{column, column, func(name string) string { return name }}
+	return recordMemberColumns{column, column, func(name string) string { return name }}
 }
 
-// ListMembers returns up to limit members (tags, fields or text runs) of the given records, including deleted members
+// ListRecordMembers returns up to limit members (tags, fields or text runs) of the given records, including deleted members
 // that are not yet purged. after is the last member of the previous page. keys must be sorted, and none may precede
 // after.Key.
-func (s *Store) ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
+func (s *Store) ListRecordMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
 	m := memberColumnsOf(class)
 	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
 		select %s from %s where key = wanted and (%s) > (%s) order by %[3]s limit $4) member(name) limit $4`,
-		m.name, s.classes.layoutOf(class).table, m.order, m.parse("case when wanted = $2 then $3 else '' end")), keys, after.Key, after.Name, limit)
+		m.nameExpr, s.classes.layoutOf(class).table, m.orderByColumns, m.nameToColumnsSQL("case when wanted = $2 then $3 else '' end")), keys, after.Key, after.Name, limit)
 	members, err := pgx.CollectRows(rows, pgx.RowToStructByPos[state.Member])
 	return members, wrapUnavailable("list the rows of deleted records", err)
 }
 
-// sweepQuery returns a query, and its arguments, for the rows that garbage collection examines in this transaction
+// gcSweepQuery returns a query, and its arguments, for the rows that garbage collection examines in this transaction
 // (rows.Sweep). The SQL in condition may use the column "hidden", a version vector as a JSON object: the record's
 // writes up to that vector are deleted.
-func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
+func (c *dataClassStores) gcSweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
 		vector, _ := json.Marshal(rows.SoftDeletedUpTo(r)) // Marshaling a version vector cannot fail.
@@ -52,31 +52,31 @@ func (c *classStores) sweepQuery(rows *state.Rows, columns, condition string) (s
 	m := memberColumnsOf(rows.Sweep.Class)
 	return fmt.Sprintf(`select t.* from unnest($1::text[], $2::text[], $3::text[], $4::text[]::jsonb[]) swept(wanted, first, last, hidden) cross join lateral (
 		select %s from %s where key = wanted and (%s) >= (%s) and (%[3]s) <= (%[5]s) and %s order by %[3]s offset 0) t`,
-		columns, c.layoutOf(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
+		columns, c.layoutOf(rows.Sweep.Class).table, m.orderByColumns, m.nameToColumnsSQL("first"), m.nameToColumnsSQL("last"), condition), []any{keys, firsts, lasts, hidden}
 }
 
-// fillSweep queues a query that loads the tags or fields that garbage collection examines in this transaction
+// queueGCSweepReads queues a query that loads the tags or fields that garbage collection examines in this transaction
 // (rows.Sweep).
-func (c *classStores) fillSweep(b *pgx.Batch, rows *state.Rows) {
+func (c *dataClassStores) queueGCSweepReads(b *pgx.Batch, rows *state.Rows) {
 	switch rows.Sweep.Class {
 	case region.Tags:
-		sql, args := c.sweepQuery(rows, "key, tag, origin, ordinal, seq", "true")
-		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanTags(found, addCells(rows.Tags)) })
+		sql, args := c.gcSweepQuery(rows, "key, tag, origin, ordinal, seq", "true")
+		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanTags(found, rowCollector(rows.Tags)) })
 	case region.Prefs:
-		sql, args := c.sweepQuery(rows, "key, field, value, stamp, origin, seq, ordinal", "true")
-		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanRegisters(found, addCells(rows.Prefs)) })
+		sql, args := c.gcSweepQuery(rows, "key, field, value, stamp, origin, seq, ordinal", "true")
+		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanRegisters(found, rowCollector(rows.Prefs)) })
 	}
 }
 
-func addCells[R any](cells map[state.Member]*state.RowChange[R]) func(key, name string, row R) error {
+func rowCollector[R any](cells map[state.Member]*state.RowChange[R]) func(key, name string, row R) error {
 	return func(key, name string, row R) error {
 		cells[state.Member{Key: key, Name: name}] = &state.RowChange[R]{Old: row, New: row}
 		return nil
 	}
 }
 
-// writeSweep queues a statement that physically deletes the logically deleted rows in the ranges of rows.Sweep.
-func (c *classStores) writeSweep(b *pgx.Batch, rows *state.Rows) {
-	sql, args := c.sweepQuery(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
+// queueGCSweepDeletes queues a statement that physically deletes the logically deleted rows in the ranges of rows.Sweep.
+func (c *dataClassStores) queueGCSweepDeletes(b *pgx.Batch, rows *state.Rows) {
+	sql, args := c.gcSweepQuery(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
 	b.Queue("delete from "+c.layoutOf(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxPageReads limits concurrent multi-record reads, so that pool connections remain free for single-record reads and
+// maxConcurrentPageReads limits concurrent multi-record reads, so that pool connections remain free for single-record reads and
 // for leader elections.
-const maxPageReads = 3
+const maxConcurrentPageReads = 3
 
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
 // r.MaxSkippedRows expired or deleted rows have been skipped.
@@ -23,7 +23,7 @@ func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.
 		if err != nil {
 			return err
 		}
-		p.Items, _, err = l.readItems(ctx, tx, keys[:min(len(keys), r.Limit)], maxBytes)
+		p.Items, _, err = l.readRecords(ctx, tx, keys[:min(len(keys), r.Limit)], maxBytes)
 		if p.Next = stoppedAt; err == nil && len(p.Items) < len(keys) {
 			p.Next = keys[len(p.Items)-1]
 		}
@@ -41,7 +41,7 @@ func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regi
 	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) (err error) {
 		found := map[region.Class][]region.Item{}
 		for class := range keys {
-			found[class], maxBytes, err = s.classes.layoutOf(class).readItems(ctx, tx, keys[class], maxBytes)
+			found[class], maxBytes, err = s.classes.layoutOf(class).readRecords(ctx, tx, keys[class], maxBytes)
 			if p.More = maxBytes < 0; p.More || err != nil {
 				return err
 			}
@@ -123,7 +123,7 @@ func (l *tableLayout) nextKeySQL(where, order string) string {
 				select true from (%[2]s) keys where key = next.key limit 1) then 0
 			else (select count(*) from (select from %[3]s where key = next.key limit $2) counted)
 		end as hidden from (select key from %[3]s where %[4]s order by key %[5]s limit 1) next offset 0`,
-		l.expirySQL("next.key"), l.selectKeys, rows, where, order, l.class)
+		l.expirySQL("next.key"), l.selectKeysSQL, rows, where, order, l.class)
 }
 
 // expirySQL returns a query for the expiry of the record named by the SQL expression key.
@@ -131,9 +131,9 @@ func (l *tableLayout) expirySQL(key string) string {
 	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
 }
 
-// readItems reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
+// readRecords reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
 // maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
-func (l *tableLayout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
+func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
 	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents) as (
 			select 0, $2::bigint, false, null::text[] collate "C", null::text[]
 			union all
@@ -142,7 +142,7 @@ func (l *tableLayout) readItems(ctx context.Context, tx pgx.Tx, keys []string, m
 				lateral (select count(*) > 0 as present, coalesce(sum(octet_length(name) + octet_length(content)), 0) as bytes,
 					array_agg(name collate "C" order by name) filter (where content is not null) as names,
 					array_agg(content order by name) filter (where content is not null) as contents
-					from (`+l.selectParts+`) part(name, content)) item
+					from (`+l.selectRecordContentSQL+`) part(name, content)) item
 			where n < cardinality($1) and room >= 0
 		) select room, present, names, contents, coalesce((`+l.expirySQL("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
 	var (

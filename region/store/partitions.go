@@ -13,36 +13,36 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// logTable returns the name of the partition of the entry table that holds log. Region names consist of a-z and 0-9, so
+// logTableName returns the name of the partition of the entry table that holds log. Region names consist of a-z and 0-9, so
 // the name needs no quoting.
-func logTable(log crdt.Origin) string {
+func logTableName(log crdt.Origin) string {
 	return "entry_" + strings.ReplaceAll(log.String(), ".", "_e")
 }
 
 // loadPartitions refreshes the session's cached bounds of the log partitions. It does so only if something other than
 // the session's own commits may have changed the partitions.
 func (w *Session) loadPartitions(ctx context.Context) error {
-	changes := w.store.partitionChanges.Load()
-	if w.partitionChanges == changes {
+	changes := w.store.partitionGeneration.Load()
+	if w.loadedPartitionGeneration == changes {
 		return nil
 	}
 	parts, err := listPartitions(ctx, w.conn, "")
 	if err != nil {
 		return wrapUnavailable("list the logs' partitions", err)
 	}
-	w.partitionEnds, w.partitionBytesLeft, w.partitionChanges = map[string]uint64{}, map[crdt.Origin]int64{}, changes
+	w.lastPartitionEndSeqs, w.partitionBytesLeft, w.loadedPartitionGeneration = map[string]uint64{}, map[crdt.Origin]int64{}, changes
 	for _, p := range parts {
-		w.partitionEnds[p.table] = p.first + w.store.cfg.PartitionEntries
+		w.lastPartitionEndSeqs[p.parentTable] = p.firstSeq + w.store.cfg.EntriesPerPartition
 	}
 	return nil
 }
 
-// partition is a Postgres table partition that holds consecutive entries of one log. Its name is the parent table's
+// logPartition is a Postgres table partition that holds consecutive entries of one log. Its name is the parent table's
 // name followed by the first sequence number.
-type partition struct {
-	table string
-	name  string
-	first uint64
+type logPartition struct {
+	parentTable string
+	name        string
+	firstSeq    uint64
 }
 
 type txBeginner interface {
@@ -54,8 +54,8 @@ type querier interface {
 }
 
 // listPartitions returns the partitions of a log's table in order, or those of all logs if table is "". Each partition
-// ends where the next begins, and the last one spans PartitionEntries.
-func listPartitions(ctx context.Context, q querier, table string) ([]partition, error) {
+// ends where the next begins, and the last one spans EntriesPerPartition.
+func listPartitions(ctx context.Context, q querier, table string) ([]logPartition, error) {
 	query, args := `select relname from pg_inherits join pg_class on oid = inhrelid where relkind = 'r'`, []any(nil)
 	if table != "" {
 		query, args = query+" and inhparent = to_regclass($1)", []any{table}
@@ -65,16 +65,16 @@ func listPartitions(ctx context.Context, q querier, table string) ([]partition, 
 	if err != nil {
 		return nil, err
 	}
-	var parts []partition
+	var parts []logPartition
 	for _, name := range names {
 		at := strings.LastIndexByte(name, '_')
 		first, err := strconv.ParseUint(name[at+1:], 10, 63)
 		if strings.HasPrefix(name, "entry_") && err == nil {
-			parts = append(parts, partition{name[:at], name, first})
+			parts = append(parts, logPartition{name[:at], name, first})
 		}
 	}
-	slices.SortFunc(parts, func(a, b partition) int {
-		return cmp.Or(cmp.Compare(a.table, b.table), cmp.Compare(a.first, b.first))
+	slices.SortFunc(parts, func(a, b logPartition) int {
+		return cmp.Or(cmp.Compare(a.parentTable, b.parentTable), cmp.Compare(a.firstSeq, b.firstSeq))
 	})
 	return parts, nil
 }
@@ -82,31 +82,31 @@ func listPartitions(ctx context.Context, q querier, table string) ([]partition, 
 // ensurePartition creates the partition for entry seq of log, unless it exists. db is the session's connection or its
 // open transaction.
 func (w *Session) ensurePartition(ctx context.Context, db txBeginner, log crdt.Origin, seq uint64) error {
-	table := logTable(log)
-	end, exists := w.partitionEnds[table]
+	table := logTableName(log)
+	end, exists := w.lastPartitionEndSeqs[table]
 	if seq < end {
 		return nil
 	}
 	end = w.endOfPartition(seq)
 	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
-		return w.addPartition(ctx, tx, log, end-w.store.cfg.PartitionEntries, end, !exists)
+		return w.addPartition(ctx, tx, log, end-w.store.cfg.EntriesPerPartition, end, !exists)
 	})
 	if err != nil {
-		return fmt.Errorf("create a partition for entry %d of %s: %w", seq, log, commitError(err))
+		return fmt.Errorf("create a partition for entry %d of %s: %w", seq, log, classifyCommitError(err))
 	}
-	w.partitionEnds[table] = end
+	w.lastPartitionEndSeqs[table] = end
 	return nil
 }
 
 func (w *Session) endOfPartition(seq uint64) uint64 {
-	size := w.store.cfg.PartitionEntries
+	size := w.store.cfg.EntriesPerPartition
 	return seq/size*size + size
 }
 
 // addPartition creates the partition of log for the entries in [first, end), and the log's table if isNew is set.
 // Tables are created first and then attached, because readers do not block the lock that ATTACH PARTITION takes.
 func (w *Session) addPartition(ctx context.Context, tx pgx.Tx, log crdt.Origin, first, end uint64, isNew bool) error {
-	table := logTable(log)
+	table := logTableName(log)
 	sql := fmt.Sprintf(`
 		create table %[1]s_%[2]d (like entry including all);
 		alter table %[1]s attach partition %[1]s_%[2]d for values from (%[2]d) to (%[3]d)`, table, first, end)

@@ -12,28 +12,28 @@ import (
 
 // Peer is the stored replication state of another region.
 type Peer struct {
-	Region     string
-	Registered bool      // whether log entries are retained until the peer has applied them (I4)
-	Reported   time.Time // time of the peer's last status report, or of its registration if it has sent none
-	Head       region.Position
-	Stored     crdt.Vector
-	Applied    crdt.Vector
+	Region            string
+	HoldsLogRetention bool      // whether log entries are retained until the peer has applied them (I4)
+	LastReportAt      time.Time // time of the peer's last status report, or of its registration if it has sent none
+	LogHead           region.Position
+	StoredUpTo        crdt.Vector
+	AppliedUpTo       crdt.Vector
 }
 
-// Peers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
+// RegisterAndListPeers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
 // were not named.
-func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
+func (s *Store) RegisterAndListPeers(ctx context.Context, names []string) ([]Peer, error) {
 	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
 		return nil, wrapUnavailable("register peers", err)
 	}
 	rows, _ := s.pool.Query(ctx, "select region, registered, reported, stored, applied from peer")
 	peers, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Peer, err error) {
 		var stored, applied string
-		if err = row.Scan(&p.Region, &p.Registered, &p.Reported, &stored, &applied); err == nil {
-			p.Stored, err = crdt.ParseVector(stored)
+		if err = row.Scan(&p.Region, &p.HoldsLogRetention, &p.LastReportAt, &stored, &applied); err == nil {
+			p.StoredUpTo, err = crdt.ParseVector(stored)
 		}
 		if err == nil {
-			p.Applied, err = crdt.ParseVector(applied)
+			p.AppliedUpTo, err = crdt.ParseVector(applied)
 		}
 		return p, err
 	})
@@ -48,12 +48,12 @@ func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 	batch.Queue("select set_config('synchronous_commit', 'off', true)")
 	for _, p := range peers {
 		head := ""
-		if p.Head.Origin != (crdt.Origin{}) {
-			head = crdt.Vector{p.Head.Origin: p.Head.Seq}.String()
+		if p.LogHead.Origin != (crdt.Origin{}) {
+			head = crdt.Vector{p.LogHead.Origin: p.LogHead.Seq}.String()
 		}
 		batch.Queue(`insert into peer (region, registered, reported, head, stored, applied) values ($1, $2, $3, $4, $5, $6) on conflict (region) do update
 			set registered = $2, reported = $3, head = coalesce(nullif($4, ''), peer.head), stored = $5, applied = $6`,
-			p.Region, p.Registered, p.Reported, head, p.Stored.String(), p.Applied.String())
+			p.Region, p.HoldsLogRetention, p.LastReportAt, head, p.StoredUpTo.String(), p.AppliedUpTo.String())
 	}
 	return wrapUnavailable("save peers", s.pool.SendBatch(ctx, batch).Close())
 }

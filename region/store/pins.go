@@ -31,8 +31,8 @@ do $$ begin
 	end if;
 end $$`
 
-// readPins reads the key prefixes that are pinned to this region.
-func (s *Store) readPins(ctx context.Context, q querier) (region.Pins, error) {
+// readPinnedPrefixes reads the key prefixes that are pinned to this region.
+func (s *Store) readPinnedPrefixes(ctx context.Context, q querier) (region.Pins, error) {
 	rows, _ := q.Query(ctx, "select prefix from pin")
 	prefixes, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	pins := region.Pins{}
@@ -42,21 +42,21 @@ func (s *Store) readPins(ctx context.Context, q querier) (region.Pins, error) {
 	return pins, err
 }
 
-func (w *Session) loadPins(ctx context.Context) (err error) {
-	w.pins, err = w.store.readPins(ctx, w.conn)
+func (w *Session) loadPinnedPrefixes(ctx context.Context) (err error) {
+	w.pinnedPrefixes, err = w.store.readPinnedPrefixes(ctx, w.conn)
 	return wrapUnavailable("read the pinned keys", err)
 }
 
-// Pins returns the key prefixes that are pinned to this region.
-func (w *Session) Pins() region.Pins { return w.pins }
+// PinnedPrefixes returns the key prefixes that are pinned to this region.
+func (w *Session) PinnedPrefixes() region.Pins { return w.pinnedPrefixes }
 
-// Pin records that keys with the given prefixes are stored only in this region. It skips a prefix under which
+// PinPrefixesToRegion records that keys with the given prefixes are stored only in this region. It skips a prefix under which
 // replicated keys already exist. The result maps each skipped prefix to a table that holds such a key.
 //
 // The caller must ensure that the other regions no longer accept keys with these prefixes, and that all their earlier
 // writes are applied here.
-func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
-	if shared, err = w.usedPrefixes(ctx, prefixes); err != nil {
+func (w *Session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
+	if shared, err = w.findPrefixesInUse(ctx, prefixes); err != nil {
 		return nil, err
 	}
 	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return shared[prefix] != "" })
@@ -65,21 +65,21 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
-	batch.Queue(raiseSchemaVersion, textSchema) // Lock out older builds, whose snapshots would leak pinned keys to other regions.
+	batch.Queue(raiseSchemaVersion, textSchemaVersion) // Lock out older builds, whose snapshots would leak pinned keys to other regions.
 	if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, wrapUnavailable("pin keys", err)
 	}
-	w.pins = maps.Clone(w.pins)
+	w.pinnedPrefixes = maps.Clone(w.pinnedPrefixes)
 	for _, prefix := range free {
-		w.pins[prefix] = w.store.cfg.Region
+		w.pinnedPrefixes[prefix] = w.store.cfg.Region
 	}
 	return shared, nil
 }
 
-// Unpin lifts the restriction of the given key prefixes to this region. It skips a prefix under which a record or
+// UnpinUnusedPrefixes lifts the restriction of the given key prefixes to this region. It skips a prefix under which a record or
 // tombstone remains.
-func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
-	used, err := w.usedPrefixes(ctx, prefixes)
+func (w *Session) UnpinUnusedPrefixes(ctx context.Context, prefixes []string) error {
+	used, err := w.findPrefixesInUse(ctx, prefixes)
 	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return used[prefix] != "" })
 	if err != nil || len(free) == 0 {
 		return err
@@ -87,21 +87,21 @@ func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 	if _, err := w.conn.Exec(ctx, "delete from pin where prefix = any($1)", free); err != nil {
 		return wrapUnavailable("unpin keys", err)
 	}
-	w.pins = maps.Clone(w.pins)
-	maps.DeleteFunc(w.pins, func(prefix, _ string) bool { return slices.Contains(free, prefix) })
+	w.pinnedPrefixes = maps.Clone(w.pinnedPrefixes)
+	maps.DeleteFunc(w.pinnedPrefixes, func(prefix, _ string) bool { return slices.Contains(free, prefix) })
 	return nil
 }
 
-// KnownPins reads the stored data residency rules of all regions: each pinned key prefix, and the region that stores
+// ReadAllRegionPins reads the stored data residency rules of all regions: each pinned key prefix, and the region that stores
 // it.
-func (w *Session) KnownPins(ctx context.Context) (pins region.Pins, err error) {
+func (w *Session) ReadAllRegionPins(ctx context.Context) (pins region.Pins, err error) {
 	err = w.conn.QueryRow(ctx, "select coalesce(json_object_agg(prefix, home), '{}') from known_pin").Scan(&pins)
 	return pins, wrapUnavailable("read the known pins", err)
 }
 
-// SetKnownPins replaces the stored data residency rules of all regions: each pinned key prefix, and the region that
+// SaveAllRegionPins replaces the stored data residency rules of all regions: each pinned key prefix, and the region that
 // stores it.
-func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
+func (w *Session) SaveAllRegionPins(ctx context.Context, pins region.Pins) error {
 	var prefixes, homes []string
 	for prefix, home := range pins {
 		prefixes, homes = append(prefixes, prefix), append(homes, home)
@@ -112,25 +112,25 @@ func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 	return wrapUnavailable("save the known pins", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// usedPrefixes maps each given prefix that is in use to the name of a table that holds a key with that prefix.
-func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[string]string, error) {
+// findPrefixesInUse maps each given prefix that is in use to the name of a table that holds a key with that prefix.
+func (w *Session) findPrefixesInUse(ctx context.Context, prefixes []string) (map[string]string, error) {
 	var of, spelled []string
 	for _, prefix := range prefixes {
 		for _, s := range append(region.UnicodeForms(prefix), prefix) {
 			of, spelled = append(of, prefix), append(spelled, s)
 		}
 	}
-	rows, _ := w.conn.Query(ctx, w.store.classes.usedPrefixesSQL(), of, spelled)
+	rows, _ := w.conn.Query(ctx, w.store.classes.prefixesInUseSQL(), of, spelled)
 	used := map[string]string{}
 	var prefix, table string
 	_, err := pgx.ForEachRow(rows, []any{&prefix, &table}, func() error { used[prefix] = table; return nil })
 	return used, wrapUnavailable("look for keys with a prefix", err)
 }
 
-// usedPrefixesSQL returns the query of Session.usedPrefixes. It examines one key per table and prefix.
-func (c *classStores) usedPrefixesSQL() string {
+// prefixesInUseSQL returns the query of Session.findPrefixesInUse. It examines one key per table and prefix.
+func (c *dataClassStores) prefixesInUseSQL() string {
 	return "select prefix, name from unnest($1::text[], $2::text[]) as wanted(prefix, spelled) cross join lateral (" +
-		c.joinSQL(" union all ", func(l *tableLayout) string {
+		c.joinSQLFragments(" union all ", func(l *tableLayout) string {
 			if !l.class.Pinnable() {
 				return ""
 			}

@@ -11,28 +11,28 @@ import (
 )
 
 var (
-	// ErrAddress means that the connection string can never work: it has an invalid setting, or points to a connection
+	// ErrUnusableDSN means that the connection string can never work: it has an invalid setting, or points to a connection
 	// pooler.
-	ErrAddress = errors.New("the database refuses its address: check -postgres, or postgres in topology.yaml")
+	ErrUnusableDSN = errors.New("the database refuses its address: check -postgres, or postgres in topology.yaml")
 
-	errPooler = fmt.Errorf("%w: a pooler, such as PgBouncer, is between the region and the database: write the address of the database itself", ErrAddress)
+	errPoolerUnsupported = fmt.Errorf("%w: a pooler, such as PgBouncer, is between the region and the database: write the address of the database itself", ErrUnusableDSN)
 )
 
-// classifyConnectError returns ErrAddress if the server rejected a connection setting, and err otherwise.
+// classifyConnectError returns ErrUnusableDSN if the server rejected a connection setting, and err otherwise.
 func classifyConnectError(err error) error {
 	e := asPgError(err)
 	switch {
 	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // Match the text, because PgBouncer uses one code for all errors.
-		return fmt.Errorf("%w: %s", errPooler, e.Message)
+		return fmt.Errorf("%w: %s", errPoolerUnsupported, e.Message)
 	case e.File == "guc.c", e.Code == "42704", e.Code == "42601", e.Code == "22023":
-		return fmt.Errorf("%w: %s", ErrAddress, e.Message)
+		return fmt.Errorf("%w: %s", ErrUnusableDSN, e.Message)
 	}
 	return err
 }
 
-// checkPooler returns an error if a pooler may send the statements of conn to different Postgres backends. The region's
+// checkNoConnectionPooler returns an error if a pooler may send the statements of conn to different Postgres backends. The region's
 // advisory lock belongs to a single backend.
-func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
+func (s *Store) checkNoConnectionPooler(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	first, err := queryBackendPID(ctx, conn)
@@ -50,7 +50,7 @@ func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 		if next, err := queryBackendPID(ctx, conn); err != nil {
 			return err
 		} else if next != first {
-			return errPooler
+			return errPoolerUnsupported
 		}
 	}
 	return nil

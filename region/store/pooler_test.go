@@ -22,10 +22,10 @@ func TestStore_BehindAPooler(t *testing.T) {
 		settings string
 		want     error
 	}{
-		"that refuses settings":    {"pool_mode = session", store.ErrAddress},
+		"that refuses settings":    {"pool_mode = session", store.ErrUnusableDSN},
 		"that keeps the process":   {"pool_mode = session\nignore_startup_parameters = " + drops, nil},
 		"that is full for now":     {"max_client_conn = 0\nignore_startup_parameters = " + drops, region.ErrUnavailable},
-		"that changes the process": {"pool_mode = transaction\nignore_startup_parameters = " + drops, store.ErrAddress},
+		"that changes the process": {"pool_mode = transaction\nignore_startup_parameters = " + drops, store.ErrUnusableDSN},
 	} {
 		t.Run(what, func(t *testing.T) {
 			address := regiontest.PgBouncer(t, fmt.Sprintf("[databases]\n* = host=127.0.0.1 port=%s user=%s password=x\n[pgbouncer]\n%s", port, user, c.settings))
@@ -34,8 +34,8 @@ func TestStore_BehindAPooler(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer s.Close()
-			session, err := s.Acquire(t.Context(), 3*time.Second)
-			if !errors.Is(err, c.want) || c.want == store.ErrAddress && !strings.Contains(err.Error(), "PgBouncer") {
+			session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
+			if !errors.Is(err, c.want) || c.want == store.ErrUnusableDSN && !strings.Contains(err.Error(), "PgBouncer") {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 			if err != nil {

@@ -11,25 +11,25 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func newPrefs(s *Store) *table[state.Member, crdt.Register] {
+func newPrefsTable(s *Store) *classTable[state.Member, crdt.Register] {
 	const rows = "select key, field, value, stamp, origin, seq, ordinal from prefs"
-	left := whereVisible(region.Prefs, "prefs")
+	left := whereNotDeleted(region.Prefs, "prefs")
 	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }
-	return &table[state.Member, crdt.Register]{
+	return &classTable[state.Member, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Prefs, table: "prefs", rowsAreEvents: true,
-			selectKeys:    "select key from prefs where " + left,
-			selectParts:   "select field, value from prefs where key = wanted and " + left,
-			selectMembers: "select field from prefs where key = wanted order by field",
-			selectReport: "select key, coalesce(jsonb_object_agg(field, " + valueAsJSONB + ") filter (where value is not null), '{}') as value, " +
-				stampTimeSQL("max(stamp)") + " as written_at, split_part((array_agg(origin order by stamp desc, origin collate \"C\" desc))[1], '.', 1) as written_in from prefs where " + left + " group by key",
+			class: region.Prefs, table: "prefs", ledgerCountsRows: true,
+			selectKeysSQL:          "select key from prefs where " + left,
+			selectRecordContentSQL: "select field, value from prefs where key = wanted and " + left,
+			selectMemberNamesSQL:   "select field from prefs where key = wanted order by field",
+			selectForReportViewSQL: "select key, coalesce(jsonb_object_agg(field, " + valueAsJSONB + ") filter (where value is not null), '{}') as value, " +
+				stampToTimestampSQL("max(stamp)") + " as written_at, split_part((array_agg(origin order by stamp desc, origin collate \"C\" desc))[1], '.', 1) as written_in from prefs where " + left + " group by key",
 		},
-		readBatcher: readBatcher[state.Member, crdt.Register]{store: s, cache: rowcache.NewMemberTable(&s.cache, cells, registerValues()), selectByKeys: rows + " where key = any($1) order by key, field", scan: scanRegisters},
-		cells:       cells, put: putPrefs, toRow: registerRow,
-		selectPartial: selectMembersSQL("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
-		selectRange:   rows + whereInRange("prefs", "key") + " and " + left + " order by key, field",
+		readBatcher: readBatcher[state.Member, crdt.Register]{store: s, cache: rowcache.NewMemberTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1) order by key, field", scan: scanRegisters},
+		txRowsOf:    cells, queueChangedRows: putPrefs, toSnapshotRow: rowFromRegister,
+		selectSomeMembersSQL: selectMembersSQL("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
+		selectKeyRangeSQL:    rows + whereInRange("prefs", "key") + " and " + left + " order by key, field",
 		// The digest omits tombstones, because regions garbage-collect them at different times.
-		selectDigest: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null and " + left,
+		selectDigestRowsSQL: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null and " + left,
 	}
 }
 
@@ -51,12 +51,12 @@ func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, o
 }
 
 var (
-	upsertPrefs = newInsert("prefs", "key text, field text, value text, "+versionColumns, "on conflict (key, field) do update set value = excluded.value, "+setVersionColumns)
+	upsertPrefs = newInsertStatement("prefs", "key text, field text, value text, "+versionColumns, "on conflict (key, field) do update set value = excluded.value, "+setVersionColumnsSQL)
 	deletePrefs = deleteSQL("prefs", "key text, field text")
 )
 
 func putPrefs(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Register]) {
-	var c, gone registerRows
+	var c, gone registerRowBatch
 	for m, cell := range cells {
 		if cell.New.Empty() {
 			gone.addIfChanged(m.Key, m.Name, cell)
@@ -68,6 +68,6 @@ func putPrefs(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Registe
 		b.Queue(deletePrefs, gone.keys, gone.fields)
 	}
 	if len(c.keys) > 0 {
-		upsertPrefs.queue(b, c.keys, c.fields, c.values, c.stamps, c.origins, c.seqs, c.ordinals)
+		upsertPrefs.queue(b, c.keys, c.fields, c.values, c.timestamps, c.originLogs, c.entrySeqs, c.eventOrdinals)
 	}
 }

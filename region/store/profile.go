@@ -9,20 +9,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func newProfiles(s *Store) *table[string, crdt.Register] {
+func newProfileTable(s *Store) *classTable[string, crdt.Register] {
 	const rows = "select key, '', value, stamp, origin, seq, ordinal from profile"
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }
-	return &table[string, crdt.Register]{
+	return &classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Profile, table: "profile", rowsAreEvents: true,
-			selectKeys:   "select key from profile",
-			selectParts:  "select '', value from profile where key = wanted",
-			selectReport: "select key, " + valueAsJSONB + " as value, " + stampTimeSQL("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
+			class: region.Profile, table: "profile", ledgerCountsRows: true,
+			selectKeysSQL:          "select key from profile",
+			selectRecordContentSQL: "select '', value from profile where key = wanted",
+			selectForReportViewSQL: "select key, " + valueAsJSONB + " as value, " + stampToTimestampSQL("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
-		readBatcher: readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, registerValues()), selectByKeys: rows + " where key = any($1)", scan: scanRegisters},
-		cells:       cells, put: putRegisters("profile", "key", "value"), toRow: registerRow,
-		selectRange:  rows + whereInRange("profile", "key") + " order by key",
-		selectDigest: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
+		readBatcher: readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1)", scan: scanRegisters},
+		txRowsOf:    cells, queueChangedRows: newRegisterWriter("profile", "key", "value"), toSnapshotRow: rowFromRegister,
+		selectKeyRangeSQL:   rows + whereInRange("profile", "key") + " order by key",
+		selectDigestRowsSQL: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
 	}
 }
 

@@ -12,16 +12,16 @@ import (
 )
 
 const (
-	versionColumns    = "stamp bigint, origin text, seq bigint, ordinal bigint"
-	setVersionColumns = "stamp = excluded.stamp, origin = excluded.origin, seq = excluded.seq, ordinal = excluded.ordinal"
+	versionColumns       = "stamp bigint, origin text, seq bigint, ordinal bigint"
+	setVersionColumnsSQL = "stamp = excluded.stamp, origin = excluded.origin, seq = excluded.seq, ordinal = excluded.ordinal"
 )
 
-// putRegisters returns a function that queues the writes of changed registers to table. key and value are column names.
-func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.RowChange[crdt.Register]) {
-	t := newInsert(table, key+" text, "+value+" text, "+versionColumns, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersionColumns)
+// newRegisterWriter returns a function that queues the writes of changed registers to table. key and value are column names.
+func newRegisterWriter(table, key, value string) func(*pgx.Batch, map[string]*state.RowChange[crdt.Register]) {
+	t := newInsertStatement(table, key+" text, "+value+" text, "+versionColumns, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersionColumnsSQL)
 	drop := deleteSQL(table, key+" text")
 	return func(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) {
-		var c, gone registerRows
+		var c, gone registerRowBatch
 		for key, cell := range cells {
 			if cell.New.Empty() {
 				gone.addIfChanged(key, "", cell)
@@ -33,20 +33,20 @@ func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.R
 			b.Queue(drop, gone.keys)
 		}
 		if len(c.keys) > 0 {
-			t.queue(b, c.keys, c.values, c.stamps, c.origins, c.seqs, c.ordinals)
+			t.queue(b, c.keys, c.values, c.timestamps, c.originLogs, c.entrySeqs, c.eventOrdinals)
 		}
 	}
 }
 
-// registerRows collects last-writer-wins registers, one slice per column, for a bulk statement.
-type registerRows struct {
-	keys, fields, origins []string
-	values                []*string
-	stamps                []int64
-	seqs, ordinals        []uint64
+// registerRowBatch collects last-writer-wins registers, one slice per column, for a bulk statement.
+type registerRowBatch struct {
+	keys, fields, originLogs []string
+	values                   []*string
+	timestamps               []int64
+	entrySeqs, eventOrdinals []uint64
 }
 
-func (c *registerRows) addIfChanged(key, field string, cell *state.RowChange[crdt.Register]) {
+func (c *registerRowBatch) addIfChanged(key, field string, cell *state.RowChange[crdt.Register]) {
 	r := cell.New
 	if r.Meta == cell.Old.Meta {
 		return
@@ -55,12 +55,12 @@ func (c *registerRows) addIfChanged(key, field string, cell *state.RowChange[crd
 	c.addValue(r)
 }
 
-func (c *registerRows) addValue(r crdt.Register) {
-	c.values, c.stamps = append(c.values, nullable(r)), append(c.stamps, int64(r.Stamp))
-	c.origins, c.seqs, c.ordinals = append(c.origins, r.Origin.String()), append(c.seqs, r.Seq), append(c.ordinals, r.Ordinal)
+func (c *registerRowBatch) addValue(r crdt.Register) {
+	c.values, c.timestamps = append(c.values, valueOrNull(r)), append(c.timestamps, int64(r.Stamp))
+	c.originLogs, c.entrySeqs, c.eventOrdinals = append(c.originLogs, r.Origin.String()), append(c.entrySeqs, r.Seq), append(c.eventOrdinals, r.Ordinal)
 }
 
-func nullable(r crdt.Register) *string {
+func valueOrNull(r crdt.Register) *string {
 	if r.Null {
 		return nil
 	}
@@ -75,16 +75,16 @@ func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) e
 		value     pgtype.Text
 		r         crdt.Register
 	)
-	_, err := pgx.ForEachRow(rows, []any{&key, &name, &value, &r.Stamp, scanOrigin(&r.Origin), &r.Seq, &r.Ordinal}, func() error {
+	_, err := pgx.ForEachRow(rows, []any{&key, &name, &value, &r.Stamp, newOriginScanner(&r.Origin), &r.Seq, &r.Ordinal}, func() error {
 		r.Value, r.Null = value.String, !value.Valid
 		return each(key, name, r)
 	})
 	return err
 }
 
-func registerRow(r crdt.Register) state.Row { return state.Row{Register: r} }
+func rowFromRegister(r crdt.Register) state.Row { return state.Row{Register: r} }
 
-func registerValues() rowcache.ValueOps[crdt.Register] {
+func cacheOpsForRegisters() rowcache.ValueOps[crdt.Register] {
 	return rowcache.ValueOps[crdt.Register]{
 		Measure: func(r crdt.Register) (rows, bytes int) {
 			if r.Empty() {

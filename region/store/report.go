@@ -29,23 +29,23 @@ exception when insufficient_privilege then
 	raise warning 'Pangea cannot make the views of the schema report: %%. Let its role own that schema, and restart the region', sqlerrm;
 end $report$`
 
-// stampTimeSQL returns an SQL expression that converts a crdt.Stamp to a timestamptz.
-func stampTimeSQL(stamp string) string {
+// stampToTimestampSQL returns an SQL expression that converts a crdt.Stamp to a timestamptz.
+func stampToTimestampSQL(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
-// completenessView is the query of the view report.complete, which shows up to what time each region's writes have been
+// completenessViewSQL is the query of the view report.complete, which shows up to what time each region's writes have been
 // applied here. It always returns at least one row, so that a user's condition over all regions is never vacuously
 // true.
-const completenessView = `select region, until from completeness
+const completenessViewSQL = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
-// reportView returns the query that defines this table's view in the SQL schema "report": the records, joined with
+// reportViewSQL returns the query that defines this table's view in the SQL schema "report": the records, joined with
 // their expiry times.
-func (l *tableLayout) reportView() string {
+func (l *tableLayout) reportViewSQL() string {
 	return fmt.Sprintf(`select record.*, coalesce(expires <= now(), false) as hidden, expires from (%s) record left join (
 		select key, value::timestamptz as expires from life where class = '%s' and %s) ending using (key)`,
-		l.selectReport, l.class, whereExpiry)
+		l.selectForReportViewSQL, l.class, whereIsExpiryRow)
 }
 
 // ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an outdated definition that
@@ -69,16 +69,16 @@ func ensureViewSQL(name, query string) string {
 
 // createReportViews creates the views for SQL reports. The underlying tables must exist.
 func (w *Session) createReportViews(ctx context.Context) error {
-	views := w.store.classes.joinSQL("", func(l *tableLayout) string { return ensureViewSQL("report."+l.class.String(), l.reportView()) })
+	views := w.store.classes.joinSQLFragments("", func(l *tableLayout) string { return ensureViewSQL("report."+l.class.String(), l.reportViewSQL()) })
 	texts := "do $texts$ begin " + ensureViewSQL("text_value", textValuesSQL()) + "end $texts$"
-	_, err := w.conn.Exec(ctx, createCompletenessTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", completenessView)), pgx.QueryExecModeSimpleProtocol)
+	_, err := w.conn.Exec(ctx, createCompletenessTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", completenessViewSQL)), pgx.QueryExecModeSimpleProtocol)
 	return wrapUnavailable("create the schema report", err)
 }
 
-// saveCompleteness stores the time up to which each region's writes have been applied. The database may have been
+// saveCompletenessSQL stores the time up to which each region's writes have been applied. The database may have been
 // rolled back since the times were computed, so the statement does nothing unless the database has applied the version
 // vector in $4 and $5.
-const saveCompleteness = `with covered as (
+const saveCompletenessSQL = `with covered as (
 	select where not exists (select from unnest($4::text[], $5::bigint[]) wanted(origin, seq) left join vector using (origin) where coalesce(applied, 0) < seq)
 ), gone as (
 	delete from completeness where region <> all($1) and region <> all(coalesce($3::text[], '{}')) and exists (select from covered)
@@ -102,6 +102,6 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.WriteWatermarks) 
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("select set_config('synchronous_commit', 'off', true)") // Losing this update in a crash is safe: the older times remain valid lower bounds.
-	batch.Queue(saveCompleteness, names, times, c.LeavingRegions, logs, seqs)
+	batch.Queue(saveCompletenessSQL, names, times, c.LeavingRegions, logs, seqs)
 	return wrapUnavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

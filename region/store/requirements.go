@@ -22,17 +22,17 @@ func (w *Session) checkDatabase(ctx context.Context) error {
 	if err != nil {
 		return wrapUnavailable("check the database", err)
 	}
-	w.store.encoding.Store(&encoding)
+	w.store.databaseEncoding.Store(&encoding)
 	switch {
 	case owner != "":
-		return w.store.checkOwner(owner)
+		return w.store.checkOwningRegion(owner)
 	case !storesUnicode(encoding):
 		return fmt.Errorf("%w, but %s has %s: create it again with `createdb -E UTF8 --locale=C.UTF-8 -T template0`", ErrEncoding, w.store.Address(), encoding)
 	}
 	return nil
 }
 
-func (s *Store) checkOwner(owner string) error {
+func (s *Store) checkOwningRegion(owner string) error {
 	if owner == s.cfg.Region {
 		return nil
 	}
@@ -45,7 +45,7 @@ func storesUnicode(encoding string) bool { return encoding == "UTF8" || encoding
 
 // Problems reports an unsuitable database encoding, as found when the writer last connected. It runs no query.
 func (s *Store) Problems() []region.Problem {
-	encoding := s.encoding.Load()
+	encoding := s.databaseEncoding.Load()
 	if encoding == nil || storesUnicode(*encoding) {
 		return nil
 	}
@@ -56,13 +56,13 @@ func (s *Store) Problems() []region.Problem {
 	}}
 }
 
-// ownTables is a regular expression for the names of Pangea's tables, except those of the data classes. The database
+// internalTablesPattern is a regular expression for the names of Pangea's tables, except those of the data classes. The database
 // may contain other applications' tables too.
-const ownTables = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
+const internalTablesPattern = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
 
-// setReplicaIdentities is the statement of ensureReplicaIdentities. It skips a table that it cannot alter, so that a
+// setReplicaIdentitiesSQL is the statement of ensureReplicaIdentities. It skips a table that it cannot alter, so that a
 // running backup does not delay the region's start.
-const setReplicaIdentities = `do $$ declare t record; begin
+const setReplicaIdentitiesSQL = `do $$ declare t record; begin
 set local lock_timeout = '100ms';
 for t in select c.oid::regclass as name, i.indrelid is not null as has_key
 	from pg_class c left join pg_index i on i.indrelid = c.oid and i.indisprimary
@@ -79,7 +79,7 @@ end $$`
 // ensureReplicaIdentities gives a replica identity to each table that lacks one: Postgres refuses updates and deletions
 // in such a table once it is in a publication. Only schema_version is created without a primary key.
 func (s *Store) ensureReplicaIdentities(ctx context.Context, conn *pgx.Conn) error {
-	tables := ownTables + "|" + s.classes.joinSQL("|", func(l *tableLayout) string { return l.table })
-	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentities, tables))
+	tables := internalTablesPattern + "|" + s.classes.joinSQLFragments("|", func(l *tableLayout) string { return l.table })
+	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, tables))
 	return wrapUnavailable("set replica identities", err)
 }

@@ -30,7 +30,7 @@ func commitWrite(t *testing.T, session *store.Session, w region.Write) error {
 	t.Helper()
 	rows := state.NewRows()
 	rows.AddWriteReads(&w)
-	if err := session.Fill(t.Context(), rows); err != nil {
+	if err := session.LoadReadSet(t.Context(), rows); err != nil {
 		return err
 	}
 	return session.Commit(t.Context(), plan(t, session, rows, []region.Write{w}))
@@ -59,7 +59,7 @@ func TestAcquire_RefusesTheDatabaseOfARunningRegion(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := s.Acquire(t.Context(), time.Second); !errors.Is(err, store.ErrOtherRegion) {
+	if _, err := s.AcquireWriterSession(t.Context(), time.Second); !errors.Is(err, store.ErrOtherRegion) {
 		t.Errorf("got %v, want %v", err, store.ErrOtherRegion)
 	}
 }
@@ -92,7 +92,7 @@ func TestPublication_EveryTableHasAReplicaIdentity(t *testing.T) {
 	session.Close()
 	inEachTable("alter table %I replica identity nothing")
 	openAt(t, dsn, 2)
-	inEachTable("delete from %I where false") // if this fails for a new table, add it to ownTables
+	inEachTable("delete from %I where false") // if this fails for a new table, add it to internalTablesPattern
 	wantText(t, dsn, "select string_agg(relname, ' ') from pg_class where relreplident = 'f'", "schema_version")
 }
 
@@ -117,7 +117,7 @@ func TestErrors_ARefusedStatementIsNotAnOutage(t *testing.T) {
 	dsn := database(t)
 	_, session := openAt(t, dsn, 2)
 	exec(t, dsn, "alter table world add constraint closed check (false) not valid")
-	err := session.SetWorld(t.Context(), region.World{Digest: "secret", Regions: []string{"us"}})
+	err := session.SetMembership(t.Context(), region.World{Digest: "secret", Regions: []string{"us"}})
 	if !errors.Is(err, region.ErrUnavailable) || !store.IsStatementError(err) {
 		t.Fatalf("got %v", err)
 	}

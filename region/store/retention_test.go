@@ -20,7 +20,7 @@ func TestDropBelow_LeavesNoHole(t *testing.T) {
 	if _, err := db.ExecContext(t.Context(), "lock table entry_eu_2 in access share mode"); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := s.DropBelow(t.Context(), eu, 9, false); err == nil || n != 1 {
+	if n, err := s.DropLogPartitionsBelow(t.Context(), eu, 9, false); err == nil || n != 1 {
 		t.Errorf("dropped %d, %v; want 1 and an error", n, err)
 	}
 	wantLog(t, s, eu, 2, log[1:])
@@ -37,7 +37,7 @@ func TestRetention_KeepsWhatIsNotApplied(t *testing.T) {
 	save(t, session, log)
 	apply(t, session, log, 4)
 	wantDropped(t, s, eu, 10, true, 2)
-	if n, err := s.DeleteAged(t.Context(), eu, 10, time.Now(), time.Now(), 100); n != 1 || err != nil {
+	if n, err := s.DeleteOldLogEntries(t.Context(), eu, 10, time.Now(), time.Now(), 100); n != 1 || err != nil {
 		t.Errorf("deleted %d entries, %v; want 1", n, err)
 	}
 	wantLog(t, s, eu, 5, log[4:])
@@ -47,7 +47,7 @@ func TestRetention_KeepsWhatIsNotApplied(t *testing.T) {
 func apply(t *testing.T, s *store.Session, log []*region.Entry, applied uint64) {
 	t.Helper()
 	c, origin := commitOf(log), log[0].Origin
-	c.Inbox = nil
+	c.ReceivedEntries = nil
 	p := c.Positions[origin]
 	p.Applied, p.Ordinal = applied, applied
 	c.Positions[origin] = p
@@ -58,7 +58,7 @@ func apply(t *testing.T, s *store.Session, log []*region.Entry, applied uint64) 
 
 func wantDropped(t *testing.T, s *store.Store, log crdt.Origin, keep uint64, ended bool, want int) {
 	t.Helper()
-	if n, err := s.DropBelow(t.Context(), log, keep, ended); err != nil || n != want {
+	if n, err := s.DropLogPartitionsBelow(t.Context(), log, keep, ended); err != nil || n != want {
 		t.Errorf("%s below %d: dropped %d, %v; want %d", log, keep, n, err, want)
 	}
 }

@@ -12,10 +12,10 @@ import (
 
 // A scanner decodes the result of a query, and passes every decoded value to the callback each. The result must be
 // ordered by key, and then by tag or field name.
-type scanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
+type rowScanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 
 // collectByKey scans rows and groups them by key.
-func collectByKey[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], error) {
+func collectByKey[R any](rows pgx.Rows, scan rowScanner[R]) (rowcache.Rows[R], error) {
 	keys := rowcache.Rows[R]{}
 	err := scan(rows, func(key, name string, row R) error {
 		keys[key] = append(keys[key], rowcache.Row[R]{Name: name, Value: row})
@@ -24,24 +24,26 @@ func collectByKey[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], erro
 	return keys, err
 }
 
-// originColumn scans a log name into a crdt.Origin, and caches the parsed names.
-type originColumn struct {
-	to     *crdt.Origin
-	parsed map[string]crdt.Origin
+// originScanner scans a log name into a crdt.Origin, and caches the parsed names.
+type originScanner struct {
+	dest         *crdt.Origin
+	parsedByName map[string]crdt.Origin
 }
 
-func scanOrigin(to *crdt.Origin) *originColumn { return &originColumn{to, map[string]crdt.Origin{}} }
+func newOriginScanner(to *crdt.Origin) *originScanner {
+	return &originScanner{to, map[string]crdt.Origin{}}
+}
 
 // ScanBytes implements pgtype.BytesScanner.
-func (c *originColumn) ScanBytes(name []byte) (err error) {
-	o, ok := c.parsed[string(name)]
+func (c *originScanner) ScanBytes(name []byte) (err error) {
+	o, ok := c.parsedByName[string(name)]
 	if !ok && len(name) > 0 { // The name is empty in the sentinel row at the start of a text, which no log wrote.
 		if o, err = crdt.ParseOrigin(string(name)); err != nil {
 			return err
 		}
-		c.parsed[string(name)] = o
+		c.parsedByName[string(name)] = o
 	}
-	*c.to = o
+	*c.dest = o
 	return nil
 }
 
@@ -56,7 +58,7 @@ func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.LogProgress, error) {
 		p   region.LogProgress
 		sum []byte
 	)
-	_, err := pgx.ForEachRow(rows, []any{scanOrigin(&log), &p.Stored, &sum, &p.Applied, &p.Ordinal}, func() error {
+	_, err := pgx.ForEachRow(rows, []any{newOriginScanner(&log), &p.Stored, &sum, &p.Applied, &p.Ordinal}, func() error {
 		p.Checksum = region.Checksum(sum)
 		logs[log] = p
 		return nil
@@ -77,7 +79,7 @@ func scanVector(rows pgx.Rows, v crdt.Vector) error {
 		log crdt.Origin
 		seq uint64
 	)
-	_, err := pgx.ForEachRow(rows, []any{scanOrigin(&log), &seq}, func() error {
+	_, err := pgx.ForEachRow(rows, []any{newOriginScanner(&log), &seq}, func() error {
 		v[log] = seq
 		return nil
 	})

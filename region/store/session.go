@@ -15,20 +15,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// lockKey is the key of the writer's advisory lock. One key suffices, because a database holds one region.
-const lockKey = 0x70616e676561 // "pangea"
+// advisoryLockKey is the key of the writer's advisory lock. One key suffices, because a database holds one region.
+const advisoryLockKey = 0x70616e676561 // "pangea"
 
 // lockTimeout is the Postgres lock_timeout of the writer's connection.
 const lockTimeout = "2s"
 
-// Head is the position of the last entry of the region's own log, with the writer's persistent counters.
-type Head struct {
+// LogHead is the position of the last entry of the region's own log, with the writer's persistent counters.
+type LogHead struct {
 	Origin crdt.Origin
 	region.LogHead
-	Floor   crdt.Stamp // upper bound of the timestamps of all garbage-collected tombstones
-	Commits int64      // number of writer transactions so far; serves as the fencing token
+	MaxPurgedStamp crdt.Stamp // upper bound of the timestamps of all garbage-collected tombstones
+	CommitCount    int64      // number of writer transactions so far; serves as the fencing token
 
-	Format format.Version // newest log format that any transaction has applied; 0 if that is older than format.Deletion
+	MaxAppliedFormat format.Version // newest log format that any transaction has applied; 0 if that is older than format.Deletion
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -39,42 +39,42 @@ type Session struct {
 	id                   uuid.UUID // session ID, stored in log_head.writer by each commit
 	standbyWaitCancelled bool      // whether a commit may have missed the synchronous standby
 
-	head             Head
-	schemaVersion    int32 // lower bound of the database's schema version
-	startCommits     int64 // head.Commits when the session opened
-	number           int64 // serial number of this session within the process; 0 until EnableReads assigns it
-	positions        map[crdt.Origin]region.LogProgress
-	lastWriter       uuid.UUID // ID of the session that committed last before this one opened
-	identityExpr     string    // SQL expression that identifies the database, using only functions that this server permits
-	identityMismatch string    // sign that the database was replaced since the current log began, or ""
-	suspicion        region.RollbackSuspicion
-	escrowAccount    region.EscrowAccount
-	synced           bool
-	stableUnsynced   crdt.Vector
-	world            region.World
-	pins             region.Pins
+	head                   LogHead
+	schemaVersion          int32 // lower bound of the database's schema version
+	commitCountAtOpen      int64 // head.Commits when the session opened
+	sessionNumber          int64 // serial number of this session within the process; 0 until EnableReads assigns it
+	positions              map[crdt.Origin]region.LogProgress
+	previousSessionID      uuid.UUID // ID of the session that committed last before this one opened
+	databaseIdentitySQL    string    // SQL expression that identifies the database, using only functions that this server permits
+	databaseMismatchReason string    // sign that the database was replaced since the current log began, or ""
+	rollbackSuspicion      region.RollbackSuspicion
+	escrowAccount          region.EscrowAccount
+	syncedWithPeers        bool
+	unsyncedLogsStableUpTo crdt.Vector
+	membership             region.World
+	pinnedPrefixes         region.Pins
 
-	partitionEnds      map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
-	partitionBytesLeft map[crdt.Origin]int64 // bytes until each log's current partition is split
-	partitionChanges   int64                 // value of Store.partitionChanges when partitionEnds was loaded
+	lastPartitionEndSeqs      map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
+	partitionBytesLeft        map[crdt.Origin]int64 // bytes until each log's current partition is split
+	loadedPartitionGeneration int64                 // value of Store.partitionGeneration when lastPartitionEndSeqs was loaded
 }
 
-// Acquire opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
+// AcquireWriterSession opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
 // state may not be durable until ConfirmDurable returns.
 //
 // The wait for the lock is limited by timeout. Waiting is needed because the Postgres backend of a dead process holds
 // the lock until its last transaction ends. If this Store's own previous connection still holds the lock after the
 // timeout, the error is region.ErrUnavailable. If another process holds it, the error is region.ErrFenced and names
 // that process.
-func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, error) {
+func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration) (*Session, error) {
 	w := &Session{store: s, id: uuid.New()}
 	var err error
-	if w.conn, err = s.connect(ctx, w.onNotice); errors.Is(err, ErrAddress) {
+	if w.conn, err = s.connect(ctx, w.onNotice); errors.Is(err, ErrUnusableDSN) {
 		return nil, err
 	} else if err != nil {
 		return nil, wrapUnavailable("connect the writer", err)
 	}
-	registerColumnCodec(w.conn.TypeMap())
+	registerFastArrayCodec(w.conn.TypeMap())
 	if err := w.open(ctx, timeout); err != nil {
 		w.Close()
 		return nil, err
@@ -83,7 +83,7 @@ func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, e
 	// failover they may still lead to the old server (I7).
 	s.cache.Clear()
 	s.pool.Reset()
-	s.partitionChanges.Add(1)
+	s.partitionGeneration.Add(1)
 	return w, nil
 }
 
@@ -91,7 +91,7 @@ func (s *Store) Acquire(ctx context.Context, timeout time.Duration) (*Session, e
 // interrupted may exist on this server only. An empty commit suffices, because it becomes durable only after all
 // earlier commits (I1). ConfirmDurable returns the same errors as Commit.
 func (w *Session) ConfirmDurable(ctx context.Context) error {
-	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}); err != nil {
+	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}}); err != nil {
 		return err
 	}
 	_, err := w.conn.Exec(ctx, "reset default_transaction_read_only")
@@ -105,7 +105,7 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	if err := w.checkDatabase(ctx); err != nil {
 		return err
 	}
-	if err := w.lock(ctx, timeout); err != nil {
+	if err := w.acquireAdvisoryLock(ctx, timeout); err != nil {
 		return err
 	}
 	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
@@ -120,7 +120,7 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.createReportViews, w.loadEscrowAccount, w.loadSynced, w.loadSpellings, w.advanceConflictIDs, w.checkIdentity, w.loadPositions, w.loadPins, w.loadFormat,
+		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -129,9 +129,9 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	return nil
 }
 
-func (w *Session) lock(ctx context.Context, timeout time.Duration) error {
+func (w *Session) acquireAdvisoryLock(ctx context.Context, timeout time.Duration) error {
 	var backend uint32
-	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(lockKey)).Scan(&backend)
+	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(advisoryLockKey)).Scan(&backend)
 	if lockTimedOut(err) {
 		return w.lockHeldError(ctx, timeout)
 	}
@@ -156,7 +156,7 @@ func (w *Session) lockHeldError(ctx context.Context, timeout time.Duration) erro
 	var who string
 	err := w.conn.QueryRow(ctx, `select l.pid, a.application_name from pg_locks l join pg_stat_activity a using (pid)
 		where l.locktype = 'advisory' and l.granted and l.classid::bigint << 32 | l.objid::bigint = $1
-			and l.database = (select oid from pg_database where datname = current_database())`, int64(lockKey)).Scan(&pid, &who)
+			and l.database = (select oid from pg_database where datname = current_database())`, int64(advisoryLockKey)).Scan(&pid, &who)
 	if err != nil { // The lock may have been released meanwhile.
 		return wrapUnavailable("find who holds the region's lock", err)
 	}
@@ -169,28 +169,28 @@ func (w *Session) lockHeldError(ctx context.Context, timeout time.Duration) erro
 
 // EnableReads lets readers use the cache and see this session's commits in the database.
 func (w *Session) EnableReads() {
-	if w.number == 0 {
-		w.number = w.store.durable.Load().sessionNumber + 1
+	if w.sessionNumber == 0 {
+		w.sessionNumber = w.store.lastDurable.Load().sessionNumber + 1
 	}
 	w.store.cache.EnableReaders()
-	w.setDurableHead(w.head)
+	w.publishDurableLogHead(w.head)
 }
 
-// setDurableHead records the log head after a durable commit, and notifies readers that wait for the commit to be
+// publishDurableLogHead records the log head after a durable commit, and notifies readers that wait for the commit to be
 // durable.
-func (w *Session) setDurableHead(to Head) {
+func (w *Session) publishDurableLogHead(to LogHead) {
 	w.head = to
-	if w.number > 0 {
-		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, commits: to.Commits})
+	if w.sessionNumber > 0 {
+		w.store.publishDurableCommit(lastDurableCommit{sessionID: w.id, sessionNumber: w.sessionNumber, commitCountAtOpen: w.commitCountAtOpen, commitCount: to.CommitCount})
 	}
 }
 
 // Close closes the session's connection, which releases the region's advisory lock.
 func (w *Session) Close() {
-	if w.number > 0 {
+	if w.sessionNumber > 0 {
 		w.store.cache.Clear() // Once the lock is released, another process may write and make the cache stale.
-		w.store.setDurable(durablePoint{session: w.id, sessionNumber: w.number, startCommits: w.startCommits, commits: w.head.Commits, closed: true})
-		w.number = 0
+		w.store.publishDurableCommit(lastDurableCommit{sessionID: w.id, sessionNumber: w.sessionNumber, commitCountAtOpen: w.commitCountAtOpen, commitCount: w.head.CommitCount, sessionClosed: true})
+		w.sessionNumber = 0
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -198,27 +198,27 @@ func (w *Session) Close() {
 }
 
 // Head returns the head of the region's own log as of the session's last commit.
-func (w *Session) Head() Head { return w.head }
+func (w *Session) Head() LogHead { return w.head }
 
 // Positions returns how far each log is stored and applied, except for the log that this region currently writes. The
 // caller must not modify the map.
 func (w *Session) Positions() map[crdt.Origin]region.LogProgress { return w.positions }
 
-// LastWriter returns the ID of the session that committed last before this session opened.
-func (w *Session) LastWriter() uuid.UUID { return w.lastWriter }
+// PreviousSessionID returns the ID of the session that committed last before this session opened.
+func (w *Session) PreviousSessionID() uuid.UUID { return w.previousSessionID }
 
-// ID returns the session's unique ID, which a later session may see as LastWriter.
+// ID returns the session's unique ID, which a later session may see as PreviousSessionID.
 func (w *Session) ID() uuid.UUID { return w.id }
 
 // WasCommitted resolves an in-doubt commit. It reports whether the log entry e, which an earlier session tried to
 // append at the position head, is in the database. Call it after ConfirmDurable and before any other commit.
 //
 // It returns ErrUnknownOutcome if the entry is missing and the database may have been replaced or rolled back since.
-func (w *Session) WasCommitted(e *region.Entry, head Head) (bool, error) {
+func (w *Session) WasCommitted(e *region.Entry, head LogHead) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
 		return true, nil
-	case w.identityMismatch == "" && w.head.Origin == head.Origin && w.head.LogHead == head.LogHead && w.head.Commits > head.Commits:
+	case w.databaseMismatchReason == "" && w.head.Origin == head.Origin && w.head.LogHead == head.LogHead && w.head.CommitCount > head.CommitCount:
 		return false, nil
 	}
 	return false, ErrUnknownOutcome
@@ -229,22 +229,22 @@ func (w *Session) Ping(ctx context.Context) error {
 	return wrapUnavailable("ping", w.conn.Ping(ctx))
 }
 
-// loadHead reads the position of the region's own log from the table log_head, and initializes that table in a new
+// loadLogHead reads the position of the region's own log from the table log_head, and initializes that table in a new
 // database. A new database is marked as possibly missing writes (region.SuspectEmptyDatabase), because it may replace a lost
 // database.
-func (w *Session) loadHead(ctx context.Context) error {
+func (w *Session) loadLogHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
 		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmptyDatabase)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
-			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.Floor, &h.Commits, &w.lastWriter, &w.suspicion)
+			Scan(&h.Origin.Region, &h.Origin.Epoch, &h.Seq, &h.Ordinal, &sum, &h.MaxPurgedStamp, &h.CommitCount, &w.previousSessionID, &w.rollbackSuspicion)
 	}
 	if err != nil {
 		return wrapUnavailable("read the log's head", err)
 	}
-	h.Checksum, w.startCommits = region.Checksum(sum), h.Commits
-	return w.store.checkOwner(h.Origin.Region) // Check again under the lock: another region may have initialized the database first.
+	h.Checksum, w.commitCountAtOpen = region.Checksum(sum), h.CommitCount
+	return w.store.checkOwningRegion(h.Origin.Region) // Check again under the lock: another region may have initialized the database first.
 }
 
 func (w *Session) loadPositions(ctx context.Context) (err error) {

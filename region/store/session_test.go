@@ -25,7 +25,7 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 	wantCounter(t, s, "1")
 	exec(t, dsn, "create schema another")
 	exec(t, dsn, `do $$ begin execute format('alter database %I set search_path = another', current_database()); end $$`)
-	session, err := s.Acquire(t.Context(), 3*time.Second)
+	session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,16 +40,16 @@ func TestSetSuspicion_MarksARollbackUntilAnEpochBegins(t *testing.T) {
 	wantMoved := func(after error, want bool) {
 		t.Helper()
 		session.Close()
-		next, err := s.Acquire(t.Context(), 3*time.Second)
+		next, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 		if err = cmp.Or(after, err); err != nil {
 			t.Fatal(err)
 		}
-		if session = next; (session.IdentityMismatch() != "") != want {
-			t.Errorf("Moved is %q, want a reason: %t", session.IdentityMismatch(), want)
+		if session = next; (session.DatabaseMismatchReason() != "") != want {
+			t.Errorf("Moved is %q, want a reason: %t", session.DatabaseMismatchReason(), want)
 		}
 	}
-	wantMoved(session.SetSuspicion(t.Context(), region.SuspectUnconfirmedLogs), false)
-	wantMoved(session.SetSuspicion(t.Context(), region.SuspectRollback), true)
+	wantMoved(session.SetRollbackSuspicion(t.Context(), region.SuspectUnconfirmedLogs), false)
+	wantMoved(session.SetRollbackSuspicion(t.Context(), region.SuspectRollback), true)
 	wantMoved(session.BeginEpoch(t.Context(), 2, region.SuspectRollback), false)
 	session.Close()
 }

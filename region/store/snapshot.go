@@ -18,12 +18,12 @@ import (
 type Snapshot struct {
 	Header region.SnapshotHeader
 
-	classes *classStores
+	classes *dataClassStores
 
-	ctx  context.Context
-	stop context.CancelFunc
-	tx   pgx.Tx
-	pins region.Pins
+	ctx            context.Context
+	stop           context.CancelFunc
+	tx             pgx.Tx
+	pinnedPrefixes region.Pins
 }
 
 // Snapshot calls use with a snapshot. Rows are streamed on demand, so memory does not grow with the state. Breaking out
@@ -35,7 +35,7 @@ func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
 		snap := &Snapshot{classes: &s.classes, ctx: ctx, stop: stop, tx: tx}
 		err := snap.readHeader(s.cfg.Region)
 		if err == nil {
-			snap.pins, err = s.readPins(ctx, tx)
+			snap.pinnedPrefixes, err = s.readPinnedPrefixes(ctx, tx)
 		}
 		if err != nil {
 			return wrapUnavailable("begin a snapshot", err)
@@ -65,15 +65,15 @@ func (s *Snapshot) readHeader(donor string) error {
 }
 
 // rowEstimateSQL returns an SQL expression for the approximate number of rows in a snapshot.
-func (c *classStores) rowEstimateSQL() string {
-	tables := c.joinSQL(", ", func(l *tableLayout) string { return "'" + l.table + "'" })
+func (c *dataClassStores) rowEstimateSQL() string {
+	tables := c.joinSQLFragments(", ", func(l *tableLayout) string { return "'" + l.table + "'" })
 	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
 // minFormatSQL returns an SQL expression for the oldest format version that can represent every data class that has
 // rows. The receiver of a snapshot must support that version.
-func (c *classStores) minFormatSQL() string {
-	return "greatest(1, " + c.joinSQL(", ", func(l *tableLayout) string {
+func (c *dataClassStores) minFormatSQL() string {
+	return "greatest(1, " + c.joinSQLFragments(", ", func(l *tableLayout) string {
 		if l.class.MinFormat() == format.Initial {
 			return ""
 		}
@@ -99,35 +99,35 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 }
 
 // snapshotRows runs the query sql for a key range of one data class, and yields the rows. It omits keys pinned to this
-// region, which must not leave it. toRow converts a scanned value to a state.Row.
-func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
+// region, which must not leave it. toSnapshotRow converts a scanned value to a state.Row.
+func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql string, scan rowScanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
-		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)
+		rows, _ := s.tx.Query(s.ctx, sql, keys.exclusiveStart, keys.inclusiveEnd)
 		err := scan(rows, func(key, name string, value R) error {
 			row := toRow(value)
 			row.Class, row.Key, row.MemberName = class, key, name
-			if s.pins.IsPinned(class, key) {
+			if s.pinnedPrefixes.IsPinned(class, key) {
 				return nil
 			}
-			return s.stopUnless(yield(row, nil))
+			return s.cancelIfConsumerStopped(yield(row, nil))
 		})
-		if err != nil && err != errStopped {
+		if err != nil && err != errIterationStopped {
 			yield(state.Row{}, wrapUnavailable("read the snapshot", err))
 		}
 	}
 }
 
-// errStopped aborts a scan when the consumer of an iterator has stopped.
-var errStopped = errors.New("stopped")
+// errIterationStopped aborts a scan when the consumer of an iterator has stopped.
+var errIterationStopped = errors.New("stopped")
 
-// stopUnless cancels the snapshot and returns errStopped if more is false. Without the cancellation, pgx would drain
+// cancelIfConsumerStopped cancels the snapshot and returns errIterationStopped if more is false. Without the cancellation, pgx would drain
 // all remaining rows before releasing the connection.
-func (s *Snapshot) stopUnless(more bool) error {
+func (s *Snapshot) cancelIfConsumerStopped(more bool) error {
 	if more {
 		return nil
 	}
 	s.stop()
-	return errStopped
+	return errIterationStopped
 }
 
 // UnappliedEntries yields the entries of other logs that are stored but not yet applied.
@@ -140,8 +140,8 @@ func (s *Snapshot) UnappliedEntries() iter.Seq2[region.EncodedEntry, error] {
 			}
 			rows, _ := s.tx.Query(s.ctx, "select seq, payload from "+logEntriesSQL(log)+" and seq > $1 order by seq", p.Applied)
 			var r region.EncodedEntry
-			_, err := pgx.ForEachRow(rows, []any{&r.Seq, &r.Payload}, func() error { return s.stopUnless(yield(r, nil)) })
-			if err != nil && err != errStopped {
+			_, err := pgx.ForEachRow(rows, []any{&r.Seq, &r.Payload}, func() error { return s.cancelIfConsumerStopped(yield(r, nil)) })
+			if err != nil && err != errIterationStopped {
 				yield(region.EncodedEntry{}, wrapUnavailable("read waiting entries", err))
 			}
 			if err != nil {

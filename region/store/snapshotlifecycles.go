@@ -14,7 +14,7 @@ import (
 const lifecyclePageSize = 1000
 
 // keyRange is a range of keys that excludes its start and includes its end. An empty end means no upper bound.
-type keyRange struct{ after, last string }
+type keyRange struct{ exclusiveStart, inclusiveEnd string }
 
 // whereInRange returns a WHERE clause that limits column to the keyRange given as $1 and $2.
 func whereInRange(table, column string) string {
@@ -24,24 +24,24 @@ func whereInRange(table, column string) string {
 // classRows yields the data rows of one data class, merged in key order with its tombstone and expiry rows. A
 // connection runs one query at a time, so classRows buffers a page of the latter, and then streams the data rows of the
 // same key range.
-func (s *Snapshot) classRows(c classStore) iter.Seq2[state.Row, error] {
+func (s *Snapshot) classRows(c dataClassStore) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for keys := (keyRange{}); ; {
-			parts, next, err := s.lifecyclePage(c.describe().class, keys.last)
+			parts, next, err := s.readLifecyclePage(c.layout().class, keys.inclusiveEnd)
 			if err != nil {
 				yield(state.Row{}, wrapUnavailable("read the snapshot", err))
 				return
 			}
-			if keys = next; !s.interleave(parts, c.snapshot(s, keys), yield) || keys.last == "" {
+			if keys = next; !s.yieldMergedByKey(parts, c.snapshotRows(s, keys), yield) || keys.inclusiveEnd == "" {
 				return
 			}
 		}
 	}
 }
 
-// interleave yields the tombstone and expiry rows in parts, merged in key order with the data rows. It reports whether
+// yieldMergedByKey yields the tombstone and expiry rows in parts, merged in key order with the data rows. It reports whether
 // the iteration should continue.
-func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
+func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
 	for row, err := range rows {
 		for ; len(parts) > 0 && err == nil && parts[0].Key <= row.Key; parts = parts[1:] {
 			if !yield(parts[0], nil) {
@@ -60,18 +60,18 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 	return true
 }
 
-// lifecyclePage returns the next page of tombstone and expiry rows, and the key range of that page. It omits the
+// readLifecyclePage returns the next page of tombstone and expiry rows, and the key range of that page. It omits the
 // markers for rows that are deleted but not yet purged, because a snapshot does not contain those rows.
-func (s *Snapshot) lifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
-	keys.after = after
+func (s *Snapshot) readLifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
+	keys.exclusiveStart = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",
-		class.String(), after, lifecyclePageSize).Scan(&keys.last)
+		class.String(), after, lifecyclePageSize).Scan(&keys.inclusiveEnd)
 	if err != nil {
 		return nil, keys, err
 	}
-	rows, _ := s.tx.Query(s.ctx, "select "+lifecycleColumns+" from life"+whereInRange("life where class = $3", "key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
+	rows, _ := s.tx.Query(s.ctx, "select "+lifecycleColumns+" from life"+whereInRange("life where class = $3", "key")+" and class = $3 order by key, part", keys.exclusiveStart, keys.inclusiveEnd, class.String())
 	err = scanRegisters(rows, func(key, part string, r crdt.Register) error {
-		if !s.pins.IsPinned(class, key) && !strings.HasPrefix(part, state.SoftDeletedRowPrefix) {
+		if !s.pinnedPrefixes.IsPinned(class, key) && !strings.HasPrefix(part, state.SoftDeletedRowPrefix) {
 			parts = append(parts, state.Row{Class: class, Key: key, LifecycleRowName: part, Register: r})
 		}
 		return nil

@@ -9,38 +9,38 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// FirstRetained returns the sequence number of the oldest retained entry of each log, or the log's end plus one if no
+// FirstRetainedSeqs returns the sequence number of the oldest retained entry of each log, or the log's end plus one if no
 // entry is retained.
-func (s *Store) FirstRetained(ctx context.Context) (crdt.Vector, error) {
+func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
 	// Read the ends of the logs first, because entries may be appended meanwhile.
 	floors, err := readVector(ctx, s.pool, "select origin, stored + 1 from vector")
 	if err != nil {
 		return nil, wrapUnavailable("read where the logs end", err)
 	}
-	known, found := s.firstSeqs.Load(), &firstSeqCache{partitionChanges: s.partitionChanges.Load(), seq: map[string]uint64{}}
-	if known.partitionChanges != found.partitionChanges {
+	known, found := s.firstSeqs.Load(), &firstSeqCache{partitionGeneration: s.partitionGeneration.Load(), firstSeqByPartition: map[string]uint64{}}
+	if known.partitionGeneration != found.partitionGeneration {
 		known = &firstSeqCache{}
 	}
 	parts, err := listPartitions(ctx, s.pool, "")
 	if err != nil {
 		return nil, wrapUnavailable("list the logs' partitions", err)
 	}
-	first := map[string]partition{}
+	first := map[string]logPartition{}
 	for _, p := range slices.Backward(parts) {
-		first[p.table] = p
+		first[p.parentTable] = p
 	}
 	for log, end := range floors {
-		p, ok := first[logTable(log)]
+		p, ok := first[logTableName(log)]
 		if !ok {
 			continue
 		}
-		if floors[log], ok = known.seq[p.name]; !ok {
+		if floors[log], ok = known.firstSeqByPartition[p.name]; !ok {
 			if floors[log], err = s.firstSeq(ctx, log, p, end); err != nil {
 				return nil, wrapUnavailable("find where a log begins", err)
 			}
 		}
 		if floors[log] < end {
-			found.seq[p.name] = floors[log]
+			found.firstSeqByPartition[p.name] = floors[log]
 		}
 	}
 	s.firstSeqs.Store(found)
@@ -49,14 +49,14 @@ func (s *Store) FirstRetained(ctx context.Context) (crdt.Vector, error) {
 
 // firstSeqCache caches the first sequence number of each log, by the name of the log's first partition.
 type firstSeqCache struct {
-	partitionChanges int64 // value of Store.partitionChanges when the cache was filled
-	seq              map[string]uint64
+	partitionGeneration int64 // value of Store.partitionGeneration when the cache was filled
+	firstSeqByPartition map[string]uint64
 }
 
 // firstSeq returns the lowest stored sequence number of log, or end if the log is empty. Planning a query over all
 // partitions is slow, so they are searched only if the first partition is empty, as after a snapshot was installed.
-func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first partition, end uint64) (uint64, error) {
-	for _, table := range []string{first.name, first.table} {
+func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first logPartition, end uint64) (uint64, error) {
+	for _, table := range []string{first.name, first.parentTable} {
 		var seq *uint64
 		if err := s.pool.QueryRow(ctx, "select min(seq) from "+table+" where origin = $1", log.String()).Scan(&seq); err != nil {
 			return 0, err
@@ -70,13 +70,13 @@ func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first partition, 
 
 // RowCounts holds the approximate row counts of the garbage-collected tables.
 type RowCounts struct {
-	Conflicts   int64 // estimated from the range of conflict IDs
-	Idempotency int64
-	Tombstones  int64
+	Conflicts       int64 // estimated from the range of conflict IDs
+	IdempotencyKeys int64
+	Tombstones      int64
 }
 
-// maxExactCount is the number of rows up to which a count is exact. Above it, the last vacuum's estimate is used.
-const maxExactCount = 10_000
+// maxExactRowCount is the number of rows up to which a count is exact. Above it, the last vacuum's estimate is used.
+const maxExactRowCount = 10_000
 
 // conflictCountCTE estimates the number of conflicts from the first and last ID of each epoch (see region.ConflictID).
 const conflictCountCTE = `
@@ -92,36 +92,36 @@ func (s *Store) RowCounts(ctx context.Context) (c RowCounts, err error) {
 	about := func(index, rows string) string {
 		return fmt.Sprintf(`(select case when n < %[1]d then n
 			else greatest(n, (select reltuples::bigint from pg_class where oid = '%[2]s'::regclass)) end
-			from (select count(*) as n from (select %[3]s limit %[1]d) as few) as counted)`, maxExactCount, index, rows)
+			from (select count(*) as n from (select %[3]s limit %[1]d) as few) as counted)`, maxExactRowCount, index, rows)
 	}
 	query := conflictCountCTE + " select (select n from counted), " +
 		about("idempotency_at", "from idempotency order by at") + ", " +
 		about("prefs_tombstones", "from prefs where removed order by key") + " + " +
 		about("life_tombstones", "from life where "+whereTombstone+" order by class")
-	err = s.pool.QueryRow(ctx, query).Scan(&c.Conflicts, &c.Idempotency, &c.Tombstones)
+	err = s.pool.QueryRow(ctx, query).Scan(&c.Conflicts, &c.IdempotencyKeys, &c.Tombstones)
 	return c, wrapUnavailable("count rows", err)
 }
 
-// Sizes holds the database's disk usage in bytes.
-type Sizes struct {
-	Database   int64 // tables and indexes, logs included
-	WAL        int64 // write-ahead log; -1 if the role lacks the privilege to see it
-	WALWritten int64 // total WAL written since the cluster was created; 0 if the server hides it
+// DiskUsage holds the database's disk usage in bytes.
+type DiskUsage struct {
+	DatabaseBytes   int64 // tables and indexes, logs included
+	WALBytes        int64 // write-ahead log; -1 if the role lacks the privilege to see it
+	WALBytesWritten int64 // total WAL written since the cluster was created; 0 if the server hides it
 }
 
-// Sizes measures the database and, as far as the server and the role permit, its write-ahead log.
-func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
+// DiskUsage measures the database and, as far as the server and the role permit, its write-ahead log.
+func (s *Store) DiskUsage(ctx context.Context) (z DiskUsage, err error) {
 	var mayLook bool
-	err = s.pool.QueryRow(ctx, "select pg_database_size(current_database()), has_function_privilege('pg_ls_waldir()', 'execute')").Scan(&z.Database, &mayLook)
+	err = s.pool.QueryRow(ctx, "select pg_database_size(current_database()), has_function_privilege('pg_ls_waldir()', 'execute')").Scan(&z.DatabaseBytes, &mayLook)
 	if err == nil && !s.walPositionHidden.Load() {
-		err = s.pool.QueryRow(ctx, "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')::bigint").Scan(&z.WALWritten)
-		if s.walPositionHidden.Store(isRestricted(err)); isRestricted(err) {
+		err = s.pool.QueryRow(ctx, "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')::bigint").Scan(&z.WALBytesWritten)
+		if s.walPositionHidden.Store(isFunctionUnavailable(err)); isFunctionUnavailable(err) {
 			err = nil
 		}
 	}
-	z.WAL = -1
+	z.WALBytes = -1
 	if err == nil && mayLook {
-		err = s.pool.QueryRow(ctx, "select coalesce(sum(size), 0)::bigint from pg_ls_waldir()").Scan(&z.WAL)
+		err = s.pool.QueryRow(ctx, "select coalesce(sum(size), 0)::bigint from pg_ls_waldir()").Scan(&z.WALBytes)
 	}
 	return z, wrapUnavailable("measure the database", err)
 }

@@ -21,13 +21,13 @@ func TestCounts_AreExactWhileFew(t *testing.T) {
 			select n::text, '', 1, '', '', '', 1 from generate_series($1::int, $2::int) n`, first, last)
 	}
 	insert(1, 3000)
-	if c, err := s.RowCounts(t.Context()); err != nil || c != (store.RowCounts{Idempotency: 3000, Tombstones: 1500}) {
+	if c, err := s.RowCounts(t.Context()); err != nil || c != (store.RowCounts{IdempotencyKeys: 3000, Tombstones: 1500}) {
 		t.Errorf("counts %+v, %v", c, err)
 	}
 	insert(3001, 60_000)
 	exec(t, dsn, "vacuum analyze prefs")
 	exec(t, dsn, "vacuum analyze idempotency")
-	if c, err := s.RowCounts(t.Context()); err != nil || c.Idempotency/5000 != 12 || (c.Tombstones+2500)/5000 != 6 {
+	if c, err := s.RowCounts(t.Context()); err != nil || c.IdempotencyKeys/5000 != 12 || (c.Tombstones+2500)/5000 != 6 {
 		t.Errorf("counts %+v, %v", c, err)
 	}
 }
@@ -37,14 +37,14 @@ func TestCounts_AreExactWhileFew(t *testing.T) {
 func TestSizes_GrowWithWhatIsWritten(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 0)
-	before, err := s.Sizes(t.Context())
-	if err != nil || before.WAL <= 0 {
+	before, err := s.DiskUsage(t.Context())
+	if err != nil || before.WALBytes <= 0 {
 		t.Fatalf("got %+v, %v", before, err)
 	}
 	exec(t, dsn, `insert into profile (key, value, stamp, origin, seq, ordinal)
 		select n::text, repeat(md5(n::text), 30), 1, 'us', 1, n from generate_series(1, 2000) n`)
-	after, err := s.Sizes(t.Context())
-	if err != nil || after.Database-before.Database < 1<<20 || after.WALWritten-before.WALWritten < 1<<20 {
+	after, err := s.DiskUsage(t.Context())
+	if err != nil || after.DatabaseBytes-before.DatabaseBytes < 1<<20 || after.WALBytesWritten-before.WALBytesWritten < 1<<20 {
 		t.Errorf("got %+v after %+v, %v: want 1 MiB more", after, before, err)
 	}
 	exec(t, dsn, "drop role if exists stranger")
@@ -54,7 +54,7 @@ func TestSizes_GrowWithWhatIsWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(stranger.Close)
-	if z, err := stranger.Sizes(t.Context()); err != nil || z.WAL != -1 || z.Database < after.Database {
+	if z, err := stranger.DiskUsage(t.Context()); err != nil || z.WALBytes != -1 || z.DatabaseBytes < after.DatabaseBytes {
 		t.Errorf("a stranger got %+v, %v: want all but the log's directory", z, err)
 	}
 }

@@ -35,10 +35,10 @@ func TestSpellings_OfAnOlderBuild(t *testing.T) {
 				t.Fatal(err)
 			}
 			s, _ := openAt(t, dsn, 0)
-			if got, want := s.Spellings("zo\u00eb"), []string{"zoe\u0308", "zo\u200b\u00eb"}; !slices.Equal(got, want) {
+			if got, want := s.UnnormalizedHandleNames("zo\u00eb"), []string{"zoe\u0308", "zo\u200b\u00eb"}; !slices.Equal(got, want) {
 				t.Errorf("got %+q, want %+q", got, want)
 			}
-			if got := s.Spellings("zoe"); len(got) > 0 {
+			if got := s.UnnormalizedHandleNames("zoe"); len(got) > 0 {
 				t.Errorf("got %+q, want none", got)
 			}
 		})

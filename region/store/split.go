@@ -13,11 +13,11 @@ import (
 // entryOverheadBytes is the approximate size of a stored entry without its payload.
 const entryOverheadBytes = 200
 
-// splitIfFull starts a new partition at the log's next entry e, if the current partition has reached PartitionBytes.
+// splitPartitionIfFull starts a new partition at the log's next entry e, if the current partition has reached MaxPartitionBytes.
 // Logs are trimmed by whole partitions (I4), and a partition of large entries would otherwise grow to gigabytes.
 //
 // The split needs an exclusive lock. If the log is being read, the split is left to a later write.
-func (w *Session) splitIfFull(ctx context.Context, e *region.Entry) error {
+func (w *Session) splitPartitionIfFull(ctx context.Context, e *region.Entry) error {
 	room, measured := w.partitionBytesLeft[e.Origin]
 	if room -= int64(len(e.Payload)) + entryOverheadBytes; measured && room >= 0 {
 		w.partitionBytesLeft[e.Origin] = room
@@ -27,10 +27,10 @@ func (w *Session) splitIfFull(ctx context.Context, e *region.Entry) error {
 	if err != nil {
 		return wrapUnavailable("measure the last partition of a log", err)
 	}
-	limit := w.store.cfg.PartitionBytes
+	limit := w.store.cfg.MaxPartitionBytes
 	w.partitionBytesLeft[e.Origin] = limit
 	switch {
-	case last.first == e.Seq:
+	case last.firstSeq == e.Seq:
 		return nil
 	case !measured && size < limit:
 		w.partitionBytesLeft[e.Origin] = limit - size
@@ -38,20 +38,20 @@ func (w *Session) splitIfFull(ctx context.Context, e *region.Entry) error {
 	}
 	if err := w.splitPartition(ctx, last, e); err != nil {
 		if w.partitionBytesLeft[e.Origin] = limit / 8; !IsStatementError(err) {
-			return fmt.Errorf("end partition %s before entry %d: %w", last.name, e.Seq, commitError(err))
+			return fmt.Errorf("end partition %s before entry %d: %w", last.name, e.Seq, classifyCommitError(err))
 		}
 	}
 	return nil
 }
 
 // partitionOf returns the partition that the log entry e belongs in, and that partition's size.
-func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p partition, bytes int64, err error) {
-	parts, err := listPartitions(ctx, w.conn, logTable(e.Origin))
+func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p logPartition, bytes int64, err error) {
+	parts, err := listPartitions(ctx, w.conn, logTableName(e.Origin))
 	if err != nil {
 		return p, 0, err
 	}
 	for _, p = range slices.Backward(parts) {
-		if p.first <= e.Seq {
+		if p.firstSeq <= e.Seq {
 			break
 		}
 	}
@@ -63,24 +63,24 @@ func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p partition
 // range.
 //
 // If p was the log's last partition, it also adds a full-size partition at the end. This build and older ones assume
-// that the last partition spans PartitionEntries entries.
-func (w *Session) splitPartition(ctx context.Context, p partition, e *region.Entry) error {
-	end, size := w.endOfPartition(e.Seq), w.store.cfg.PartitionEntries
+// that the last partition spans EntriesPerPartition entries.
+func (w *Session) splitPartition(ctx context.Context, p logPartition, e *region.Entry) error {
+	end, size := w.endOfPartition(e.Seq), w.store.cfg.EntriesPerPartition
 	err := pgx.BeginFunc(ctx, w.conn, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, fmt.Sprintf(`
 			lock table only %[1]s, only %[2]s in access exclusive mode nowait;
 			alter table %[1]s detach partition %[2]s;
-			alter table %[1]s attach partition %[2]s for values from (%[3]d) to (%[4]d)`, p.table, p.name, p.first, e.Seq), pgx.QueryExecModeSimpleProtocol)
+			alter table %[1]s attach partition %[2]s for values from (%[3]d) to (%[4]d)`, p.parentTable, p.name, p.firstSeq, e.Seq), pgx.QueryExecModeSimpleProtocol)
 		if err == nil {
 			err = w.addPartition(ctx, tx, e.Origin, e.Seq, end, false)
 		}
-		if err == nil && w.partitionEnds[p.table] == end {
+		if err == nil && w.lastPartitionEndSeqs[p.parentTable] == end {
 			err = w.addPartition(ctx, tx, e.Origin, end, end+size, false)
 		}
 		return err
 	})
 	if err == nil {
-		w.partitionEnds[p.table] = max(w.partitionEnds[p.table], end+size)
+		w.lastPartitionEndSeqs[p.parentTable] = max(w.lastPartitionEndSeqs[p.parentTable], end+size)
 	}
 	return err
 }

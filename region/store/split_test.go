@@ -15,7 +15,7 @@ const partitionBytes = 100_000
 
 func openSmall(t *testing.T, dsn string) (*store.Store, *store.Session) {
 	t.Helper()
-	return openWith(t, store.Config{DSN: dsn, PartitionEntries: 64, PartitionBytes: partitionBytes})
+	return openWith(t, store.Config{DSN: dsn, EntriesPerPartition: 64, MaxPartitionBytes: partitionBytes})
 }
 
 func large(origin crdt.Origin, n int) []*region.Entry {
@@ -39,13 +39,13 @@ func TestCut_BoundsWhatIsKeptByBytes(t *testing.T) {
 			if origin == eu {
 				apply(t, session, log, 150)
 			}
-			if _, err := s.DropBelow(t.Context(), origin, 151, false); err != nil {
+			if _, err := s.DropLogPartitionsBelow(t.Context(), origin, 151, false); err != nil {
 				t.Fatal(err)
 			}
 			if bytes, err := s.LogSize(t.Context(), origin); err != nil || bytes > 2*partitionBytes {
 				t.Errorf("it takes %d bytes, %v", bytes, err)
 			}
-			floors, err := s.FirstRetained(t.Context())
+			floors, err := s.FirstRetainedSeqs(t.Context())
 			if err != nil || floors[origin] < 100 {
 				t.Errorf("it begins with %d, %v", floors[origin], err)
 			}

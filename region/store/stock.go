@@ -29,14 +29,14 @@ create table if not exists till (
 	sure     boolean not null
 )`
 
-// selectUnitsLeft selects the unsold units of each stock, summed over all regions' shares (escrow accounts).
-const selectUnitsLeft = `select key, sum(greatest(pieces, 0)) as value from (
+// selectUnsoldStock selects the unsold units of each stock, summed over all regions' shares (escrow accounts).
+const selectUnsoldStock = `select key, sum(greatest(pieces, 0)) as value from (
 	select key, sum(change) as pieces from stock, lateral (values
 		(till, case move when 'added' then total when 'counted' then 0 else -total end),
 		(other, case move when 'given' then total when 'counted' then -total else 0 end)) moved(holder, change)
 	group by key, holder) tills group by key`
 
-func newStocks(s *Store) *table[string, crdt.Stock] {
+func newStockTable(s *Store) *classTable[string, crdt.Stock] {
 	const (
 		line   = "concat_ws(' ', till, move, nullif(other, ''), log, total)"
 		totals = "string_agg(" + line + ", ',' order by " + line + ")" // produces the same text as crdt.Stock.String
@@ -45,17 +45,17 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Stock]{
 		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
 	})
-	return &table[string, crdt.Stock]{
+	return &classTable[string, crdt.Stock]{
 		tableLayout: tableLayout{
 			class: region.Stock, table: "stock", createSQL: createStockTables,
-			selectKeys:   "select key from stock",
-			selectParts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The recursive query of readItems requires the default collation.
-			selectReport: selectUnitsLeft,
+			selectKeysSQL:          "select key from stock",
+			selectRecordContentSQL: "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The recursive query of readRecords requires the default collation.
+			selectForReportViewSQL: selectUnsoldStock,
 		},
-		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeys: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
-		cells:       cells, put: putStocks, toRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
-		selectRange:  "select key, " + totals + " from stock" + whereInRange("stock", "key") + " group by key order by key",
-		selectDigest: "select key, " + line + " from stock",
+		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeysSQL: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
+		txRowsOf:    cells, queueChangedRows: putStocks, toSnapshotRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
+		selectKeyRangeSQL:   "select key, " + totals + " from stock" + whereInRange("stock", "key") + " group by key order by key",
+		selectDigestRowsSQL: "select key, " + line + " from stock",
 	}
 }
 
@@ -81,7 +81,7 @@ func putStocks(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Stock]) {
 		}
 	}
 	if len(keys) > 0 {
-		newInsert("stock", "key text, till text, move text, other text, log text, total bigint",
+		newInsertStatement("stock", "key text, till text, move text, other text, log text, total bigint",
 			"on conflict (key, till, move, other, log) do update set total = excluded.total").queue(b, keys, accounts, moves, others, logs, totals)
 	}
 }

@@ -31,15 +31,15 @@ type Config struct {
 	// Region names the region that owns the database. It is recorded in a new database, and checked in an existing one.
 	Region string
 
-	// PartitionEntries is the number of entries in one partition of a log. Defaults to 65,536.
-	PartitionEntries uint64
+	// EntriesPerPartition is the number of entries in one partition of a log. Defaults to 65,536.
+	EntriesPerPartition uint64
 
-	// PartitionBytes is the size from which a partition gets no more entries. Defaults to 512 MiB.
-	PartitionBytes int64
+	// MaxPartitionBytes is the size from which a partition gets no more entries. Defaults to 512 MiB.
+	MaxPartitionBytes int64
 }
 
-// readConnections is how many connections serve reads.
-const readConnections = 8
+// maxReadConnections is how many connections serve reads.
+const maxReadConnections = 8
 
 // Store is the connection pool and row cache of one region's database. It is safe for concurrent use.
 type Store struct {
@@ -47,45 +47,45 @@ type Store struct {
 	connConfig *pgx.ConnConfig // connection settings as parsed by Open
 	pool       *pgxpool.Pool
 
-	cache         rowcache.Cache
-	classes       classStores
-	spellings     legacySpellings
-	textLoadSlots chan struct{} // semaphore that limits concurrent queries of LoadTexts
-	pageReadSlots chan struct{} // semaphore that limits concurrent multi-record reads
-	durable       atomic.Pointer[durablePoint]
-	encoding      atomic.Pointer[string]
-	writerPID     atomic.Uint32 // process ID of the Postgres backend of the latest session
+	cache               rowcache.Cache
+	classes             dataClassStores
+	unnormalizedHandles unnormalizedNameIndex
+	textLoadSlots       chan struct{} // semaphore that limits concurrent queries of PreloadTexts
+	pageReadSlots       chan struct{} // semaphore that limits concurrent multi-record reads
+	lastDurable         atomic.Pointer[lastDurableCommit]
+	databaseEncoding    atomic.Pointer[string]
+	writerPID           atomic.Uint32 // process ID of the Postgres backend of the latest session
 
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
-	// partitionChanges is incremented to invalidate cached information about the log partitions. Ordinary commits, and
+	// partitionGeneration is incremented to invalidate cached information about the log partitions. Ordinary commits, and
 	// drops of a log's oldest partitions, leave that information valid and do not increment it.
-	partitionChanges  atomic.Int64
-	firstSeqs         atomic.Pointer[firstSeqCache]
-	walPositionHidden atomic.Bool // whether the server refuses to report its WAL position
+	partitionGeneration atomic.Int64
+	firstSeqs           atomic.Pointer[firstSeqCache]
+	walPositionHidden   atomic.Bool // whether the server refuses to report its WAL position
 }
 
 // Open creates the readers' connection pool. It does not wait for the database; until the database is reachable, reads
 // return region.ErrUnavailable.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
-	cfg.PartitionEntries = cmp.Or(cfg.PartitionEntries, 1<<16)
-	cfg.PartitionBytes = cmp.Or(cfg.PartitionBytes, 512<<20)
+	cfg.EntriesPerPartition = cmp.Or(cfg.EntriesPerPartition, 1<<16)
+	cfg.MaxPartitionBytes = cmp.Or(cfg.MaxPartitionBytes, 512<<20)
 	pool, err := cfg.poolConfig()
 	if err != nil {
 		return nil, err
 	}
-	pool.MaxConns, pool.MinConns = readConnections, 1
+	pool.MaxConns, pool.MinConns = maxReadConnections, 1
 	pool.HealthCheckPeriod = 5 * time.Second
 	pool.BeforeConnect = cfg.reloadConnConfig
 	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
-		registerColumnCodec(conn.TypeMap())
+		registerFastArrayCodec(conn.TypeMap())
 		return enforceSettings(ctx, conn)
 	}
-	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textLoadSlots: make(chan struct{}, queriesPerClass), pageReadSlots: make(chan struct{}, maxPageReads)}
+	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textLoadSlots: make(chan struct{}, maxConcurrentQueriesPerTable), pageReadSlots: make(chan struct{}, maxConcurrentPageReads)}
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)
 	}
-	s.classes = newClassStores(s)
-	s.durable.Store(&durablePoint{closed: true, superseded: make(chan struct{})})
+	s.classes = newDataClassStores(s)
+	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})
 	s.firstSeqs.Store(&firstSeqCache{})
 	return s, nil
 }
@@ -113,8 +113,8 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err := m.LoadMigrations(files); err != nil {
 		return fmt.Errorf("load migrations: %w", err)
 	}
-	if len(m.Migrations) >= electionSchema {
-		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", electionSchema)
+	if len(m.Migrations) >= electionSchemaVersion {
+		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", electionSchemaVersion)
 	}
 	version, err := m.GetCurrentVersion(ctx)
 	if err != nil {
@@ -124,10 +124,10 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
 			"or give this one an empty database, and it installs a peer's snapshot", version, known)
 	}
-	if version >= electionSchema { // Later versions are set by raiseSchemaVersion, and have no migration.
+	if version >= electionSchemaVersion { // Later versions are set by raiseSchemaVersion, and have no migration.
 		return nil
 	}
-	if err := m.MigrateTo(ctx, electionSchema-1); err != nil {
+	if err := m.MigrateTo(ctx, electionSchemaVersion-1); err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
 	return nil

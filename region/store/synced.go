@@ -6,61 +6,61 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// createSyncedTable creates the table that records whether the database has caught up with its peers.
+// createPeerSyncTable creates the table that records whether the database has caught up with its peers.
 //
 // It needs no new schema version, although older builds ignore the table. The flag is valid for one epoch of the
 // region's log only, and older builds also start a new epoch when they detect a restore.
-const createSyncedTable = `create table if not exists synced (
+const createPeerSyncTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
 	synced   boolean not null,
 	stable   text not null default '' -- as in Session.StableUnsynced. It remains valid in later epochs
 )`
 
-// upsertSynced stores whether the database has caught up with its peers. To fence a stale writer, it changes nothing
+// upsertSyncedWithPeers stores whether the database has caught up with its peers. To fence a stale writer, it changes nothing
 // unless the database's commit count is still $2.
-const upsertSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
+const upsertSyncedWithPeers = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
 	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
 
-func (w *Session) loadSynced(ctx context.Context) error {
-	_, err := w.conn.Exec(ctx, createSyncedTable)
+func (w *Session) loadPeerSyncState(ctx context.Context) error {
+	_, err := w.conn.Exec(ctx, createPeerSyncTable)
 	var stable string
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1), coalesce((select stable from synced), '')",
-			w.head.Origin.Epoch).Scan(&w.synced, &stable)
+			w.head.Origin.Epoch).Scan(&w.syncedWithPeers, &stable)
 	}
 	if err == nil {
-		w.stableUnsynced, err = crdt.ParseVector(stable)
+		w.unsyncedLogsStableUpTo, err = crdt.ParseVector(stable)
 	}
 	return wrapUnavailable("read whether the database is synced", err)
 }
 
-// Synced reports whether this database has caught up with its peers at least once, and has shown no sign of a restore
+// SyncedWithPeers reports whether this database has caught up with its peers at least once, and has shown no sign of a restore
 // since. If so, it has applied every deletion whose tombstone the peers may have garbage-collected.
-func (w *Session) Synced() bool { return w.synced }
+func (w *Session) SyncedWithPeers() bool { return w.syncedWithPeers }
 
-// SetSynced stores whether the database has caught up with its peers. It returns region.ErrFenced if another process
+// SetSyncedWithPeers stores whether the database has caught up with its peers. It returns region.ErrFenced if another process
 // has written.
-func (w *Session) SetSynced(ctx context.Context, synced bool) error {
-	tag, err := w.conn.Exec(ctx, upsertSynced, synced, w.head.Commits)
+func (w *Session) SetSyncedWithPeers(ctx context.Context, synced bool) error {
+	tag, err := w.conn.Exec(ctx, upsertSyncedWithPeers, synced, w.head.CommitCount)
 	if err := checkFencedUpdate("save whether the database is synced", tag, err); err != nil {
 		return err
 	}
-	w.synced = synced
+	w.syncedWithPeers = synced
 	return nil
 }
 
-// StableUnsynced returns, for each unsynced log, the highest position ever known to be stable (applied by all regions).
+// UnsyncedLogsStableUpTo returns, for each unsynced log, the highest position ever known to be stable (applied by all regions).
 // A log is unsynced if its region wrote it before catching up with the peers. The caller must not modify the vector.
-func (w *Session) StableUnsynced() crdt.Vector { return w.stableUnsynced }
+func (w *Session) UnsyncedLogsStableUpTo() crdt.Vector { return w.unsyncedLogsStableUpTo }
 
-// SetStableUnsynced stores how far all regions have applied each unsynced log, that is, each log that a region wrote
+// SetUnsyncedLogsStableUpTo stores how far all regions have applied each unsynced log, that is, each log that a region wrote
 // before catching up with its peers.
-func (w *Session) SetStableUnsynced(ctx context.Context, stable crdt.Vector) error {
+func (w *Session) SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error {
 	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
 		on conflict (only_row) do update set stable = excluded.stable`, stable.String())
 	if err == nil {
-		w.stableUnsynced = stable
+		w.unsyncedLogsStableUpTo = stable
 	}
 	return wrapUnavailable("save which unsynced logs are stable", err)
 }

@@ -11,26 +11,28 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// table is the generic implementation of classStore, used for every data class but text. K identifies a row: by its
+// classTable is the generic implementation of dataClassStore, used for every data class but text. K identifies a row: by its
 // key, or by its key and tag or field name (state.Member). R is the row's value.
-type table[K comparable, R any] struct {
+type classTable[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
-	cells func(*state.Rows) map[K]*state.RowChange[R]
-	put   func(*pgx.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
-	toRow func(R) state.Row
+	txRowsOf         func(*state.Rows) map[K]*state.RowChange[R]
+	queueChangedRows func(*pgx.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
+	toSnapshotRow    func(R) state.Row
 
-	selectPartial string // query for some of the tags or fields of records; "" for data classes that have neither
-	selectRange   string // query for the rows in a keyRange, in the order of state.Row
-	selectDigest  string // query for each row's key and the text to hash when regions are compared
+	selectSomeMembersSQL string // query for some of the tags or fields of records; "" for data classes that have neither
+	selectKeyRangeSQL    string // query for the rows in a keyRange, in the order of state.Row
+	selectDigestRowsSQL  string // query for each row's key and the text to hash when regions are compared
 }
 
-func (t *table[K, R]) write(b *pgx.Batch, rows *state.Rows) { t.put(b, t.cells(rows)) }
+func (t *classTable[K, R]) queueWrites(b *pgx.Batch, rows *state.Rows) {
+	t.queueChangedRows(b, t.txRowsOf(rows))
+}
 
-// fill implements classStore. For a tag or field it loads the whole record, unless the record is large, so that later
+// queueReads implements dataClassStore. For a tag or field it loads the whole record, unless the record is large, so that later
 // reads hit the cache.
-func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
-	cells := t.cells(rows)
+func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
+	cells := t.txRowsOf(rows)
 	if len(cells) == 0 {
 		return
 	}
@@ -39,9 +41,9 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 	if len(missing.Keys) == 0 {
 		return
 	}
-	sql, args := t.selectByKeys, []any{missing.Keys}
-	if t.selectPartial != "" {
-		sql, args = t.selectPartial, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
+	sql, args := t.selectByKeysSQL, []any{missing.Keys}
+	if t.selectSomeMembersSQL != "" {
+		sql, args = t.selectSomeMembersSQL, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		found, err := collectByKey(rows, t.scan)
@@ -56,7 +58,7 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 const keyScanPageSize = 1000
 
 // queueKeyScan queues a query for the next page of the table's keys, until the cache knows which keys exist.
-func (t *table[K, R]) queueKeyScan(b *pgx.Batch) {
+func (t *classTable[K, R]) queueKeyScan(b *pgx.Batch) {
 	after, more := t.cache.KeyScanPosition()
 	if !more {
 		return
@@ -71,12 +73,12 @@ func (t *table[K, R]) queueKeyScan(b *pgx.Batch) {
 	})
 }
 
-func (t *table[K, R]) snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, t.selectRange, t.scan, t.toRow)
+func (t *classTable[K, R]) snapshotRows(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, t.selectKeyRangeSQL, t.scan, t.toSnapshotRow)
 }
 
-func (t *table[K, R]) digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
-	rows, _ := tx.Query(ctx, t.selectDigest)
+func (t *classTable[K, R]) forEachDigestRow(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
+	rows, _ := tx.Query(ctx, t.selectDigestRowsSQL)
 	var key, row string
 	_, err := pgx.ForEachRow(rows, []any{&key, &row}, func() error {
 		visit(key, row)

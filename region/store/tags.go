@@ -12,25 +12,25 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func newTags(s *Store) *table[state.Member, crdt.Dots] {
+func newTagTable(s *Store) *classTable[state.Member, crdt.Dots] {
 	const rows = "select key, tag, origin, ordinal, seq from tags"
 	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Dots] { return r.Tags }
 	cache := rowcache.NewMemberTable(&s.cache, cells, rowcache.ValueOps[crdt.Dots]{
 		Measure: func(ds crdt.Dots) (rows, bytes int) { return len(ds), 24 + 48*len(ds) },
 	})
-	return &table[state.Member, crdt.Dots]{
+	return &classTable[state.Member, crdt.Dots]{
 		tableLayout: tableLayout{
-			class: region.Tags, table: "tags", rowsAreEvents: true,
-			selectKeys:    "select key from tags where " + whereTagVisible,
-			selectParts:   "select distinct tag, '' from tags where key = wanted and " + whereTagVisible,
-			selectMembers: "select distinct tag from tags where key = wanted order by tag",
-			selectReport:  "select key, array_agg(distinct tag order by tag) as value from tags where " + whereTagVisible + " group by key",
+			class: region.Tags, table: "tags", ledgerCountsRows: true,
+			selectKeysSQL:          "select key from tags where " + whereTagNotDeleted,
+			selectRecordContentSQL: "select distinct tag, '' from tags where key = wanted and " + whereTagNotDeleted,
+			selectMemberNamesSQL:   "select distinct tag from tags where key = wanted order by tag",
+			selectForReportViewSQL: "select key, array_agg(distinct tag order by tag) as value from tags where " + whereTagNotDeleted + " group by key",
 		},
-		readBatcher: readBatcher[state.Member, crdt.Dots]{store: s, cache: cache, selectByKeys: rows + " where key = any($1) order by key, tag", scan: scanTags},
-		cells:       cells, put: putTags, toRow: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
-		selectPartial: selectMembersSQL("tags", "tag", "key, tag, origin, ordinal, seq"),
-		selectRange:   rows + whereInRange("tags", "key") + " and " + whereTagVisible + " order by key, tag, origin",
-		selectDigest:  "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + whereTagVisible,
+		readBatcher: readBatcher[state.Member, crdt.Dots]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key, tag", scan: scanTags},
+		txRowsOf:    cells, queueChangedRows: putTags, toSnapshotRow: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
+		selectSomeMembersSQL: selectMembersSQL("tags", "tag", "key, tag, origin, ordinal, seq"),
+		selectKeyRangeSQL:    rows + whereInRange("tags", "key") + " and " + whereTagNotDeleted + " order by key, tag, origin",
+		selectDigestRowsSQL:  "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + whereTagNotDeleted,
 	}
 }
 
@@ -48,7 +48,7 @@ func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error)
 }
 
 var (
-	upsertTags = newInsert("tags", "key text, tag text, origin text, ordinal bigint, seq bigint",
+	upsertTags = newInsertStatement("tags", "key text, tag text, origin text, ordinal bigint, seq bigint",
 		"on conflict (key, tag, origin) do update set ordinal = excluded.ordinal, seq = excluded.seq")
 	deleteTags = deleteSQL("tags", "key text, tag text, origin text")
 )
@@ -89,7 +89,7 @@ func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) e
 		dot                        crdt.Dot
 		dots                       crdt.Dots
 	)
-	_, err := pgx.ForEachRow(rows, []any{&key, &tag, scanOrigin(&dot.Origin), &dot.Ordinal, &dot.Seq}, func() (err error) {
+	_, err := pgx.ForEachRow(rows, []any{&key, &tag, newOriginScanner(&dot.Origin), &dot.Ordinal, &dot.Seq}, func() (err error) {
 		if len(dots) > 0 && (key != lastKey || tag != lastTag) {
 			err, dots = each(lastKey, lastTag, dots), nil
 		}

@@ -19,9 +19,9 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 		run                  text.Run
 		removed, after, seen pgtype.Text
 		runs                 []text.Run
-		parsed               = vectorCache{}
+		parsed               = parsedVectorCache{}
 	)
-	columns := []any{&key, &run.Place, scanOrigin(&run.Origin), &run.N, &run.Text, &run.Seq, &removed, &after, &seen}
+	columns := []any{&key, &run.Place, newOriginScanner(&run.Origin), &run.N, &run.Text, &run.Seq, &removed, &after, &seen}
 	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
 		if len(runs) > 0 && key != last {
 			if err := each(last, "", runs); err != nil {
@@ -44,11 +44,11 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 	return each(last, "", runs)
 }
 
-// vectorCache caches parsed version vectors by their text. Hits are frequent, because all rows written by one log entry
+// parsedVectorCache caches parsed version vectors by their text. Hits are frequent, because all rows written by one log entry
 // have the same vector.
-type vectorCache map[string]crdt.Vector
+type parsedVectorCache map[string]crdt.Vector
 
-func (p vectorCache) parse(column pgtype.Text) (crdt.Vector, error) {
+func (p parsedVectorCache) parse(column pgtype.Text) (crdt.Vector, error) {
 	if !column.Valid {
 		return nil, nil
 	}
@@ -79,23 +79,23 @@ func parseCharID(s string) (id text.ID, err error) {
 	return id, err
 }
 
-// textRows collects rows of the text_run table, one slice per column, for a bulk statement.
-type textRows struct {
-	keys, origins, values []string
-	places                []int64
-	charNumbers, seqs     []uint64
-	removed, after, seen  []*string
+// textRunBatch collects rows of the text_run table, one slice per column, for a bulk statement.
+type textRunBatch struct {
+	keys, originLogs, values                            []string
+	sortPositions                                       []int64
+	firstCharNumbers, insertionSeqs                     []uint64
+	removalVectors, precedingCharIDs, authorSeenVectors []*string
 }
 
-func (c *textRows) addID(key string, id text.ID) {
-	c.keys, c.origins, c.charNumbers = append(c.keys, key), append(c.origins, logName(id.Origin)), append(c.charNumbers, id.N)
+func (c *textRunBatch) addID(key string, id text.ID) {
+	c.keys, c.originLogs, c.firstCharNumbers = append(c.keys, key), append(c.originLogs, logName(id.Origin)), append(c.firstCharNumbers, id.N)
 }
 
-func (c *textRows) add(key string, r *text.Run) {
+func (c *textRunBatch) add(key string, r *text.Run) {
 	c.addID(key, r.ID)
-	c.places, c.values, c.seqs = append(c.places, r.Place), append(c.values, r.Text), append(c.seqs, r.Seq)
-	c.removed, c.seen = append(c.removed, vectorColumn(r.Removed)), append(c.seen, vectorColumn(r.Seen))
-	c.after = append(c.after, nullIfEmpty(formatCharID(r.After)))
+	c.sortPositions, c.values, c.insertionSeqs = append(c.sortPositions, r.Place), append(c.values, r.Text), append(c.insertionSeqs, r.Seq)
+	c.removalVectors, c.authorSeenVectors = append(c.removalVectors, vectorOrNull(r.Removed)), append(c.authorSeenVectors, vectorOrNull(r.Seen))
+	c.precedingCharIDs = append(c.precedingCharIDs, nullIfEmpty(formatCharID(r.After)))
 }
 
 // logName returns the name of the log o for an SQL column. It returns "" for the zero Origin, which the sentinel row at
@@ -107,7 +107,7 @@ func logName(o crdt.Origin) string {
 	return o.String()
 }
 
-func vectorColumn(v crdt.Vector) *string {
+func vectorOrNull(v crdt.Vector) *string {
 	if v == nil {
 		return nil
 	}
@@ -115,15 +115,15 @@ func vectorColumn(v crdt.Vector) *string {
 }
 
 var (
-	upsertTextRuns = newInsert("text_run", "key text, place bigint, origin text, letter bigint, value text, seq bigint, removed text, after text, seen text",
+	upsertTextRuns = newInsertStatement("text_run", "key text, place bigint, origin text, letter bigint, value text, seq bigint, removed text, after text, seen text",
 		`on conflict (key, origin, letter) do update set place = excluded.place, value = excluded.value, seq = excluded.seq,
 			removed = excluded.removed, after = excluded.after, seen = excluded.seen`)
 	deleteTextRuns = deleteSQL("text_run", "key text, origin text, letter bigint")
 )
 
-// write queues the statements that store the changed text runs.
-func (t *textStore) write(b *pgx.Batch, rows *state.Rows) {
-	var gone, put textRows
+// queueWrites queues the statements that store the changed text runs.
+func (t *textStore) queueWrites(b *pgx.Batch, rows *state.Rows) {
+	var gone, put textRunBatch
 	for key, doc := range rows.Text {
 		ids, runs := doc.Changes()
 		for _, id := range ids {
@@ -134,9 +134,9 @@ func (t *textStore) write(b *pgx.Batch, rows *state.Rows) {
 		}
 	}
 	if len(gone.keys) > 0 {
-		b.Queue(deleteTextRuns, gone.keys, gone.origins, gone.charNumbers)
+		b.Queue(deleteTextRuns, gone.keys, gone.originLogs, gone.firstCharNumbers)
 	}
 	if len(put.keys) > 0 {
-		upsertTextRuns.queue(b, put.keys, put.places, put.origins, put.charNumbers, put.values, put.seqs, put.removed, put.after, put.seen)
+		upsertTextRuns.queue(b, put.keys, put.sortPositions, put.originLogs, put.firstCharNumbers, put.values, put.insertionSeqs, put.removalVectors, put.precedingCharIDs, put.authorSeenVectors)
 	}
 }

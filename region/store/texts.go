@@ -33,45 +33,45 @@ create table text_run (
 	seen    text,                       -- what its writer had applied
 	primary key (key, origin, letter)
 ) with (fillfactor = 80);
-create index text_run_open on text_run (key) where ` + whereCollectable + `;
+create index text_run_open on text_run (key) where ` + whereTextRunNeedsGC + `;
 end if; end $$`
 
-// visibleRunsSQL returns a subquery for the table text_run that excludes the rows of deleted texts that are not yet
+// visibleTextRunsSQL returns a subquery for the table text_run that excludes the rows of deleted texts that are not yet
 // purged.
-func visibleRunsSQL() string {
-	return "(select * from text_run where " + whereVisible(region.Text, "text_run") + ") text_run"
+func visibleTextRunsSQL() string {
+	return "(select * from text_run where " + whereNotDeleted(region.Text, "text_run") + ") text_run"
 }
 
 // textValuesSQL returns a query for the key and content of every text.
 func textValuesSQL() string {
-	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRunsSQL() + " group by key"
+	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleTextRunsSQL() + " group by key"
 }
 
-// whereCollectable is the SQL condition for the rows of a text that still hold removed characters or merge metadata,
+// whereTextRunNeedsGC is the SQL condition for the rows of a text that still hold removed characters or merge metadata,
 // which garbage collection (text.Document.Collect) may drop.
-const whereCollectable = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
+const whereTextRunNeedsGC = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
-// textSchema is the first schema version in which a database may hold text records, or keys pinned to its region.
-const textSchema = 7
+// textSchemaVersion is the first schema version in which a database may hold text records, or keys pinned to its region.
+const textSchemaVersion = 7
 
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
 
-// textStore is the classStore for texts. It loads each text as a whole text.Document.
+// textStore is the dataClassStore for texts. It loads each text as a whole text.Document.
 type textStore struct {
 	tableLayout
 	cache *rowcache.TextCache
 }
 
-func newTexts(s *Store) *textStore {
+func newTextStore(s *Store) *textStore {
 	return &textStore{tableLayout{
-		class: region.Text, table: "text_run", createSQL: createTextTable, minSchema: textSchema,
-		selectKeys:   "select key from " + visibleRunsSQL() + " where removed is null and value <> ''",
-		selectParts:  "select '', string_agg(value, '' order by place) from " + visibleRunsSQL() + " where key = wanted and removed is null and value <> '' group by key",
-		selectReport: "select key, string_agg(value, '' order by place) as value from " + visibleRunsSQL() + " where removed is null and value <> '' group by key",
+		class: region.Text, table: "text_run", createSQL: createTextTable, minSchemaVersion: textSchemaVersion,
+		selectKeysSQL:          "select key from " + visibleTextRunsSQL() + " where removed is null and value <> ''",
+		selectRecordContentSQL: "select '', string_agg(value, '' order by place) from " + visibleTextRunsSQL() + " where key = wanted and removed is null and value <> '' group by key",
+		selectForReportViewSQL: "select key, string_agg(value, '' order by place) as value from " + visibleTextRunsSQL() + " where removed is null and value <> '' group by key",
 	}, rowcache.NewTextCache(&s.cache)}
 }
 
-func (t *textStore) fill(b *pgx.Batch, rows *state.Rows) {
+func (t *textStore) queueReads(b *pgx.Batch, rows *state.Rows) {
 	var missing []string
 	for key := range rows.Text {
 		if rows.Text[key] = t.cache.Document(key); rows.Text[key] == nil {
@@ -83,15 +83,15 @@ func (t *textStore) fill(b *pgx.Batch, rows *state.Rows) {
 	}
 }
 
-func (t *textStore) snapshot(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, "select "+textColumns+" from "+visibleRunsSQL()+whereInRange("text_run", "key")+" order by key", scanTexts,
+func (t *textStore) snapshotRows(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, "select "+textColumns+" from "+visibleTextRunsSQL()+whereInRange("text_run", "key")+" order by key", scanTexts,
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
-// digest calls visit once per text, with the data to hash: its characters and their IDs. How the text is split into
+// forEachDigestRow calls visit once per text, with the data to hash: its characters and their IDs. How the text is split into
 // rows, and the rows' sort positions, are left out because they differ between regions.
-func (t *textStore) digest(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
-	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRunsSQL()+" where removed is null order by key, place")
+func (t *textStore) forEachDigestRow(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
+	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleTextRunsSQL()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {
 		var b strings.Builder
 		next := text.ID{}
@@ -109,7 +109,7 @@ func (t *textStore) digest(ctx context.Context, tx pgx.Tx, visit func(key, row s
 
 // queueReadTexts queues a query that loads the documents of keys into texts. A key without rows gets an empty document.
 func queueReadTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
-	b.Queue("select "+textColumns+" from "+visibleRunsSQL()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
+	b.Queue("select "+textColumns+" from "+visibleTextRunsSQL()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
 		err := scanTexts(rows, func(key, _ string, runs []text.Run) error {
 			texts[key] = text.New(runs)
 			return nil
@@ -129,7 +129,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	if value, at, ok := s.classes.text.cache.Read(key); ok {
 		return value, at, nil
 	}
-	err = s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+	err = s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		var applied map[string]int64
 		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValuesSQL()+`) text where key = $1), ''),
 			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &commits)
@@ -145,9 +145,9 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	return value, at, wrapUnavailable("read a text", err)
 }
 
-// LoadTexts loads texts into the cache, so that the writer does not stall: reading a long text takes seconds. It
+// PreloadTexts loads texts into the cache, so that the writer does not stall: reading a long text takes seconds. It
 // returns their approximate size in bytes.
-func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err error) {
+func (s *Store) PreloadTexts(ctx context.Context, keys ...string) (size int, err error) {
 	if size, missing := s.classes.text.cache.UncachedKeys(keys); len(missing) == 0 {
 		return size, nil
 	}
@@ -158,7 +158,7 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 		return 0, ctx.Err()
 	}
 	return s.classes.text.cache.Load(keys, func(missing []string) (docs map[string]*text.Document, at crdt.Vector, err error) {
-		err = s.readDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+		err = s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 			docs, at = map[string]*text.Document{}, crdt.Vector{}
 			batch := &pgx.Batch{}
 			batch.Queue("begin isolation level repeatable read, read only")
@@ -172,10 +172,10 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 	})
 }
 
-// CollectableTexts returns the keys of texts that may need garbage collection, starting after the given key. It
+// TextsNeedingGC returns the keys of texts that may need garbage collection, starting after the given key. It
 // examines at most limit candidate rows.
-func (s *Store) CollectableTexts(ctx context.Context, after string, limit int) ([]string, error) {
-	rows, _ := s.pool.Query(ctx, "select key from text_run where "+whereCollectable+" and key > $1 order by key limit $2", after, limit)
+func (s *Store) TextsNeedingGC(ctx context.Context, after string, limit int) ([]string, error) {
+	rows, _ := s.pool.Query(ctx, "select key from text_run where "+whereTextRunNeedsGC+" and key > $1 order by key limit $2", after, limit)
 	keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	return slices.Compact(keys), wrapUnavailable("find texts to collect", err)
 }

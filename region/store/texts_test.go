@@ -31,7 +31,7 @@ func TestTexts_AreRows(t *testing.T) {
 		for i := range group {
 			rows.AddWriteReads(&group[i])
 		}
-		if err := session.Fill(t.Context(), rows); err != nil {
+		if err := session.LoadReadSet(t.Context(), rows); err != nil {
 			t.Fatal(err)
 		}
 		if err := session.Commit(t.Context(), plan(t, session, rows, group)); err != nil {
@@ -48,7 +48,7 @@ func TestTexts_AreRows(t *testing.T) {
 		t.Errorf("a database with texts has schema %d", v)
 	}
 	for after, want := range map[string][]string{"": {"a", "b"}, "a": {"b"}, "b": {}} {
-		if got, err := s.CollectableTexts(t.Context(), after, 10); err != nil || !slices.Equal(got, want) {
+		if got, err := s.TextsNeedingGC(t.Context(), after, 10); err != nil || !slices.Equal(got, want) {
 			t.Errorf("after %q: %v, %v", after, got, err)
 		}
 	}
@@ -59,14 +59,14 @@ func TestTexts_AreLoadedForTheWriter(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 1<<16)
 	exec(t, dsn, "insert into text_run values ('k', 0, '', 0, '', 0, null, null, ''), ('k', 1000000, 'us', 1, 'Hello', 1, null, null, '')")
-	if size, err := s.LoadTexts(t.Context(), "k", "none"); size == 0 || err != nil {
+	if size, err := s.PreloadTexts(t.Context(), "k", "none"); size == 0 || err != nil {
 		t.Fatal(size, err)
 	}
 	exec(t, dsn, "delete from text_run")
 	rows := state.NewRows()
 	rows.AddTextRead("k")
 	rows.AddTextRead("none")
-	if err := session.Fill(t.Context(), rows); err != nil || rows.Text["k"].String() != "Hello" || rows.Text["none"].String() != "" {
+	if err := session.LoadReadSet(t.Context(), rows); err != nil || rows.Text["k"].String() != "Hello" || rows.Text["none"].String() != "" {
 		t.Errorf("the writer has %q and %q, %v", rows.Text["k"], rows.Text["none"], err)
 	}
 	if value, at, err := s.Text(t.Context(), "k"); value != "Hello" || len(at) != 1 || err != nil {
@@ -78,7 +78,7 @@ func TestTexts_AreLoadedForTheWriter(t *testing.T) {
 func TestTexts_InMemoryWaitForNoOthers(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 1<<16)
-	if _, err := s.LoadTexts(t.Context(), "k"); err != nil {
+	if _, err := s.PreloadTexts(t.Context(), "k"); err != nil {
 		t.Fatal(err)
 	}
 	conn, err := pgx.Connect(t.Context(), dsn)
@@ -91,14 +91,14 @@ func TestTexts_InMemoryWaitForNoOthers(t *testing.T) {
 	}
 	const others = 20
 	for i := range others {
-		go func() { _, _ = s.LoadTexts(t.Context(), fmt.Sprint(i)) }()
+		go func() { _, _ = s.PreloadTexts(t.Context(), fmt.Sprint(i)) }()
 	}
 	for number(t, dsn, "select count(*) from pg_locks where not granted and relation = 'text_run'::regclass") == 0 {
 		time.Sleep(10 * time.Millisecond)
 	}
 	limited, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
-	if _, err := s.LoadTexts(limited, "k"); err != nil {
+	if _, err := s.PreloadTexts(limited, "k"); err != nil {
 		t.Errorf("the text is in memory: %v", err)
 	}
 }

@@ -14,17 +14,17 @@ import (
 type FieldTombstone struct {
 	Field state.Member
 	crdt.Register
-	// MayBeLast is set if purging this tombstone might remove the record's last row, so that an empty record would
+	// MayBeRecordsLastRow is set if purging this tombstone might remove the record's last row, so that an empty record would
 	// become a missing one. It is set for the last tombstone of a record without live fields. As a precaution, it is
 	// also set whenever the record has deleted rows that are not yet purged.
-	MayBeLast bool
+	MayBeRecordsLastRow bool
 }
 
 // selectFieldTombstones is the query of Store.FieldTombstones. Its cost is normally proportional to the rows returned.
 // Only if a tombstone sorts last in its record does it scan that record for a live field.
 const selectFieldTombstones = `
 	select key, field, stamp, origin, seq, ordinal,
-		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereHidesRows + `) or
+		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereTombstoneHidesRows + `) or
 		not exists (select from prefs q where q.key = p.key and q.field > p.field offset 0)
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
@@ -35,26 +35,26 @@ func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit i
 	var t FieldTombstone
 	t.Null = true
 	rows, _ := s.pool.Query(ctx, selectFieldTombstones, after.Key, after.Name, limit)
-	_, err = pgx.ForEachRow(rows, []any{&t.Field.Key, &t.Field.Name, &t.Stamp, scanOrigin(&t.Origin), &t.Seq, &t.Ordinal, &t.MayBeLast}, func() error {
+	_, err = pgx.ForEachRow(rows, []any{&t.Field.Key, &t.Field.Name, &t.Stamp, newOriginScanner(&t.Origin), &t.Seq, &t.Ordinal, &t.MayBeRecordsLastRow}, func() error {
 		page = append(page, t)
 		return nil
 	})
 	return page, wrapUnavailable("find tombstones", err)
 }
 
-// whereHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
-const whereHidesRows = "part like '" + state.SoftDeletedRowPrefix + "%'"
+// whereTombstoneHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
+const whereTombstoneHidesRows = "part like '" + state.SoftDeletedRowPrefix + "%'"
 
-// createHidingIndex creates the partial index for Store.HidingTombstones. It leaves the schema version unchanged.
-const createHidingIndex = `do $$ begin if to_regclass('life_hiding') is null then
-create index life_hiding on life (class, key) where ` + whereHidesRows + `;
+// createHidingTombstoneIndex creates the partial index for Store.TombstonesHidingRows. It leaves the schema version unchanged.
+const createHidingTombstoneIndex = `do $$ begin if to_regclass('life_hiding') is null then
+create index life_hiding on life (class, key) where ` + whereTombstoneHidesRows + `;
 end if; end $$`
 
-// HidingTombstones returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
+// TombstonesHidingRows returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
 // given record. It may exceed limit, so that all tombstones of one record are in the same page.
-func (s *Store) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecyclePart, error) {
-	const next = whereHidesRows + " and (class, key) > ($1, $2)"
-	return s.queryLifecycleParts(ctx, next+` and (class, key) <= (
+func (s *Store) TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]LifecycleRow, error) {
+	const next = whereTombstoneHidesRows + " and (class, key) > ($1, $2)"
+	return s.queryLifecycleRows(ctx, next+` and (class, key) <= (
 		select class, key from (select class, key from life where `+next+` order by class, key limit $3) page order by class desc, key desc limit 1)
 		order by class, key`, className(after.Class), after.Key, limit)
 }

@@ -26,9 +26,9 @@ const createVoteTable = `do $$ begin
 	end if;
 end $$`
 
-// Vote returns the region's stored Paxos state, and the revision number to pass to SaveVote. The revision is 0 if
+// LoadVote returns the region's stored Paxos state, and the revision number to pass to SaveVote. The revision is 0 if
 // nothing is stored.
-func (s *Store) Vote(ctx context.Context) (v region.Vote, revision int64, err error) {
+func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, err error) {
 	err = s.pool.QueryRow(ctx, "select cycle, vote from vote").Scan(&revision, &v)
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = nil
@@ -36,9 +36,9 @@ func (s *Store) Vote(ctx context.Context) (v region.Vote, revision int64, err er
 	return v, revision, wrapUnavailable("read the vote", err)
 }
 
-// electionSchema is the first schema version in which the regions that serve handles (unique names) are elected. Older
+// electionSchemaVersion is the first schema version in which the regions that serve handles (unique names) are elected. Older
 // builds, which assign those regions statically from topology.yaml, refuse to open such a database.
-const electionSchema = 6
+const electionSchemaVersion = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.
@@ -55,7 +55,7 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, revision int64) err
 		case saved.RowsAffected() == 0:
 			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, revision)
 		case v.Assignment.HasLeaders():
-			_, err = tx.Exec(ctx, raiseSchemaVersion, electionSchema)
+			_, err = tx.Exec(ctx, raiseSchemaVersion, electionSchemaVersion)
 		}
 		return err
 	}))

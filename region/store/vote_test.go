@@ -26,7 +26,7 @@ func TestVote_OfAnOlderBuild(t *testing.T) {
 	session.Close()
 	exec(t, dsn, "drop table vote")
 	s, _ := openAt(t, dsn, 4)
-	if vote, revision, err := s.Vote(t.Context()); err != nil || revision != 1 || vote.Assignment != nil {
+	if vote, revision, err := s.LoadVote(t.Context()); err != nil || revision != 1 || vote.Assignment != nil {
 		t.Errorf("read %+v, revision %d, %v", vote, revision, err)
 	}
 }

@@ -9,41 +9,41 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createWorldTable creates the table that stores the cluster membership. It leaves the schema version unchanged, so
+// createMembershipTable creates the table that stores the cluster membership. It leaves the schema version unchanged, so
 // that a downgrade remains possible. A new database gets a placeholder row, which distinguishes it from a database
 // upgraded from the first release.
-const createWorldTable = `create table if not exists world (
+const createMembershipTable = `create table if not exists world (
 	one     boolean primary key default true check (one),
 	digest  text   not null,
 	regions text[] not null
 );
 insert into world (digest, regions) select 'none', '{}' where not exists (select from log_head) on conflict do nothing`
 
-// loadWorld creates the tables that no migration creates, and reads the stored membership. Call it before loadHead,
+// createTablesAndLoadMembership creates the tables that no migration creates, and reads the stored membership. Call it before loadLogHead,
 // because it recognizes a new database by the empty log_head.
-func (w *Session) loadWorld(ctx context.Context) error {
-	create := w.store.classes.joinSQL(";", func(l *tableLayout) string { return l.createSQL })
-	if _, err := w.conn.Exec(ctx, createWorldTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createHidingIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
+func (w *Session) createTablesAndLoadMembership(ctx context.Context) error {
+	create := w.store.classes.joinSQLFragments(";", func(l *tableLayout) string { return l.createSQL })
+	if _, err := w.conn.Exec(ctx, createMembershipTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createHidingTombstoneIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return wrapUnavailable("create the tables that no version of the schema has", err)
 	}
-	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.world.Digest, &w.world.Regions)
+	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.membership.Digest, &w.membership.Regions)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}
 	return wrapUnavailable("read the world", err)
 }
 
-// World returns the cluster membership that was in effect when this region was last a leader for handles (unique
+// Membership returns the cluster membership that was in effect when this region was last a leader for handles (unique
 // names).
-func (w *Session) World() region.World { return w.world }
+func (w *Session) Membership() region.World { return w.membership }
 
-// SetWorld stores the cluster membership under which this region acts as a leader for handles (unique names) from now
+// SetMembership stores the cluster membership under which this region acts as a leader for handles (unique names) from now
 // on.
-func (w *Session) SetWorld(ctx context.Context, world region.World) error {
+func (w *Session) SetMembership(ctx context.Context, world region.World) error {
 	_, err := w.conn.Exec(ctx, `insert into world (digest, regions) values ($1, $2)
 		on conflict (one) do update set digest = excluded.digest, regions = excluded.regions`, world.Digest, world.Regions)
 	if err == nil {
-		w.world = world
+		w.membership = world
 	}
 	return wrapUnavailable("save the world", err)
 }

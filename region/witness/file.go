@@ -19,8 +19,8 @@ type savedVote struct {
 	Vote     region.Vote `json:"vote"`
 }
 
-// Vote returns the stored vote and its revision. The revision is 0 if the file does not exist.
-func (f voteFile) Vote(context.Context) (region.Vote, int64, error) {
+// LoadVote returns the stored vote and its revision. The revision is 0 if the file does not exist.
+func (f voteFile) LoadVote(context.Context) (region.Vote, int64, error) {
 	var s savedVote
 	text, err := os.ReadFile(string(f))
 	if errors.Is(err, os.ErrNotExist) {

@@ -12,7 +12,7 @@ import (
 // A vote is there after a restart, and one that cannot be read is no vote that was never given.
 func TestFile(t *testing.T) {
 	f := voteFile(filepath.Join(t.TempDir(), "vote.json"))
-	if v, revision, err := f.Vote(t.Context()); err != nil || revision != 0 || v.Assignment != nil {
+	if v, revision, err := f.LoadVote(t.Context()); err != nil || revision != 0 || v.Assignment != nil {
 		t.Fatalf("a new file has %+v, revision %d, %v", v, revision, err)
 	}
 	want := region.Vote{
@@ -24,13 +24,13 @@ func TestFile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, revision, err := f.Vote(t.Context()); err != nil || revision != 2 || !reflect.DeepEqual(got, want) {
+	if got, revision, err := f.LoadVote(t.Context()); err != nil || revision != 2 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, revision %d, %v", got, revision, err)
 	}
 	if err := os.WriteFile(string(f), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := f.Vote(t.Context()); err == nil {
+	if _, _, err := f.LoadVote(t.Context()); err == nil {
 		t.Error("a damaged file counts as none")
 	}
 }

@@ -20,7 +20,7 @@ func FuzzFile(f *testing.F) {
 			if err := os.WriteFile(name, text, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			vote, revision, err := voteFile(name).Vote(t.Context())
+			vote, revision, err := voteFile(name).LoadVote(t.Context())
 			if err != nil && i == 0 {
 				return
 			}

@@ -56,12 +56,12 @@ func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 	}
 	c, err := w.planCommit(ctx, g)
 	if err == nil && c != nil {
-		if c.Entry != nil {
-			c.Entry.NoClientWaiting = g.needsNoPeerAck()
-			w.markTraced(g, c.Entry)
+		if c.LocalEntry != nil {
+			c.LocalEntry.NoClientWaiting = g.needsNoPeerAck()
+			w.markTraced(g, c.LocalEntry)
 		}
 		if err = w.commit(ctx, c, g.piggybackedMerge.toApply...); err == nil {
-			g.logCommitted(c.Entry)
+			g.logCommitted(c.LocalEntry)
 		}
 	}
 	if !g.piggybackedMerge.empty() && store.IsStatementError(err) {
@@ -84,8 +84,8 @@ func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 // writer looks it up after reconnecting. If the database rejected the data, the writes are retried one by one.
 func (w *Writer) handleGroupError(ctx context.Context, g *commitGroup, c *store.Commit, err error) error {
 	switch {
-	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
-		g.inDoubtEntry, g.headBeforeCommit, w.inDoubtGroup = c.Entry, w.session.Head(), g
+	case errors.Is(err, store.ErrUnknownOutcome) && c.LocalEntry != nil:
+		g.inDoubtEntry, g.headBeforeCommit, w.inDoubtGroup = c.LocalEntry, w.session.Head(), g
 		return err
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
@@ -96,8 +96,8 @@ func (w *Writer) handleGroupError(ctx context.Context, g *commitGroup, c *store.
 	case store.IsDataError(err):
 		g.fail(fmt.Errorf("%w: %w", region.ErrRejected, err))
 	default:
-		g.fail(store.MarkNoEffect(err))
-		if !store.IsLockTimeout(err) && !store.IsDenied(err) {
+		g.fail(store.WrapAsNothingWritten(err))
+		if !store.IsLockTimeout(err) && !store.IsStatementDenied(err) {
 			return err
 		}
 	}
@@ -114,7 +114,7 @@ func (w *Writer) retryWritesAndMergeSeparately(ctx context.Context, g *commitGro
 		err = w.commitMerge(ctx, with)
 	}
 	if err := w.finishMerge(ctx, with, err); err != nil {
-		g.fail(store.MarkNoEffect(err))
+		g.fail(store.WrapAsNothingWritten(err))
 		return err
 	}
 	return w.appendGroup(ctx, g)
@@ -125,7 +125,7 @@ func (w *Writer) retryWritesOneByOne(ctx context.Context, g *commitGroup) error 
 	for i := range g.writes {
 		if err := w.appendGroup(ctx, &commitGroup{writes: g.writes[i : i+1]}); err != nil {
 			rest := &commitGroup{writes: g.writes[i+1:]}
-			rest.fail(store.MarkNoEffect(err))
+			rest.fail(store.WrapAsNothingWritten(err))
 			return err
 		}
 	}
@@ -146,7 +146,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 	p := state.NewPlan(tx, region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedVectorAfter(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
-	}, head.Floor, w.cfg.Clock)
+	}, head.MaxPurgedStamp, w.cfg.Clock)
 	p.Now, p.ActiveErasures, view = now, w.activeErasures, w.tracker.View()
 	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.collectedTexts
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
@@ -158,7 +158,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 	remembered := g.setResultVectors(p)
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
-		c.Entry = &p.Entry
+		c.LocalEntry = &p.Entry
 	} else if !remembered && g.piggybackedMerge.empty() {
 		return nil, nil
 	}
@@ -172,7 +172,7 @@ func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*
 	for i := range g.writes {
 		rows.AddWriteReads(g.writes[i].write)
 	}
-	if err := w.session.Fill(ctx, rows); err != nil {
+	if err := w.session.LoadReadSet(ctx, rows); err != nil {
 		return nil, err
 	}
 	for i := range g.writes {
@@ -181,7 +181,7 @@ func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*
 	if !again {
 		return rows, nil
 	}
-	return rows, w.session.Fill(ctx, rows)
+	return rows, w.session.LoadReadSet(ctx, rows)
 }
 
 // appliedVectorAfter returns the region's applied vector as it will be after the current transaction. moved holds the logs

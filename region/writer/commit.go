@@ -18,36 +18,36 @@ import (
 // tracker, the change feed and the shipper are notified only afterwards, so that no client or peer learns of an entry
 // that is not durable (I1).
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
-	if c.Entry != nil && !w.mayAppend() {
-		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLogRecovery.State, recovery.ErrInvariant)
+	if c.LocalEntry != nil && !w.mayAppend() {
+		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.LocalEntry.Seq, w.ownLogRecovery.State, recovery.ErrInvariant)
 	}
 	if err := checkPositions(c.Positions); err != nil {
 		return err
 	}
-	c.Account.DropErasedConflicts(&w.activeErasures)
+	c.LedgerDelta.DropErasedConflicts(&w.activeErasures)
 	if err := w.session.Commit(ctx, c); err != nil {
 		return err
 	}
 	w.updateActiveErasures(c)
 	w.noteWriteSucceeded()
-	w.metrics.countLedgerDelta(c.Account)
+	w.metrics.countLedgerDelta(c.LedgerDelta)
 	w.cfg.OnCommit(c.Rows)
 	w.collectedTexts.Add(c.Rows)
-	w.markEscrowAccountInUse(c.Entry)
+	w.markEscrowAccountInUse(c.LocalEntry)
 	w.detectLostEscrowAccounts(c.Rows)
 	w.refreshAppliedVector()
-	if c.Entry != nil {
-		merged = append(merged, c.Entry)
+	if c.LocalEntry != nil {
+		merged = append(merged, c.LocalEntry)
 	}
 	w.recordEntryDeps(merged...)
-	if e := c.Entry; e != nil && !e.NoClientWaiting {
+	if e := c.LocalEntry; e != nil && !e.NoClientWaiting {
 		w.lastEntryNeedingAck = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
-	w.publishState(c.Inbox...)
+	w.publishState(c.ReceivedEntries...)
 	w.cfg.PublishApplied(w.applied, merged)
 	// Send the entry to peers only after the tracker has recorded it. Otherwise a peer could acknowledge an entry that
 	// the tracker does not know, and that would look like a rollback of this database.
-	if e := c.Entry; e != nil {
+	if e := c.LocalEntry; e != nil {
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
@@ -88,9 +88,9 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	state := w.ownLogRecovery.State
 	w.tracker.RecordCommit(&position.LocalState{
 		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
-		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.World(),
-		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
-		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.Format,
+		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.Membership(),
+		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.SyncedWithPeers() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.MaxAppliedFormat,
 		MayDelayReport:      len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
 		LastEntryNeedingAck: w.lastEntryNeedingAck,
 	})
@@ -123,7 +123,7 @@ func (w *Writer) loadEntryDeps(ctx context.Context) {
 		}
 	}
 	for _, log := range last {
-		if e, known, err := w.session.Entry(ctx, log, w.applied[log]); known && err == nil {
+		if e, known, err := w.session.ReadLogEntry(ctx, log, w.applied[log]); known && err == nil {
 			w.recordEntryDeps(e)
 		}
 	}

@@ -64,7 +64,7 @@ func (w *Writer) checksumAt(ctx context.Context, log crdt.Origin, seq uint64) (s
 	if head := w.session.Head(); head.Origin == log && head.Seq == seq {
 		return head.Checksum, true, nil
 	}
-	e, known, err := w.session.Entry(ctx, log, seq)
+	e, known, err := w.session.ReadLogEntry(ctx, log, seq)
 	if known {
 		sum = e.Checksum
 	}
@@ -94,7 +94,7 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.WriterActions, peers
 	w.noteRecoveryEvent(recovery.EpochBegun, w.session)
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
 		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", a.NewEpochReason)
-	if w.session.EscrowAccount().Name != account && from.Format >= format.Stock {
+	if w.session.EscrowAccount().Name != account && from.MaxAppliedFormat >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", account)
 	}
 	return w.reloadFromDatabase(ctx)

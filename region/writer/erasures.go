@@ -12,7 +12,7 @@ import (
 // and indexes them by subject.
 func (w *Writer) loadErasures(ctx context.Context) error {
 	w.activeErasures = region.ErasureIndex{}
-	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
+	for after := (store.Erasure{}); w.session.Head().MaxAppliedFormat >= format.Erasure; {
 		page, err := w.store.Erasures(ctx, region.StageDeleting, after, 1000)
 		if err != nil || len(page) == 0 {
 			return err
@@ -27,7 +27,7 @@ func (w *Writer) loadErasures(ctx context.Context) error {
 // updateActiveErasures updates the in-memory index of data erasures in progress, for those that the commit c has moved into or
 // out of the deleting stage.
 func (w *Writer) updateActiveErasures(c *store.Commit) {
-	if c.Account.DeleteAllConflicts {
+	if c.LedgerDelta.DeleteAllConflicts {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot determine which of them contain its subject")
 	}
 	for id, cell := range c.Rows.Erasures {

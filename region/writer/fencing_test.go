@@ -118,14 +118,14 @@ func TestAcquire_RefusesAnotherRegionsDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := s.Acquire(t.Context(), time.Second); !errors.Is(err, store.ErrOtherRegion) {
+	if _, err := s.AcquireWriterSession(t.Context(), time.Second); !errors.Is(err, store.ErrOtherRegion) {
 		t.Errorf("got %v, want %v", err, store.ErrOtherRegion)
 	}
 }
 
 func emptyCommit() *store.Commit {
 	rows := state.NewRows()
-	return &store.Commit{Rows: rows, Account: &state.NewTx("us", rows).Ledger}
+	return &store.Commit{Rows: rows, LedgerDelta: &state.NewTx("us", rows).Ledger}
 }
 
 func acquire(t *testing.T, dsn string) *store.Session {
@@ -135,7 +135,7 @@ func acquire(t *testing.T, dsn string) *store.Session {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	session, err := s.Acquire(t.Context(), 3*time.Second)
+	session, err := s.AcquireWriterSession(t.Context(), 3*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ type commitGroup struct {
 	// If the commit's outcome is unknown, these fields hold its log entry and the end of the log before that entry. The
 	// writer uses them to look up the outcome after it reconnects.
 	inDoubtEntry     *region.Entry
-	headBeforeCommit store.Head
+	headBeforeCommit store.LogHead
 }
 
 // groupedWrite is one write in a group commit, with the request that receives its result.

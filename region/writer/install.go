@@ -90,7 +90,7 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 	if err := w.installUnappliedEntries(ctx, tx, theirs); err != nil {
 		return err
 	}
-	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.StampFloor))
+	return tx.Commit(ctx, logs, max(w.session.Head().MaxPurgedStamp, theirs.Header.StampFloor))
 }
 
 // mergeProgress returns the progress of each log after the snapshot is installed.

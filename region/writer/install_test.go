@@ -81,7 +81,7 @@ func (r *rig) content(t *testing.T) (text string) {
 // log reads a log, of which every entry must follow the one before (I14).
 func (r *rig) log(t *testing.T, origin crdt.Origin) (log []*region.Entry) {
 	t.Helper()
-	records, err := r.store.Log(t.Context(), origin, 1, 1<<20)
+	records, err := r.store.ReadLog(t.Context(), origin, 1, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +135,7 @@ func TestJoin_GoesOnWhereTheLogsMeet(t *testing.T) {
 	if n := len(r.log(t, eu.origin)); n != 6 {
 		t.Errorf("%d entries of eu are stored", n)
 	}
-	if _, err := r.store.Log(t.Context(), ap, 1, 1); !errors.Is(err, region.ErrTrimmed) {
+	if _, err := r.store.ReadLog(t.Context(), ap, 1, 1); !errors.Is(err, region.ErrTrimmed) {
 		t.Errorf("what the snapshot covers can be read: %v", err)
 	}
 

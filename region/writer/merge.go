@@ -91,7 +91,7 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 // txContext returns the committed state on which the next transaction builds.
 func (w *Writer) txContext() state.TxContext {
 	return state.TxContext{
-		Applied: w.applied, Stable: w.session.StableUnsynced(), Format: w.session.Head().Format,
+		Applied: w.applied, Stable: w.session.UnsyncedLogsStableUpTo(), Format: w.session.Head().MaxAppliedFormat,
 		GenerationsEnabled: w.tracker.View().AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxRowsDroppedPerTx,
 	}
 }
@@ -108,7 +108,7 @@ func (w *Writer) readSet(a mergeBatch) *state.Rows {
 
 func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {
 	rows := w.readSet(a)
-	if err := w.session.Fill(ctx, rows); err != nil {
+	if err := w.session.LoadReadSet(ctx, rows); err != nil {
 		return nil, nil, err
 	}
 	tx, c := w.applyEntries(rows, a)
@@ -120,14 +120,14 @@ func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*st
 func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
 	moved := maps.Clone(a.progress)
 	tx := state.NewTx(w.cfg.Region, rows)
-	tx.Pins = w.session.Pins()
+	tx.Pins = w.session.PinnedPrefixes()
 	for _, e := range a.toApply {
 		tx.ApplyEntry(e)
 		p := w.progressOfLog(e.Origin, moved)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
-	return tx, &store.Commit{Inbox: a.toStore, Positions: moved, Rows: rows, Account: &tx.Ledger}
+	return tx, &store.Commit{ReceivedEntries: a.toStore, Positions: moved, Rows: rows, LedgerDelta: &tx.Ledger}
 }
 
 // recordMergeSuccess logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.

@@ -38,7 +38,7 @@ func (w *Writer) whyNotYetWritable(view position.View, write *region.Write) stri
 	switch {
 	case write.Handle.ReserveFor != "":
 		return view.WhyFormatUnavailable(format.Atomic, "batches with handles")
-	case write.Op == region.ReleaseFrozenStock && !w.session.Pins().IsPinned(region.Stock, write.Key):
+	case write.Op == region.ReleaseFrozenStock && !w.session.PinnedPrefixes().IsPinned(region.Stock, write.Key):
 		return cmp.Or(view.WhyFormatUnavailable(format.Stock, "writes to stock"), view.WhyCannotReleaseStock())
 	case write.Class() == region.Stock:
 		return view.WhyFormatUnavailable(format.Stock, "writes to stock")

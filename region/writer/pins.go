@@ -22,7 +22,7 @@ import (
 //   - The write asks for a peer's acknowledgement, although pinned keys are not replicated.
 func (w *Writer) checkKeyPinning(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
-	pinned := w.session.Pins().IsPinned(write.Class(), write.Key)
+	pinned := w.session.PinnedPrefixes().IsPinned(write.Class(), write.Key)
 	switch {
 	case !write.Class().Pinnable() || write.ErasureID != "": // A data erasure must delete local records wherever their keys are pinned.
 		return nil
@@ -71,7 +71,7 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 func (w *Writer) savePins(ctx context.Context) error {
 	view := w.tracker.View()
 	if w.savedPins == nil || !maps.Equal(view.Pins(), w.savedPins) {
-		if err := w.session.SetKnownPins(ctx, view.Pins()); err != nil {
+		if err := w.session.SaveAllRegionPins(ctx, view.Pins()); err != nil {
 			if w.savedPins != nil {
 				w.cfg.Logger.Warn("the known pins could not be saved; retrying every second", "err", err)
 			}
@@ -81,7 +81,7 @@ func (w *Writer) savePins(ctx context.Context) error {
 		w.savedPins = view.Pins().With(nil)
 	}
 	var ending []string
-	for prefix, home := range w.session.Pins() {
+	for prefix, home := range w.session.PinnedPrefixes() {
 		if view.IsUnpinRequested(prefix, home) && len(ending) < maxPinsPerTx {
 			ending = append(ending, prefix)
 		}
@@ -89,8 +89,8 @@ func (w *Writer) savePins(ctx context.Context) error {
 	if len(ending) == 0 {
 		return nil
 	}
-	err := w.session.Unpin(ctx, ending)
-	w.tracker.RestorePins(w.session.Pins(), nil)
+	err := w.session.UnpinUnusedPrefixes(ctx, ending)
+	w.tracker.RestorePins(w.session.PinnedPrefixes(), nil)
 	return err
 }
 
@@ -106,7 +106,7 @@ func (w *Writer) prefixAssignedHere(view position.View, prefix string) bool {
 func (w *Writer) prefixesToPin() (wanted []string) {
 	view := w.tracker.View()
 	for prefix := range view.World().Pins {
-		if _, pinned := w.session.Pins().Find(prefix); pinned == "" && w.prefixAssignedHere(view, prefix) {
+		if _, pinned := w.session.PinnedPrefixes().Find(prefix); pinned == "" && w.prefixAssignedHere(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
@@ -131,11 +131,11 @@ func (w *Writer) pinPrefixes(ctx context.Context, prefixes []string) error {
 	if len(prefixes) == 0 || view.WhyCannotPinYet() != "" {
 		return nil
 	}
-	shared, err := w.session.Pin(ctx, prefixes)
+	shared, err := w.session.PinPrefixesToRegion(ctx, prefixes)
 	if err != nil {
 		return err
 	}
-	w.tracker.RestorePins(w.session.Pins(), nil)
+	w.tracker.RestorePins(w.session.PinnedPrefixes(), nil)
 	for _, prefix := range prefixes {
 		why := ""
 		if table := shared[prefix]; table != "" {
@@ -155,7 +155,7 @@ func (w *Writer) pinPrefixes(ctx context.Context, prefixes []string) error {
 // withoutPinnedRows removes from a peer's snapshot the rows whose keys are pinned (confined) to this region. Pinned records
 // are never replicated, so the peer's rows are unrelated records and must not be merged with them.
 func (w *Writer) withoutPinnedRows(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
-	pins := w.session.Pins()
+	pins := w.session.PinnedPrefixes()
 	return func(yield func(state.Row, error) bool) {
 		for row, err := range rows {
 			if !pins.IsPinned(row.Class, row.Key) && !yield(row, err) {

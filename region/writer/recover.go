@@ -15,17 +15,17 @@ import (
 
 // recoveryInput returns the input of the recovery state machine for an event in session s.
 func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
-	head, members := s.Head(), s.World().Regions
+	head, members := s.Head(), s.Membership().Regions
 	return recovery.LogInput{
-		Event: event, StoredFlags: storedRecoveryFlags(s), Session: s.ID(), LastWriterSession: s.LastWriter(),
-		Progress: recovery.DatabaseProgress{Epoch: head.Origin.Epoch, CommitCount: head.Commits}, UnsyncedEpoch: head.Origin.Unsynced(),
+		Event: event, StoredFlags: storedRecoveryFlags(s), Session: s.ID(), LastWriterSession: s.PreviousSessionID(),
+		Progress: recovery.DatabaseProgress{Epoch: head.Origin.Epoch, CommitCount: head.CommitCount}, UnsyncedEpoch: head.Origin.Unsynced(),
 		RegionLeaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
-		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.IdentityMismatch()},
+		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.DatabaseMismatchReason()},
 	}
 }
 
 func storedRecoveryFlags(s Session) recovery.PersistedFlags {
-	return recovery.PersistedFlags{Suspicion: s.Suspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.Synced()}
+	return recovery.PersistedFlags{Suspicion: s.RollbackSuspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.SyncedWithPeers()}
 }
 
 // noteRecoveryEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
@@ -67,7 +67,7 @@ func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.LogMachin
 		if a.Flags.Suspicion == region.SuspectRollback {
 			w.tracker.RegisterAllPeers()
 		}
-		if err := w.session.SetSuspicion(ctx, a.Flags.Suspicion); err != nil {
+		if err := w.session.SetRollbackSuspicion(ctx, a.Flags.Suspicion); err != nil {
 			return err
 		}
 		w.publishState()
@@ -76,10 +76,10 @@ func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.LogMachin
 	if err := storeFlagIfChanged(ctx, w.session.SetEscrowVerified, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
 		return err
 	}
-	if err := storeFlagIfChanged(ctx, w.session.SetSynced, stored.Synced, a.Flags.Synced); err != nil {
+	if err := storeFlagIfChanged(ctx, w.session.SetSyncedWithPeers, stored.Synced, a.Flags.Synced); err != nil {
 		return err
 	}
-	changed := next.State != w.ownLogRecovery.State || stored.Synced != w.session.Synced()
+	changed := next.State != w.ownLogRecovery.State || stored.Synced != w.session.SyncedWithPeers()
 	w.ownLogRecovery = next
 	if changed {
 		w.publishState()

@@ -19,7 +19,7 @@ type Store interface {
 	// Snapshot calls the function use with a consistent snapshot of the region's database.
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
-	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
+	PreloadTexts(ctx context.Context, keys ...string) (size int, err error)
 	Erasures(ctx context.Context, stage region.ErasureStage, after store.Erasure, limit int) ([]store.Erasure, error)
 }
 
@@ -33,41 +33,41 @@ type Snapshot struct {
 // Session is the writer's exclusive connection to the database. See store.Session for its methods.
 type Session interface {
 	ID() uuid.UUID
-	LastWriter() uuid.UUID
-	IdentityMismatch() string
-	Suspicion() region.RollbackSuspicion
-	World() region.World
-	Pins() region.Pins
-	Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error)
-	Unpin(ctx context.Context, prefixes []string) error
-	KnownPins(ctx context.Context) (region.Pins, error)
-	SetKnownPins(ctx context.Context, pins region.Pins) error
-	Head() store.Head
+	PreviousSessionID() uuid.UUID
+	DatabaseMismatchReason() string
+	RollbackSuspicion() region.RollbackSuspicion
+	Membership() region.World
+	PinnedPrefixes() region.Pins
+	PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error)
+	UnpinUnusedPrefixes(ctx context.Context, prefixes []string) error
+	ReadAllRegionPins(ctx context.Context) (region.Pins, error)
+	SaveAllRegionPins(ctx context.Context, pins region.Pins) error
+	Head() store.LogHead
 	Positions() map[crdt.Origin]region.LogProgress
-	WasCommitted(e *region.Entry, head store.Head) (bool, error)
+	WasCommitted(e *region.Entry, head store.LogHead) (bool, error)
 
-	Fill(ctx context.Context, rows *state.Rows) error
-	ReadInbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
-	Entry(ctx context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error)
+	LoadReadSet(ctx context.Context, rows *state.Rows) error
+	ReadReceivedEntries(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
+	ReadLogEntry(ctx context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error)
 
 	ConfirmDurable(ctx context.Context) error
 	Commit(ctx context.Context, c *store.Commit) error
 	BeginInstall(ctx context.Context) (SnapshotInstallTx, error)
 	BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error
-	SetSuspicion(ctx context.Context, d region.RollbackSuspicion) error
+	SetRollbackSuspicion(ctx context.Context, d region.RollbackSuspicion) error
 	EscrowAccount() region.EscrowAccount
 	SetEscrowVerified(ctx context.Context, verified bool) error
-	Synced() bool
-	SetSynced(ctx context.Context, synced bool) error
-	StableUnsynced() crdt.Vector
-	SetStableUnsynced(ctx context.Context, stable crdt.Vector) error
-	SetWorld(ctx context.Context, world region.World) error
+	SyncedWithPeers() bool
+	SetSyncedWithPeers(ctx context.Context, synced bool) error
+	UnsyncedLogsStableUpTo() crdt.Vector
+	SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error
+	SetMembership(ctx context.Context, world region.World) error
 	Ping(ctx context.Context) error
 	EnableReads()
 	Close()
 }
 
-// SnapshotInstallTx is the transaction that installs a snapshot. See store.Install for its methods.
+// SnapshotInstallTx is the transaction that installs a snapshot. See store.SnapshotInstallTx for its methods.
 type SnapshotInstallTx interface {
 	WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error
 	StoreEntries(ctx context.Context, entries []*region.Entry) error
@@ -80,7 +80,7 @@ type Postgres struct{ *store.Store }
 
 // Acquire implements Store.
 func (p Postgres) Acquire(ctx context.Context, timeout time.Duration) (Session, error) {
-	s, err := p.Store.Acquire(ctx, timeout)
+	s, err := p.Store.AcquireWriterSession(ctx, timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (p Postgres) Snapshot(ctx context.Context, use func(Snapshot) error) error 
 type postgresSession struct{ *store.Session }
 
 func (s postgresSession) BeginInstall(ctx context.Context) (SnapshotInstallTx, error) {
-	j, err := s.Session.BeginInstall(ctx)
+	j, err := s.Session.BeginSnapshotInstall(ctx)
 	if err != nil {
 		return nil, err
 	}

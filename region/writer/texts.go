@@ -17,6 +17,6 @@ func (w *Writer) preloadTexts(ctx context.Context, keys iter.Seq[string]) {
 	if some := slices.Compact(slices.Sorted(keys)); len(some) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, textPreloadTimeout)
 		defer cancel()
-		_, _ = w.store.LoadTexts(ctx, some...)
+		_, _ = w.store.PreloadTexts(ctx, some...)
 	}
 }

@@ -47,7 +47,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || len(w.tracker.Local().BlockedLogs) > 0
 	if !w.disk.fullSince.IsZero() && !now.Before(w.nextDiskProbeAt) {
 		w.nextDiskProbeAt = now.Add(diskProbeInterval)
-		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
+		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 		if err != nil && !store.IsDiskFull(err) {
 			return err
 		}
@@ -64,7 +64,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 // account if it returns (I18).
 func (w *Writer) storeMembership(ctx context.Context) error {
 	world := w.tracker.View().MembershipToStore()
-	if world.Digest == "" || world.Digest == w.session.World().Digest || w.recoveryInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
+	if world.Digest == "" || world.Digest == w.session.Membership().Digest || w.recoveryInput(recovery.Tick, w.session, w.tracker.View()).Rejoined() {
 		return nil
 	}
 	if !slices.Contains(world.Regions, w.cfg.Region) {
@@ -72,7 +72,7 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := w.session.SetWorld(ctx, world); err != nil {
+	if err := w.session.SetMembership(ctx, world); err != nil {
 		return err
 	}
 	w.publishState()
@@ -86,14 +86,14 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 // reported. While an unsynced write may be unstable, a deletion must remove all rows of its record at once instead of
 // lazily (state.TxContext).
 func (w *Writer) storeUnsyncedLogStability(ctx context.Context) error {
-	stored := w.session.StableUnsynced()
+	stored := w.session.UnsyncedLogsStableUpTo()
 	stable := w.tracker.View().StableVector().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unsynced() })
 	if stored.Covers(stable) || !w.disk.fullSince.IsZero() {
 		return nil
 	}
 	stable.Join(stored)
-	if err := w.session.SetStableUnsynced(ctx, stable); !store.IsDiskFull(err) { // If the disk is full, the next tick tries again.
+	if err := w.session.SetUnsyncedLogsStableUpTo(ctx, stable); !store.IsDiskFull(err) { // If the disk is full, the next tick tries again.
 		return err
 	}
 	return nil

@@ -23,12 +23,12 @@ type task struct {
 // and pause between calls. Only Config.RunInBackground may call Transact.
 func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
 	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
-		if err := w.session.Fill(ctx, rows); err != nil {
+		if err := w.session.LoadReadSet(ctx, rows); err != nil {
 			return err
 		}
 		tx := state.NewTx(w.cfg.Region, rows)
 		if floor, commit := change(tx); commit {
-			return w.commit(ctx, &store.Commit{Rows: rows, Account: &tx.Ledger, Floor: floor, NoWait: true})
+			return w.commit(ctx, &store.Commit{Rows: rows, LedgerDelta: &tx.Ledger, MaxPurgedStamp: floor, FailIfLocked: true})
 		}
 		return nil
 	}}

@@ -49,7 +49,7 @@ func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 		if len(log.entries) > 0 || p.Applied == p.Stored || log.hasUnreadableEntry {
 			continue
 		}
-		records, err := w.session.ReadInbox(ctx, origin, p.Applied+1, w.cfg.MaxUnappliedBytesPerLog/2)
+		records, err := w.session.ReadReceivedEntries(ctx, origin, p.Applied+1, w.cfg.MaxUnappliedBytesPerLog/2)
 		if err != nil {
 			return err
 		}

@@ -107,7 +107,7 @@ func (w *Writer) Run(ctx context.Context) error {
 			return nil
 		}
 		if errors.Is(err, region.ErrFenced) || errors.Is(err, recovery.ErrInvariant) ||
-			errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) || errors.Is(err, store.ErrEncoding) {
+			errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrUnusableDSN) || errors.Is(err, store.ErrEncoding) {
 			return err
 		}
 		w.tracker.SetWriterError(err)
@@ -142,10 +142,10 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
 		w.escrowAccountInUse = account.Name
 	}
-	if w.savedPins, err = session.KnownPins(confirming); err != nil {
+	if w.savedPins, err = session.ReadAllRegionPins(confirming); err != nil {
 		return err
 	}
-	w.tracker.RestorePins(session.Pins(), w.savedPins)
+	w.tracker.RestorePins(session.PinnedPrefixes(), w.savedPins)
 	w.session, w.entryDepsByRegion, w.hadSession = session, nil, true
 	if err := w.reloadFromDatabase(ctx); err != nil {
 		return err
@@ -183,7 +183,7 @@ func (w *Writer) reloadFromDatabase(ctx context.Context) error {
 	w.metrics.stoppedLogs.Reset()
 	w.cfg.OnCommit(nil)
 	w.refreshAppliedVector()
-	if w.session.Head().Format >= format.Deletion {
+	if w.session.Head().MaxAppliedFormat >= format.Deletion {
 		w.collectedTexts = state.PurgedTextDeletions{EarlierDeletions: w.applied}
 	}
 	if w.entryDepsByRegion == nil {

@@ -134,8 +134,8 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 	}, nil
 }
 
-// Spellings returns the stored handles that normalize to folded but are spelled differently.
-func (r *Region) Spellings(folded string) (names []string) {
+// UnnormalizedHandleNames returns the stored handles that normalize to folded but are spelled differently.
+func (r *Region) UnnormalizedHandleNames(folded string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id := range r.rows {

@@ -24,9 +24,9 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 		s.pendingWrites++
 		if c != nil { // the log tables' partitions are created before the transaction, and remain if it fails
 			d.tables = d.tables.clone()
-			d.tables.createPartitions(c.Inbox)
-			if c.Entry != nil {
-				d.tables.createPartitions([]*region.Entry{c.Entry})
+			d.tables.createPartitions(c.ReceivedEntries)
+			if c.LocalEntry != nil {
+				d.tables.createPartitions([]*region.Entry{c.LocalEntry})
 			}
 		}
 	})
@@ -48,7 +48,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 // checkFence returns region.ErrFenced if another session has committed since this one last read or wrote the log head
 // (I12).
 func (s *session) checkFence(t *tables) error {
-	if t.head.Origin != s.head.Origin || t.head.Commits != s.head.Commits {
+	if t.head.Origin != s.head.Origin || t.head.CommitCount != s.head.CommitCount {
 		return region.ErrFenced
 	}
 	return nil
@@ -57,12 +57,12 @@ func (s *session) checkFence(t *tables) error {
 // Commit implements writer.Session.
 func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.head
-	next.Floor, next.Commits = max(next.Floor, c.Floor), next.Commits+1
-	next.Format = max(next.Format, c.Rows.NewestAppliedFormat)
-	if c.Entry != nil {
-		next.LogHead = region.LogHead{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
+	next.MaxPurgedStamp, next.CommitCount = max(next.MaxPurgedStamp, c.MaxPurgedStamp), next.CommitCount+1
+	next.MaxAppliedFormat = max(next.MaxAppliedFormat, c.Rows.NewestAppliedFormat)
+	if c.LocalEntry != nil {
+		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
 	}
-	change := captureChanges(c.Rows, c.Account)
+	change := captureChanges(c.Rows, c.LedgerDelta)
 	err := s.write(ctx, c, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
@@ -70,9 +70,9 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 		t.head, t.writer = next, s.id
 		maps.Copy(t.positions, c.Positions)
 		change(t)
-		t.append(c.Inbox...)
-		if c.Entry != nil {
-			t.append(c.Entry)
+		t.append(c.ReceivedEntries...)
+		if c.LocalEntry != nil {
+			t.append(c.LocalEntry)
 		}
 		s.latest = t
 		return nil
@@ -86,7 +86,7 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 
 // ConfirmDurable implements writer.Session.
 func (s *session) ConfirmDurable(ctx context.Context) error {
-	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}})
+	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 }
 
 // BeginEpoch implements writer.Session.
@@ -95,7 +95,7 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
-	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Commits: old.Commits + 1, Format: old.Format}
+	next := store.LogHead{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, MaxPurgedStamp: old.MaxPurgedStamp, CommitCount: old.CommitCount + 1, MaxAppliedFormat: old.MaxAppliedFormat}
 	ended := map[crdt.Origin]region.LogProgress{}
 	if old.Seq > 0 {
 		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
@@ -117,15 +117,15 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	return err
 }
 
-// SetSuspicion implements writer.Session.
-func (s *session) SetSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
+// SetRollbackSuspicion implements writer.Session.
+func (s *session) SetRollbackSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
 	err := s.write(ctx, nil, func(t *tables) error {
 		t.suspicion = suspicion
 		if suspicion == region.SuspectRollback {
 			t.vote, t.voteVersion, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
 		}
 		for name, p := range t.peers {
-			p.Registered = p.Registered || suspicion == region.SuspectRollback
+			p.HoldsLogRetention = p.HoldsLogRetention || suspicion == region.SuspectRollback
 			t.peers[name] = p
 		}
 		return s.checkFence(t)
@@ -146,8 +146,8 @@ func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
 	return err
 }
 
-// SetSynced implements writer.Session.
-func (s *session) SetSynced(ctx context.Context, synced bool) error {
+// SetSyncedWithPeers implements writer.Session.
+func (s *session) SetSyncedWithPeers(ctx context.Context, synced bool) error {
 	err := s.write(ctx, nil, func(t *tables) error { t.synced = synced; return s.checkFence(t) })
 	if err == nil {
 		s.synced = synced
@@ -155,8 +155,8 @@ func (s *session) SetSynced(ctx context.Context, synced bool) error {
 	return err
 }
 
-// SetWorld implements writer.Session.
-func (s *session) SetWorld(ctx context.Context, world region.World) error {
+// SetMembership implements writer.Session.
+func (s *session) SetMembership(ctx context.Context, world region.World) error {
 	err := s.write(ctx, nil, func(t *tables) error { t.world = world; return nil })
 	if err == nil {
 		s.world = world
@@ -164,8 +164,8 @@ func (s *session) SetWorld(ctx context.Context, world region.World) error {
 	return err
 }
 
-// SetStableUnsynced implements writer.Session.
-func (s *session) SetStableUnsynced(ctx context.Context, stable crdt.Vector) error {
+// SetUnsyncedLogsStableUpTo implements writer.Session.
+func (s *session) SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error {
 	err := s.write(ctx, nil, func(t *tables) error { t.stableUnsynced = stable; return nil })
 	if err == nil {
 		s.stableUnsynced = stable

@@ -95,7 +95,7 @@ func diskFullError() error {
 }
 
 // head returns the head of the region's own log.
-func (d *database) head() (h store.Head) {
+func (d *database) head() (h store.LogHead) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tables != nil {

@@ -46,7 +46,7 @@ func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entr
 func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head
-	next.Floor, next.Commits = floor, next.Commits+1
+	next.MaxPurgedStamp, next.CommitCount = floor, next.CommitCount+1
 	err := s.write(ctx, &store.Commit{Positions: logs}, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
@@ -62,7 +62,7 @@ func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]regio
 			change(t)
 		}
 		t.balanceLedger(s.head.Origin.Region)
-		s.latest, next.Format = t, t.head.Format
+		s.latest, next.MaxAppliedFormat = t, t.head.MaxAppliedFormat
 		return nil
 	})
 	if err == nil {

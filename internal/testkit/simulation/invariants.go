@@ -72,7 +72,7 @@ func (d *database) entry(at region.Position) *region.Entry {
 func (w *World) expectCatchUp(p *process) {
 	p.mustCover = map[string]crdt.Vector{}
 	for _, name := range p.topology.RegionNames() {
-		if own := p.database.current(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
+		if own := p.database.current(); own != nil && !own.peers[name].HoldsLogRetention && own.peers[name].Region != "" {
 			continue
 		}
 		m := w.machine(name)

@@ -12,18 +12,18 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// RecordTombstones implements gc.Store.
-func (d *simStore) RecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error) {
+// ListRecordTombstones implements gc.Store.
+func (d *simStore) ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error) {
 	parts, err := d.lifecycleRows(ctx, false)
-	slices.SortStableFunc(parts, func(a, b store.LifecyclePart) int { return byName(a.Ref, b.Ref) })
-	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
+	slices.SortStableFunc(parts, func(a, b store.LifecycleRow) int { return byName(a.Ref, b.Ref) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
 	return parts[:min(len(parts), limit)], err
 }
 
-// HidingTombstones implements gc.Store.
-func (d *simStore) HidingTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecyclePart, error) {
-	parts, err := d.RecordTombstones(ctx, after, 1<<30)
-	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return !strings.HasPrefix(p.Name, state.SoftDeletedRowPrefix) })
+// TombstonesHidingRows implements gc.Store.
+func (d *simStore) TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error) {
+	parts, err := d.ListRecordTombstones(ctx, after, 1<<30)
+	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return !strings.HasPrefix(p.PartName, state.SoftDeletedRowPrefix) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
 		limit++
 	}
@@ -31,11 +31,11 @@ func (d *simStore) HidingTombstones(ctx context.Context, after region.Ref, limit
 }
 
 // ExpiredRecords implements gc.Store.
-func (d *simStore) ExpiredRecords(ctx context.Context, after store.LifecyclePart, by region.Expiry, limit int) ([]store.LifecyclePart, error) {
-	order := func(a, b store.LifecyclePart) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
+func (d *simStore) ExpiredRecords(ctx context.Context, after store.LifecycleRow, by region.Expiry, limit int) ([]store.LifecycleRow, error) {
+	order := func(a, b store.LifecycleRow) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
 	parts, err := d.lifecycleRows(ctx, true)
 	slices.SortFunc(parts, order)
-	parts = slices.DeleteFunc(parts, func(p store.LifecyclePart) bool { return order(p, after) <= 0 || p.Value > string(by) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return order(p, after) <= 0 || p.Value > string(by) })
 	return parts[:min(len(parts), limit)], err
 }
 
@@ -48,21 +48,21 @@ func byName(a, b region.Ref) int {
 }
 
 // lifecycleRows returns the expiry rows of all records if ends is true, and their tombstone rows otherwise.
-func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecyclePart, err error) {
+func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecycleRow, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range t.rows.LifecycleRows() {
 		if memrows.IsExpiry(row) == ends {
-			parts = append(parts, store.LifecyclePart{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.LifecycleRowName, Register: row.Register})
+			parts = append(parts, store.LifecycleRow{Ref: region.Ref{Class: row.Class, Key: row.Key}, PartName: row.LifecycleRowName, Register: row.Register})
 		}
 	}
 	return parts, nil
 }
 
-// ListMembers implements gc.Store.
-func (d *simStore) ListMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
+// ListRecordMembers implements gc.Store.
+func (d *simStore) ListRecordMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err

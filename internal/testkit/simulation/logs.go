@@ -33,8 +33,8 @@ func page(entries []*region.Entry, maxBytes int) (records []region.EncodedEntry)
 	return records
 }
 
-// Log implements node.Store.
-func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+// ReadLog implements node.Store.
+func (d *simStore) ReadLog(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
@@ -49,8 +49,8 @@ func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes
 	return records, nil
 }
 
-// FirstRetained implements node.Store.
-func (d *simStore) FirstRetained(context.Context) (crdt.Vector, error) {
+// FirstRetainedSeqs implements node.Store.
+func (d *simStore) FirstRetainedSeqs(context.Context) (crdt.Vector, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
@@ -67,8 +67,8 @@ func (d *simStore) FirstRetained(context.Context) (crdt.Vector, error) {
 	return floors, nil
 }
 
-// DropBelow implements node.Store. As in Postgres, it drops only whole table partitions of log entries.
-func (d *simStore) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
+// DropLogPartitionsBelow implements node.Store. As in Postgres, it drops only whole table partitions of log entries.
+func (d *simStore) DropLogPartitionsBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	var had, has []*region.Entry
 	err = d.edit(func(t *tables) {
 		kept, keep := t.entries[log], t.keepFrom(log, keep)
@@ -101,8 +101,8 @@ func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
 	return keep
 }
 
-// DeleteAged implements node.Store.
-func (d *simStore) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+// DeleteOldLogEntries implements node.Store.
+func (d *simStore) DeleteOldLogEntries(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	var aged []*region.Entry
 	err := d.edit(func(t *tables) {
 		for _, e := range t.entries[log] {

@@ -14,7 +14,7 @@ import (
 // look reads all that a region has.
 func (w *pair) look(p *party) {
 	ctx, s := context.Background(), p.session
-	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.Suspicion(), s.World(), s.Positions(), s.EscrowAccount(), s.Synced(), s.StableUnsynced())
+	w.logf("head %+v, suspicion %v, world %+v, positions %+v, escrow account %+v, synced %t, stable %s", s.Head(), s.RollbackSuspicion(), s.Membership(), s.Positions(), s.EscrowAccount(), s.SyncedWithPeers(), s.UnsyncedLogsStableUpTo())
 	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
 		all.Header.EstimatedRows = 0
 		w.logf("snapshot %+v", all.Header)
@@ -34,13 +34,13 @@ func (w *pair) look(p *party) {
 	for _, row := range ledger {
 		w.logf("ledger %+v", row)
 	}
-	floors, errFloors := p.store.FirstRetained(ctx)
+	floors, errFloors := p.store.FirstRetainedSeqs(ctx)
 	w.logf("%v, floors %s, %v", failure(err), floors, failure(errFloors))
 	for _, log := range floors.Origins() {
 		from := max(1, floors[log]-uint64(w.chance.IntN(2)))
-		records, err := p.store.Log(ctx, log, from, w.chance.IntN(1000))
+		records, err := p.store.ReadLog(ctx, log, from, w.chance.IntN(1000))
 		w.logf("%s from %d: %x, %v", log, from, records, failure(err))
-		e, known, err := s.Entry(ctx, log, from)
+		e, known, err := s.ReadLogEntry(ctx, log, from)
 		w.logf("its entry there: %t, %v", known, failure(err))
 		if known {
 			w.logf("its checksum: %s", e.Checksum)
@@ -55,15 +55,15 @@ func (w *pair) look(p *party) {
 
 // lookAside reads what others than the writer's commits store.
 func (w *pair) lookAside(p *party) {
-	peers, err := p.store.Peers(context.Background(), []string{"ap"})
+	peers, err := p.store.RegisterAndListPeers(context.Background(), []string{"ap"})
 	slices.SortFunc(peers, func(a, b store.Peer) int { return cmp.Compare(a.Region, b.Region) })
 	for _, peer := range peers {
 		if peer.Region == "ap" {
-			peer.Reported = w.now // or whenever it was first expected
+			peer.LastReportAt = w.now // or whenever it was first expected
 		}
-		w.logf("peer %s %t %d %+v %s %s", peer.Region, peer.Registered, peer.Reported.Unix(), peer.Head, peer.Stored, peer.Applied)
+		w.logf("peer %s %t %d %+v %s %s", peer.Region, peer.HoldsLogRetention, peer.LastReportAt.Unix(), peer.LogHead, peer.StoredUpTo, peer.AppliedUpTo)
 	}
-	vote, revision, errVote := p.store.Vote(context.Background())
+	vote, revision, errVote := p.store.LoadVote(context.Background())
 	w.logf("%v, vote %d %+v %+v, %v", failure(err), revision, vote.Promised, vote.Assignment, failure(errVote))
 }
 

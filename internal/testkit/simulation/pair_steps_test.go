@@ -25,10 +25,10 @@ func (w *pair) merge(p, other *party) {
 		if log.Region == p.name {
 			continue
 		}
-		records, err := other.store.Log(ctx, log, at.Stored+1, w.chance.IntN(400))
+		records, err := other.store.ReadLog(ctx, log, at.Stored+1, w.chance.IntN(400))
 		w.logf("%s from %d: %d entries, %v", log, at.Stored+1, len(records), failure(err))
 		fresh := w.decode(records)
-		waiting, err := p.session.ReadInbox(ctx, log, at.Applied+1, w.chance.IntN(400))
+		waiting, err := p.session.ReadReceivedEntries(ctx, log, at.Applied+1, w.chance.IntN(400))
 		w.logf("%d wait, %v", len(waiting), failure(err))
 		if len(waiting) == 0 {
 			waiting = records
@@ -44,18 +44,18 @@ func (w *pair) merge(p, other *party) {
 			run = append(run, e)
 			at.Applied, at.Ordinal, applied[log] = e.Seq, e.LastOrdinal(), e.Seq
 		}
-		c.Inbox, c.Positions[log] = append(c.Inbox, fresh...), at
+		c.ReceivedEntries, c.Positions[log] = append(c.ReceivedEntries, fresh...), at
 	}
 	c.Rows = p.newRows()
 	for _, e := range run {
 		c.Rows.AddEntryReads(e)
 	}
-	must(w.t, p.session.Fill(ctx, c.Rows))
+	must(w.t, p.session.LoadReadSet(ctx, c.Rows))
 	tx := state.NewTx(p.name, c.Rows)
 	for _, e := range run {
 		tx.ApplyEntry(e)
 	}
-	c.Account = &tx.Ledger
+	c.LedgerDelta = &tx.Ledger
 	w.commit(p, c)
 }
 
@@ -117,12 +117,12 @@ func (w *pair) join(p, other *party) {
 			case 1:
 				p.server.crash()
 			}
-			return tx.Commit(ctx, logs, max(p.session.Head().Floor, theirs.Header.StampFloor))
+			return tx.Commit(ctx, logs, max(p.session.Head().MaxPurgedStamp, theirs.Header.StampFloor))
 		})
 	})
 	w.logf("joined %d: %v", end, failure(err))
 	if end == 1 {
-		w.settle(p, &store.Commit{}, store.Head{})
+		w.settle(p, &store.Commit{}, store.LogHead{})
 	}
 }
 
@@ -133,43 +133,43 @@ func (w *pair) collectFields(p, other *party) {
 	rows, c := state.NewRows(), &store.Commit{}
 	tx := state.NewTx(p.name, rows)
 	for _, dead := range page {
-		if !dead.MayBeLast && other.applied()[dead.Origin] >= dead.Seq {
+		if !dead.MayBeRecordsLastRow && other.applied()[dead.Origin] >= dead.Seq {
 			rows.Prefs[dead.Field] = &state.RowChange[crdt.Register]{Old: dead.Register}
 			tx.RecordRemoval(region.Prefs, dead.Register)
-			c.Floor = max(c.Floor, dead.Stamp)
+			c.MaxPurgedStamp = max(c.MaxPurgedStamp, dead.Stamp)
 		}
 	}
-	c.Rows, c.Account = rows, &tx.Ledger
+	c.Rows, c.LedgerDelta = rows, &tx.Ledger
 	w.commit(p, c)
 }
 
 // purgeTombstones purges some tags of deleted sets, and the tombstones that both regions have.
 func (w *pair) purgeTombstones(p, other *party) {
 	ctx, rows, sets := context.Background(), state.NewRows(), []string{"B", "a", "a b", "é"}
-	page, err := p.store.RecordTombstones(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
-	slices.SortFunc(page, func(a, b store.LifecyclePart) int {
-		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
+	page, err := p.store.ListRecordTombstones(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
+	slices.SortFunc(page, func(a, b store.LifecycleRow) int {
+		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.PartName, b.PartName))
 	})
-	hidden, errHidden := p.store.HidingTombstones(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
-	slices.SortFunc(hidden, func(a, b store.LifecyclePart) int { return cmp.Compare(a.Name, b.Name) })
+	hidden, errHidden := p.store.TombstonesHidingRows(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
+	slices.SortFunc(hidden, func(a, b store.LifecycleRow) int { return cmp.Compare(a.PartName, b.PartName) })
 	w.logf("hidden %+v, %v", hidden, failure(errHidden))
-	ends, errEnds := p.store.ExpiredRecords(ctx, store.LifecyclePart{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
+	ends, errEnds := p.store.ExpiredRecords(ctx, store.LifecycleRow{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
 	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
 	if class == region.Text {
 		after.Name = fmt.Sprintf("%s %019d", other.name, w.chance.IntN(5))
 	}
-	tags, errTags := p.store.ListMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
+	tags, errTags := p.store.ListRecordMembers(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
 	w.logf("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
 		rows.AddTombstoneGCReads(part.Ref)
 	}
 	rows.AddSweepReads(class, tags)
-	must(w.t, p.session.Fill(ctx, rows))
+	must(w.t, p.session.LoadReadSet(ctx, rows))
 	tx := state.NewTx(p.name, rows)
-	c := &store.Commit{Rows: rows, Account: &tx.Ledger}
+	c := &store.Commit{Rows: rows, LedgerDelta: &tx.Ledger}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, tx.CollectTombstones(part.Ref, state.GCHorizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
+			c.MaxPurgedStamp = max(c.MaxPurgedStamp, tx.CollectTombstones(part.Ref, state.GCHorizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
 	tx.SweepSoftDeleted()
@@ -177,13 +177,13 @@ func (w *pair) purgeTombstones(p, other *party) {
 }
 
 func (w *pair) collectTexts(p, other *party) {
-	keys, err := p.store.CollectableTexts(context.Background(), "", 100)
+	keys, err := p.store.TextsNeedingGC(context.Background(), "", 100)
 	w.logf("%q, %v", keys, failure(err))
-	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
+	c := &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}}
 	for _, key := range keys {
 		c.Rows.AddTextRead(key)
 	}
-	must(w.t, p.session.Fill(context.Background(), c.Rows))
+	must(w.t, p.session.LoadReadSet(context.Background(), c.Rows))
 	both, theirs := p.applied(), other.applied()
 	for log := range both {
 		both[log] = min(both[log], theirs[log])
@@ -198,10 +198,10 @@ func (w *pair) collectTexts(p, other *party) {
 func (w *pair) trim(p, other *party) {
 	for _, log := range p.applied().Origins() {
 		keep, ended := min(p.applied()[log], other.applied()[log])+1, log.Epoch < 2 && w.chance.IntN(2) == 0
-		_, err := p.store.DropBelow(context.Background(), log, keep, ended)
+		_, err := p.store.DropLogPartitionsBelow(context.Background(), log, keep, ended)
 		w.logf("%s below %d, ended %t: %v", log, keep, ended, failure(err))
 		from := w.now.Add(-time.Duration(w.chance.IntN(60)) * time.Second)
-		n, err := p.store.DeleteAged(context.Background(), log, keep, from, from.Add(30*time.Second), 1+w.chance.Int64N(4))
+		n, err := p.store.DeleteOldLogEntries(context.Background(), log, keep, from, from.Add(30*time.Second), 1+w.chance.Int64N(4))
 		w.logf("%d by age, %v", n, failure(err))
 	}
 }
@@ -220,7 +220,7 @@ func (w *pair) erase(p, _ *party) {
 	left, errLeft := p.store.ErasureResidue(ctx)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.StageDeleting, store.Erasure{}, 10)
-	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestRelease, known.Erasure, len(open),
+	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestHandleTombstones, known.Erasure, len(open),
 		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
 	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject}}
 	if known.Erasure != nil {
@@ -239,17 +239,17 @@ func (w *pair) epoch(p, _ *party) {
 func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
 	suspicions := []region.RollbackSuspicion{region.NoSuspicion, region.SuspectUnconfirmedLogs, region.SuspectRollback}
-	w.logf("suspicion: %v", failure(p.session.SetSuspicion(ctx, suspicions[w.chance.IntN(3)])))
+	w.logf("suspicion: %v", failure(p.session.SetRollbackSuspicion(ctx, suspicions[w.chance.IntN(3)])))
 	w.logf("escrow verified: %v", failure(p.session.SetEscrowVerified(ctx, w.chance.IntN(2) == 0)))
-	w.logf("stable: %v", failure(p.session.SetStableUnsynced(ctx, p.applied())))
-	w.logf("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
-	w.logf("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
-	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}
+	w.logf("stable: %v", failure(p.session.SetUnsyncedLogsStableUpTo(ctx, p.applied())))
+	w.logf("synced: %v", failure(p.session.SetSyncedWithPeers(ctx, w.chance.IntN(2) == 0)))
+	w.logf("world: %v", failure(p.session.SetMembership(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
+	peers := []store.Peer{{Region: w.name(), HoldsLogRetention: w.chance.IntN(2) == 0, LastReportAt: w.now, StoredUpTo: other.applied(), AppliedUpTo: other.applied()}}
 	if w.chance.IntN(2) == 0 {
-		peers[0].Head = region.Position{Origin: other.session.Head().Origin, Seq: 1}
+		peers[0].LogHead = region.Position{Origin: other.session.Head().Origin, Seq: 1}
 	}
 	w.logf("peers: %v", failure(p.store.SavePeers(ctx, peers)))
-	_, revision, err := p.store.Vote(ctx)
+	_, revision, err := p.store.LoadVote(ctx)
 	w.logf("vote: %d, %v", revision, failure(err))
 	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), Proposer: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
 	for _, at := range []int64{revision + 1, revision} {

@@ -125,7 +125,7 @@ func (w *pair) acquire(p *party) {
 		w.t.Fatalf("%s: %v", p.name, err)
 	}
 	w.writers[s.ID()] = len(w.writers) + 1
-	w.logf("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.IdentityMismatch() != "")
+	w.logf("the last writer was %d, moved %t", w.writers[s.PreviousSessionID()], s.DatabaseMismatchReason() != "")
 	must(w.t, s.ConfirmDurable(context.Background()))
 	s.EnableReads()
 	p.session = s
@@ -148,11 +148,11 @@ func (w *pair) commit(p *party, c *store.Commit) {
 	}
 }
 
-func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
+func (w *pair) settle(p *party, c *store.Commit, head store.LogHead) {
 	p.session.Close()
 	w.acquire(p)
-	if c.Entry != nil {
-		wrote, err := p.session.WasCommitted(c.Entry, head)
+	if c.LocalEntry != nil {
+		wrote, err := p.session.WasCommitted(c.LocalEntry, head)
 		w.logf("wrote %t: %v", wrote, failure(err))
 	}
 }
@@ -162,7 +162,7 @@ func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
 // newRows has so low a limit that records of two rows are hidden when they are deleted.
 func (p *party) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Context = state.TxContext{Applied: p.applied(), Format: p.session.Head().Format, MaxPurgedRowsPerTx: 1}
+	rows.Context = state.TxContext{Applied: p.applied(), Format: p.session.Head().MaxAppliedFormat, MaxPurgedRowsPerTx: 1}
 	return rows
 }
 
@@ -176,15 +176,15 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	for i := range group {
 		rows.AddWriteReads(&group[i])
 	}
-	must(w.t, p.session.Fill(context.Background(), rows))
+	must(w.t, p.session.LoadReadSet(context.Background(), rows))
 	for i := range group {
 		rows.AddExpiryReads(&group[i], w.now)
 	}
-	must(w.t, p.session.Fill(context.Background(), rows))
+	must(w.t, p.session.LoadReadSet(context.Background(), rows))
 	head := p.session.Head()
 	plan := state.NewPlan(state.NewTx(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
-	}, head.Floor, state.HLC)
+	}, head.MaxPurgedStamp, state.HLC)
 	plan.EscrowAccounts = region.EscrowAccounts{Own: p.session.EscrowAccount().Name, Peers: []region.PeerAccount{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Available: true, LogVerified: true}}}
 	for i := range group {
 		for line := range group[i].SingleWrites() {
@@ -203,10 +203,10 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 			cell.New.Result.Vector = plan.VectorAfterCommit()
 		}
 	}
-	c := &store.Commit{Rows: rows, Account: &plan.Ledger}
+	c := &store.Commit{Rows: rows, LedgerDelta: &plan.Ledger}
 	if len(plan.Entry.Events) > 0 {
 		plan.Entry.Encode(nil, head.Checksum)
-		c.Entry = &plan.Entry
+		c.LocalEntry = &plan.Entry
 	}
 	return c
 }

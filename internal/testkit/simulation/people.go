@@ -121,7 +121,7 @@ func (w *World) call(at string, ask request.Request) (status int) {
 // triggers can wait for. When an erasure is done, it checks that no region holds the person's data (I17). A region that
 // was restored after it had finished its part is exempt.
 func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
-	for _, ev := range c.Entry.Events {
+	for _, ev := range c.LocalEntry.Events {
 		if ev.Erasure == nil {
 			continue
 		}

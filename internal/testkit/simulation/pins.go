@@ -27,12 +27,12 @@ func homeOf(key string) string {
 	return ""
 }
 
-// Pins implements writer.Session.
-func (s *session) Pins() region.Pins { return s.pins }
+// PinnedPrefixes implements writer.Session.
+func (s *session) PinnedPrefixes() region.Pins { return s.pins }
 
-// Pin implements writer.Session. It does not look for replicated records under the prefixes, because no schedule writes
+// PinPrefixesToRegion implements writer.Session. It does not look for replicated records under the prefixes, because no schedule writes
 // a key before pinning it to a region.
-func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
+func (s *session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
 	pins := region.Pins(cloneMap(s.pins))
 	for _, prefix := range prefixes {
 		pins[prefix] = s.disk.name
@@ -43,16 +43,16 @@ func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	return nil, err
 }
 
-// Unpin implements writer.Session. It is unsupported, because no schedule makes pinned keys replicated again.
-func (s *session) Unpin(context.Context, []string) error { return errors.ErrUnsupported }
+// UnpinUnusedPrefixes implements writer.Session. It is unsupported, because no schedule makes pinned keys replicated again.
+func (s *session) UnpinUnusedPrefixes(context.Context, []string) error { return errors.ErrUnsupported }
 
-// KnownPins implements writer.Session.
-func (s *session) KnownPins(context.Context) (region.Pins, error) {
+// ReadAllRegionPins implements writer.Session.
+func (s *session) ReadAllRegionPins(context.Context) (region.Pins, error) {
 	return cloneMap(s.latest.knownPins), nil
 }
 
-// SetKnownPins implements writer.Session.
-func (s *session) SetKnownPins(ctx context.Context, pins region.Pins) error {
+// SaveAllRegionPins implements writer.Session.
+func (s *session) SaveAllRegionPins(ctx context.Context, pins region.Pins) error {
 	return s.write(ctx, nil, func(t *tables) error { t.knownPins = pins; return nil })
 }
 

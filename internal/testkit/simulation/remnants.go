@@ -96,18 +96,18 @@ func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, er
 			first[r.Origin] = r.Seq
 		}
 	}
-	return store.ErasureResidue{OldestRelease: first}, err
+	return store.ErasureResidue{OldestHandleTombstones: first}, err
 }
 
 // ReleasedHandles implements gc.Store.
-func (d *simStore) ReleasedHandles(_ context.Context, after string, limit int) (page []store.LifecyclePart, err error) {
+func (d *simStore) ReleasedHandles(_ context.Context, after string, limit int) (page []store.LifecycleRow, err error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range t.rows.Class(region.Handle) {
 		if memrows.IsRelease(row) && row.Key > after && len(page) < limit {
-			page = append(page, store.LifecyclePart{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
+			page = append(page, store.LifecycleRow{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
 		}
 	}
 	return page, nil

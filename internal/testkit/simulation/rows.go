@@ -74,10 +74,10 @@ func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reserv
 	return t.rows.Reservations(limit), nil
 }
 
-// Spellings returns no alternative Unicode spellings of a handle, because simulated clients use only ASCII handles.
-func (d *simStore) Spellings(string) []string { return nil }
+// UnnormalizedHandleNames returns no alternative Unicode spellings of a handle, because simulated clients use only ASCII handles.
+func (d *simStore) UnnormalizedHandleNames(string) []string { return nil }
 
-// FieldTombstones, CollectableTexts and LoadTexts serve the garbage collection of removed fields and deleted text.
+// FieldTombstones, TextsNeedingGC and PreloadTexts serve the garbage collection of removed fields and deleted text.
 
 func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limit int) (page []store.FieldTombstone, err error) {
 	t, err := d.readDurable(ctx)
@@ -92,14 +92,14 @@ func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limi
 	for _, row := range prefs {
 		if row.Register.Null && cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.MemberName, after.Name)) > 0 && len(page) < limit {
 			page = append(page, store.FieldTombstone{
-				Field: state.Member{Key: row.Key, Name: row.MemberName}, Register: row.Register, MayBeLast: !set[row.Key] && last[row.Key] == row.MemberName,
+				Field: state.Member{Key: row.Key, Name: row.MemberName}, Register: row.Register, MayBeRecordsLastRow: !set[row.Key] && last[row.Key] == row.MemberName,
 			})
 		}
 	}
 	return page, nil
 }
 
-func (d *simStore) CollectableTexts(ctx context.Context, after string, limit int) (keys []string, err error) {
+func (d *simStore) TextsNeedingGC(ctx context.Context, after string, limit int) (keys []string, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
@@ -115,4 +115,4 @@ func (d *simStore) CollectableTexts(ctx context.Context, after string, limit int
 	return slices.Compact(keys[:min(len(keys), limit)]), nil
 }
 
-func (d *simStore) LoadTexts(context.Context, ...string) (size int, err error) { return 0, nil }
+func (d *simStore) PreloadTexts(context.Context, ...string) (size int, err error) { return 0, nil }

@@ -57,7 +57,7 @@ func (s simulated) crash()         { s.restart(false, nil) }
 func (s simulated) overtake() {
 	s.change(func() {
 		s.tables = s.tables.clone()
-		s.tables.head.Commits++
+		s.tables.head.CommitCount++
 		s.tables.writer = uuid.New()
 	})
 }
@@ -96,7 +96,7 @@ func (p *inPostgres) create(template string) {
 
 func (p *inPostgres) start() (node.Store, func()) {
 	wire := regiontest.NewDBProxy(p.t, p.dsn)
-	s, err := store.Open(context.Background(), store.Config{DSN: wire.DSN, Region: p.name, PartitionEntries: partition})
+	s, err := store.Open(context.Background(), store.Config{DSN: wire.DSN, Region: p.name, EntriesPerPartition: partition})
 	must(p.t, err)
 	p.t.Cleanup(s.Close)
 	return writer.Postgres{Store: s}, func() {

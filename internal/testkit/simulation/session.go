@@ -23,7 +23,7 @@ type session struct {
 	restarts, disconnects int // the database's restart and disconnect counts when the session connected; a change breaks the session
 	shareNumber           int // the session's ordinal among those whose commits readers can see; 0 until reads are enabled
 
-	head               store.Head
+	head               store.LogHead
 	initialCommitCount int64 // the commit count when the session began
 	positions          map[crdt.Origin]region.LogProgress
 	lastWriter         uuid.UUID
@@ -84,7 +84,7 @@ func (s *session) load() {
 	}
 	t := d.tables
 	s.latest, s.pins = t, t.pins
-	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.Commits, maps.Clone(t.positions), t.writer, t.suspicion, t.world
+	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.CommitCount, maps.Clone(t.positions), t.writer, t.suspicion, t.world
 	s.escrowAccount, s.synced = cmp.Or(t.escrowAccount, region.EscrowAccount{Name: t.head.Origin}), t.synced
 	s.stableUnsynced = t.stableUnsynced
 	if t.identity != d.identity {
@@ -102,11 +102,11 @@ var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUn
 // EscrowAccount implements writer.Session.
 func (s *session) EscrowAccount() region.EscrowAccount { return s.escrowAccount }
 
-// StableUnsynced implements writer.Session.
-func (s *session) StableUnsynced() crdt.Vector { return s.stableUnsynced }
+// UnsyncedLogsStableUpTo implements writer.Session.
+func (s *session) UnsyncedLogsStableUpTo() crdt.Vector { return s.stableUnsynced }
 
-// Synced implements writer.Session.
-func (s *session) Synced() bool { return s.synced }
+// SyncedWithPeers implements writer.Session.
+func (s *session) SyncedWithPeers() bool { return s.synced }
 
 // Ping implements writer.Session.
 func (s *session) Ping(context.Context) error { _, err := s.read(); return err }
@@ -121,9 +121,9 @@ func (s *session) read() (*tables, error) {
 	return t, err
 }
 
-// Fill implements writer.Session. It simulates the row cache: once reads are enabled, only handles and idempotency keys
+// LoadReadSet implements writer.Session. It simulates the row cache: once reads are enabled, only handles and idempotency keys
 // cost a database query.
-func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
+func (s *session) LoadReadSet(_ context.Context, rows *state.Rows) (err error) {
 	s.disk.mu.Lock()
 	t := s.latest
 	s.disk.mu.Unlock()
@@ -136,8 +136,8 @@ func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 	return err
 }
 
-// ReadInbox implements writer.Session.
-func (s *session) ReadInbox(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+// ReadReceivedEntries implements writer.Session.
+func (s *session) ReadReceivedEntries(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	t, err := s.read()
 	if err != nil {
 		return nil, err
@@ -145,8 +145,8 @@ func (s *session) ReadInbox(_ context.Context, log crdt.Origin, from uint64, max
 	return page(t.entriesFrom(log, from), maxBytes), nil
 }
 
-// Entry implements writer.Session.
-func (s *session) Entry(_ context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error) {
+// ReadLogEntry implements writer.Session.
+func (s *session) ReadLogEntry(_ context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error) {
 	t, err := s.read()
 	if err != nil {
 		return nil, false, err
@@ -158,11 +158,11 @@ func (s *session) Entry(_ context.Context, log crdt.Origin, seq uint64) (*region
 }
 
 // WasCommitted implements writer.Session.
-func (s *session) WasCommitted(e *region.Entry, head store.Head) (bool, error) {
+func (s *session) WasCommitted(e *region.Entry, head store.LogHead) (bool, error) {
 	switch {
 	case s.head.Origin == e.Origin && s.head.Seq == e.Seq && s.head.Checksum == e.Checksum:
 		return true, nil
-	case s.moved == "" && s.head.Origin == head.Origin && s.head.LogHead == head.LogHead && s.head.Commits > head.Commits:
+	case s.moved == "" && s.head.Origin == head.Origin && s.head.LogHead == head.LogHead && s.head.CommitCount > head.CommitCount:
 		return false, nil
 	}
 	return false, store.ErrUnknownOutcome
@@ -179,10 +179,10 @@ func (s *session) EnableReads() {
 
 // advanceLogHead records the new end of the region's log after a durable commit, and makes the commit visible to
 // readers.
-func (s *session) advance(to store.Head) {
+func (s *session) advance(to store.LogHead) {
 	s.disk.change(func() {
 		if s.head = to; s.shareNumber > 0 {
-			s.disk.visible = visibleCommit{s, s.latest, to.Commits}
+			s.disk.visible = visibleCommit{s, s.latest, to.CommitCount}
 		}
 	})
 }
@@ -193,9 +193,9 @@ func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 // The accessors below implement writer.Session.
 
 func (s *session) ID() uuid.UUID                                 { return s.id }
-func (s *session) LastWriter() uuid.UUID                         { return s.lastWriter }
-func (s *session) IdentityMismatch() string                      { return s.moved }
-func (s *session) Suspicion() region.RollbackSuspicion           { return s.suspicion }
-func (s *session) World() region.World                           { return s.world }
-func (s *session) Head() store.Head                              { return s.head }
+func (s *session) PreviousSessionID() uuid.UUID                  { return s.lastWriter }
+func (s *session) DatabaseMismatchReason() string                { return s.moved }
+func (s *session) RollbackSuspicion() region.RollbackSuspicion   { return s.suspicion }
+func (s *session) Membership() region.World                      { return s.world }
+func (s *session) Head() store.LogHead                           { return s.head }
 func (s *session) Positions() map[crdt.Origin]region.LogProgress { return s.positions }

@@ -50,7 +50,7 @@ func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
 			err = errDown
 			return true
 		default:
-			return t.writer == now.session.id && asked.commitCount <= t.head.Commits && t.head.Commits <= now.commitCount
+			return t.writer == now.session.id && asked.commitCount <= t.head.CommitCount && t.head.CommitCount <= now.commitCount
 		}
 	})
 	if err == nil && waited != nil {
@@ -106,7 +106,7 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.Floor, EstimatedRows: int64(len(t.rows)), Format: format.Initial}
+	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.MaxPurgedStamp, EstimatedRows: int64(len(t.rows)), Format: format.Initial}
 	own := t.head
 	head.Logs[own.Origin] = region.LogProgress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
@@ -114,7 +114,7 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 			head.Format = max(head.Format, at.Class.MinFormat())
 		}
 	}
-	head.Format, head.HasDeletions = max(head.Format, own.Format), own.Format > 0
+	head.Format, head.HasDeletions = max(head.Format, own.MaxAppliedFormat), own.MaxAppliedFormat > 0
 	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), UnappliedEntries: sequence(t.unapplied())})
 }
 
@@ -139,16 +139,16 @@ func (d *simStore) readLatest() (*tables, error) {
 	return d.read()
 }
 
-// Peers implements node.Store.
-func (d *simStore) Peers(_ context.Context, names []string) (peers []store.Peer, err error) {
+// RegisterAndListPeers implements node.Store.
+func (d *simStore) RegisterAndListPeers(_ context.Context, names []string) (peers []store.Peer, err error) {
 	err = d.edit(func(t *tables) {
 		for _, name := range names {
 			if _, known := t.peers[name]; !known {
-				t.peers[name] = store.Peer{Region: name, Registered: true, Reported: time.Now(), Stored: crdt.Vector{}, Applied: crdt.Vector{}}
+				t.peers[name] = store.Peer{Region: name, HoldsLogRetention: true, LastReportAt: time.Now(), StoredUpTo: crdt.Vector{}, AppliedUpTo: crdt.Vector{}}
 			}
 		}
 		for _, p := range t.peers {
-			p.Head = region.Position{} // no caller uses the peer's saved log head
+			p.LogHead = region.Position{} // no caller uses the peer's saved log head
 			peers = append(peers, p)
 		}
 	})
@@ -159,23 +159,23 @@ func (d *simStore) Peers(_ context.Context, names []string) (peers []store.Peer,
 func (d *simStore) SavePeers(_ context.Context, peers []store.Peer) error {
 	return d.edit(func(t *tables) {
 		for _, p := range peers {
-			if p.Head.Origin == (crdt.Origin{}) {
-				p.Head = t.peers[p.Region].Head
+			if p.LogHead.Origin == (crdt.Origin{}) {
+				p.LogHead = t.peers[p.Region].LogHead
 			}
-			if p.Registered && d.deregistered[p.Region] && !t.peers[p.Region].Registered {
+			if p.HoldsLogRetention && d.deregistered[p.Region] && !t.peers[p.Region].HoldsLogRetention {
 				d.reregisteredAt[p.Region] = time.Now()
 			}
 			t.peers[p.Region] = p
-			if !p.Registered {
+			if !p.HoldsLogRetention {
 				d.deregistered[p.Region] = true
 			}
 		}
-		d.ranWithoutPeers = d.ranWithoutPeers || len(peers) > 0 && !slices.ContainsFunc(peers, func(p store.Peer) bool { return p.Registered })
+		d.ranWithoutPeers = d.ranWithoutPeers || len(peers) > 0 && !slices.ContainsFunc(peers, func(p store.Peer) bool { return p.HoldsLogRetention })
 	})
 }
 
-// Vote implements election.Store.
-func (d *simStore) Vote(context.Context) (region.Vote, int64, error) {
+// LoadVote implements election.Store.
+func (d *simStore) LoadVote(context.Context) (region.Vote, int64, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return region.Vote{}, 0, err
@@ -255,9 +255,11 @@ func (d *simStore) PurgeConflicts(context.Context, int64, int64) (int64, error) 
 func (d *simStore) LogSize(context.Context, crdt.Origin) (int64, error)         { return 0, nil }
 func (d *simStore) RowCounts(context.Context) (store.RowCounts, error)          { return store.RowCounts{}, nil }
 
-func (d *simStore) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
-func (d *simStore) Address() string                            { return d.name }
-func (d *simStore) Close()                                     {}
+func (d *simStore) DiskUsage(context.Context) (store.DiskUsage, error) {
+	return store.DiskUsage{WALBytes: -1}, nil
+}
+func (d *simStore) Address() string { return d.name }
+func (d *simStore) Close()          {}
 
 // Problems implements node.Store.
 func (d *simStore) Problems() []region.Problem { return nil }

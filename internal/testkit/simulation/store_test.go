@@ -75,7 +75,7 @@ func TestStore_HasOneWriter(t *testing.T) {
 		_, errJoin := session.BeginInstall(ctx)
 		for what, err := range map[string]error{
 			"commit": session.Commit(ctx, put("k", "old")), "epoch": session.BeginEpoch(ctx, 2, region.NoSuspicion),
-			"suspicion": session.SetSuspicion(ctx, region.SuspectRollback), "join": errJoin,
+			"suspicion": session.SetRollbackSuspicion(ctx, region.SuspectRollback), "join": errJoin,
 		} {
 			if !errors.Is(err, region.ErrFenced) {
 				t.Errorf("%s: %v, want %v", what, err, region.ErrFenced)
@@ -83,8 +83,8 @@ func TestStore_HasOneWriter(t *testing.T) {
 		}
 		kill()
 		next := acquire(t, b)
-		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.Suspicion() == region.SuspectRollback {
-			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.Suspicion())
+		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.RollbackSuspicion() == region.SuspectRollback {
+			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.RollbackSuspicion())
 		}
 		next.Close()
 	})
@@ -97,15 +97,15 @@ func TestStore_PlansWithoutTheDatabase(t *testing.T) {
 		s, _ := server.start()
 		session := acquire(t, s)
 		must(t, session.Commit(t.Context(), put("k", "1")))
-		must(t, session.Fill(t.Context(), put("k", "").Rows)) // from now on it knows which keys there are
+		must(t, session.LoadReadSet(t.Context(), put("k", "").Rows)) // from now on it knows which keys there are
 		server.crash()
 		c, head := put("k", "2"), session.Head()
-		if err := session.Fill(t.Context(), c.Rows); err != nil || c.Rows.Profile["k"].New.Value != "1" {
+		if err := session.LoadReadSet(t.Context(), c.Rows); err != nil || c.Rows.Profile["k"].New.Value != "1" {
 			t.Errorf("the writer plans on %+v, %v", c.Rows.Profile["k"], err)
 		}
 		e := &region.Entry{Origin: head.Origin, Seq: 1, FirstOrdinal: 1, CommittedAt: time.Unix(0, 0)}
 		e.Encode(nil, head.Checksum)
-		c.Entry = e
+		c.LocalEntry = e
 		if err := session.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknownOutcome) {
 			t.Errorf("the commit: %v, want %v", err, store.ErrUnknownOutcome)
 		}
@@ -148,7 +148,7 @@ func acquire(t testing.TB, s writer.Store) writer.Session {
 
 // put is a commit that sets a profile.
 func put(key, value string) *store.Commit {
-	c := &store.Commit{Rows: state.NewRows(), Account: &state.LedgerDelta{}}
+	c := &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}}
 	now := crdt.Register{Value: value, Meta: crdt.Meta{Stamp: 1, Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: 1, Ordinal: uint64(len(value))}}
 	c.Rows.Profile[key] = &state.RowChange[crdt.Register]{New: now}
 	return c

@@ -20,7 +20,7 @@ import (
 // tables is the content of a region's database after a commit. It is immutable: each commit makes a copy, so that
 // backups, snapshots and readers can keep a reference.
 type tables struct {
-	head            store.Head
+	head            store.LogHead
 	writer          uuid.UUID // the session that committed last
 	identity        int       // the database instance in which the current log began; a mismatch reveals a restored dump
 	suspicion       region.RollbackSuspicion
@@ -143,7 +143,7 @@ func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) 
 				t.edited[c.Key] = t.applied()
 			}
 		}
-		t.head.Format = max(t.head.Format, version)
+		t.head.MaxAppliedFormat = max(t.head.MaxAppliedFormat, version)
 		for key, response := range once {
 			t.idempotency[key], t.keyStoredAt[key] = response, cmp.Or(t.keyStoredAt[key], time.Now())
 		}
@@ -163,7 +163,7 @@ func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.EventCounts)
 }
 
 // balanceLedger adjusts the event counts (the ledger) of the named region's logs to match the rows after a snapshot is
-// installed, as store.Install does.
+// installed, as store.SnapshotInstallTx does.
 func (t *tables) balanceLedger(name string) {
 	live := t.rows.Live()
 	for ledgerKey := range t.ledger {
@@ -187,7 +187,7 @@ var digestSeed = maphash.MakeSeed()
 // pace.
 func (t *tables) comparableRows() []string {
 	rows := t.replicatedRows()
-	if t.head.Format >= format.Erasure {
+	if t.head.MaxAppliedFormat >= format.Erasure {
 		rows = maps.Clone(rows)
 		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
 	}
