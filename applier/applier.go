@@ -80,7 +80,7 @@ func (a *Applier) Run(ctx context.Context) error {
 		if time.Since(begin) > a.cfg.RetryMax {
 			a.backoff = a.cfg.RetryMin
 		}
-		up := a.peer.Up()
+		up := a.peer.LinkUp()
 		select {
 		case <-up:
 			up = nil
@@ -101,7 +101,7 @@ func (a *Applier) readOnce(ctx context.Context) error {
 		return err
 	}
 	select {
-	case <-a.peer.Up():
+	case <-a.peer.LinkUp():
 	case <-ctx.Done():
 		return ctx.Err()
 	}

@@ -80,10 +80,10 @@ var errorCauses = []struct {
 	cause string
 }{
 	{stream.ErrLinkLost, causeLinkLost},
-	{stream.ErrHeartbeat, causeNoHeartbeat},
+	{stream.ErrHeartbeatsStopped, causeNoHeartbeat},
 	{stream.ErrConsumerDeleted, causeConsumerDeleted},
-	{stream.ErrNoLog, causeNoLog},
-	{stream.ErrPositionAhead, causePositionAhead},
+	{stream.ErrPeerStreamMissing, causeNoLog},
+	{stream.ErrPositionBeyondStream, causePositionAhead},
 	{errStreamBehind, causeStreamBehind},
 	{errStalled, causeStalled},
 	{errOvertaken, causeOvertaken},

@@ -47,7 +47,7 @@ func BenchmarkConsume_Backlog(b *testing.B) {
 // fill serves a stream of some entries of n events each.
 func fill(b *testing.B, entries, n int) *stream.Server {
 	server, err := stream.Serve(stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: b.TempDir(), StreamBytes: 8 << 30, Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: b.TempDir(), StreamBytes: 8 << 30, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		b.Fatal(err)
@@ -55,7 +55,7 @@ func fill(b *testing.B, entries, n int) *stream.Server {
 	b.Cleanup(func() { _ = server.Close() })
 	log := server.Log(us)
 	if err = log.Recreate(b.Context(), 1); err == nil {
-		err = log.Expose(b.Context())
+		err = log.ExposeToPeers(b.Context())
 	}
 	if err != nil {
 		b.Fatal(err)
@@ -81,7 +81,7 @@ func publish(b *testing.B, log *stream.Log, entries, n int) {
 
 func newReader(b *testing.B, address string, sink applier.Sink) *applier.Applier {
 	quiet := slog.New(slog.DiscardHandler)
-	peer, err := stream.Dial(stream.PeerConfig{Self: "eu", Name: "us", Address: address, Logger: quiet})
+	peer, err := stream.Dial(stream.PeerConfig{LocalRegion: "eu", PeerRegion: "us", Address: address, Logger: quiet})
 	if err != nil {
 		b.Fatal(err)
 	}

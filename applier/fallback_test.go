@@ -117,7 +117,7 @@ func TestApplier_ReturnsToTheStream(t *testing.T) {
 		}
 	})
 	w.awaitGrowth(t, 500)
-	check(t, w.log.Expose(t.Context()))
+	check(t, w.log.ExposeToPeers(t.Context()))
 	eventually(t, "the stream brings entries", func() bool {
 		return w.value(t, "applier_entries_total")-w.value(t, "applier_log_read_entries_total") > 500
 	})

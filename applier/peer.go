@@ -10,7 +10,7 @@ import (
 // Peer is the connection to a peer's stream. Its methods, and those of a Session, are documented in package
 // stream.
 type Peer interface {
-	Up() <-chan struct{}
+	LinkUp() <-chan struct{}
 	Connected() bool
 	State(ctx context.Context) (stream.State, error)
 	Open(ctx context.Context, state stream.State, after uint64) (Session, error)

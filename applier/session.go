@@ -37,8 +37,8 @@ func (a *Applier) runSession(ctx context.Context) error {
 		return err
 	}
 	defer s.Close()
-	a.metrics.pending.Set(float64(state.Last - at.seq))
-	for knownLast := state.Last; ; {
+	a.metrics.pending.Set(float64(state.LastSeq - at.seq))
+	for knownLast := state.LastSeq; ; {
 		at, err = a.deliverNextBatch(ctx, s, batch{origin: state.Origin, end: at})
 		switch now := storedTail(a.sink, state.Origin); {
 		case errors.Is(err, errStreamIdle):
@@ -68,10 +68,10 @@ func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uin
 		return knownLast, nil
 	}
 	state, err := a.peer.State(ctx)
-	if err == nil && state.Last <= at.seq && storedTail(a.sink, head.Origin).seq < head.Seq {
-		err = fmt.Errorf("%w: it has up to %d, the log up to %d of %s", errStreamBehind, state.Last, head.Seq, head.Origin)
+	if err == nil && state.LastSeq <= at.seq && storedTail(a.sink, head.Origin).seq < head.Seq {
+		err = fmt.Errorf("%w: it has up to %d, the log up to %d of %s", errStreamBehind, state.LastSeq, head.Seq, head.Origin)
 	}
-	return state.Last, err
+	return state.LastSeq, err
 }
 
 // catchUpToStreamStart returns the log position after which to read the stream. It first fetches over HTTP the entries
@@ -82,14 +82,14 @@ func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uin
 func (a *Applier) startPosition(ctx context.Context, state stream.State) (logTail, error) {
 	at := storedTail(a.sink, state.Origin)
 	wrong := a.fault.seq == at.seq+1 && a.fault.count > 1
-	if !wrong && at.seq+1 >= state.First {
+	if !wrong && at.seq+1 >= state.FirstSeq {
 		return at, nil
 	}
 	a.fault.count = 0 // reset, so that the stream is tried again if the HTTP read fails too
-	to := region.Position{Origin: state.Origin, Seq: max(at.seq+1, state.First-1)}
+	to := region.Position{Origin: state.Origin, Seq: max(at.seq+1, state.FirstSeq-1)}
 	at, err := a.readLog(ctx, at, to, true)
 	if now := a.cfg.Head(a.cfg.Peer).Origin; err != nil && now.Epoch > state.Origin.Epoch {
-		return at, fmt.Errorf("%w: it holds %s from entry %d on, the log is %s now (%w)", errStreamBehind, state.Origin, state.First, now, err)
+		return at, fmt.Errorf("%w: it holds %s from entry %d on, the log is %s now (%w)", errStreamBehind, state.Origin, state.FirstSeq, now, err)
 	}
 	if err != nil && wrong && isBadEntry(a.fault.err) && !errors.Is(err, region.ErrTrimmed) {
 		return at, &stopError{error: fmt.Errorf("%w (%w)", a.fault.err, err), holder: a.cfg.Peer}
@@ -109,7 +109,7 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (log
 		switch last.Seq {
 		case 0:
 			wait, end = stream.IdleTimeout, errStreamIdle
-		case last.Last:
+		case last.StreamLastSeq:
 			wait = 0
 		}
 		m, ok, err := s.Next(wait)
@@ -137,7 +137,7 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (log
 		return b.end, failed
 	}
 	a.markRecovered(b.origin, last.Seq)
-	a.metrics.pending.Set(float64(last.Last - last.Seq))
+	a.metrics.pending.Set(float64(last.StreamLastSeq - last.Seq))
 	return b.end, nil
 }
 

@@ -49,10 +49,10 @@ func newWorld(t testing.TB, rtt time.Duration) *world {
 	t.Helper()
 	w := &world{us: newHistory(us, ""), sink: newSink()}
 	w.cfg = stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	}
 	w.serve(t)
-	w.cfg.Listen = w.server.Address() // the same one after a restart
+	w.cfg.ListenAddress = w.server.Address() // the same one after a restart
 	w.usHTTP = newLogServer(t, w.us)
 	w.lay(t, rtt)
 	w.recreate(t, 1)
@@ -109,7 +109,7 @@ func remake(t testing.TB, log *stream.Log, first uint64) {
 func (w *world) recreate(t testing.TB, first uint64) {
 	t.Helper()
 	remake(t, w.log, first)
-	if err := w.log.Expose(t.Context()); err != nil {
+	if err := w.log.ExposeToPeers(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -130,7 +130,7 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 	}
 	w.reg, w.logged = prometheus.NewRegistry(), &logtest.Log{}
 	log := slog.New(slog.NewTextHandler(w.logged, nil))
-	peer, err := stream.Dial(stream.PeerConfig{Self: "eu", Name: "us", Address: w.topo.Address("eu", "us", topology.NATS), Logger: log})
+	peer, err := stream.Dial(stream.PeerConfig{LocalRegion: "eu", PeerRegion: "us", Address: w.topo.Address("eu", "us", topology.NATS), Logger: log})
 	if err != nil {
 		t.Fatal(err)
 	}

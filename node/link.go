@@ -53,11 +53,11 @@ func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoin
 // connect creates a link to the peer at the endpoint r. The connection is established in the background.
 func (n *Node) connect(r streamEndpoint) (*peerLink, error) {
 	c := stream.PeerConfig{
-		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.namespace, Credentials: r.credentials,
+		LocalRegion: n.cfg.Region, PeerRegion: r.name, Address: r.address, Namespace: r.namespace, CredentialsFile: r.credentials,
 		Trust: n.trust, OnReport: n.tracker.ObserveReport, Logger: n.cfg.Logger,
 	}
 	if r.usesNATSCluster {
-		c.ConfirmInstance = n.peerProcessIDChecker(r.name)
+		c.ConfirmInstanceID = n.peerProcessIDChecker(r.name)
 	}
 	peer, err := n.cfg.Machine.DialPeer(c)
 	if err != nil {

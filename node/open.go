@@ -96,12 +96,12 @@ func (n *Node) openStream() (err error) {
 	streamBytes := n.cfg.Topology.Retention.MaxStreamBytes
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
 		n.stream, err = n.cfg.Machine.ConnectCluster(stream.ClusterConfig{
-			Region: n.cfg.Region, World: c.NamePrefix, Instance: n.instanceID, URL: c.URL(), Credentials: c.Credentials,
+			Region: n.cfg.Region, Namespace: c.NamePrefix, InstanceID: n.instanceID, URL: c.URL(), CredentialsFile: c.Credentials,
 			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
 		n.stream, err = n.cfg.Machine.ServeStream(stream.Config{
-			Region: n.cfg.Region, Listen: n.localRegion.NATS, Monitor: n.localRegion.NATSMonitor, StoreDir: n.cfg.StoreDir,
+			Region: n.cfg.Region, ListenAddress: n.localRegion.NATS, MonitorAddress: n.localRegion.NATSMonitor, StoreDir: n.cfg.StoreDir,
 			StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	}

@@ -66,7 +66,7 @@ func TestStock_IsFrozenIfTheStreamIsBeingRefilled(t *testing.T) {
 	own := crdt.Origin{Region: "us", Epoch: w.Status(t, "us").Epoch}
 	w.Stop(t, "us")
 	server, err := stream.Serve(stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: w.Config("us").StoreDir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: w.Config("us").StoreDir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)

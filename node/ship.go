@@ -78,8 +78,8 @@ func (g rollbackGuardedLog) Recreate(ctx context.Context, first uint64) error {
 	if err != nil {
 		return err
 	}
-	e, err := region.Decode(tail.Last.Payload)
-	readable := err == nil && e.Origin == tail.Origin && e.Seq == tail.Last.Seq
+	e, err := region.Decode(tail.LastEntry.Payload)
+	readable := err == nil && e.Origin == tail.Origin && e.Seq == tail.LastEntry.Seq
 	local := g.node.tracker.Local()
 	if why := detectRollback(tail, local.Origin, local.Head); why != "" && readable {
 		return fmt.Errorf("the stream is kept because it may have entries that the database lacks: %s", why)
@@ -108,7 +108,7 @@ func (n *Node) checkStreamForRollback(ctx context.Context, origin crdt.Origin, h
 			why := detectRollback(tail, origin, head)
 			// A stream that was still being rebuilt from the database may lack the newest entries, so it cannot rule
 			// out a rollback (I18).
-			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refilling
+			whole := why == "" && tail.Origin == origin && tail.DamageReason == "" && !tail.Refilling
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{HighestKnownEpoch: tail.Origin.Epoch, Reason: why}, MatchesDatabase: whole, HoldsEarlierEpoch: behind}
 		}
@@ -146,9 +146,9 @@ func (n *Node) streamTail(ctx context.Context, origin crdt.Origin) (stream.Tail,
 // detectRollback returns a description of how the stream's tail shows that the database was rolled back, or "" if it
 // does not. The database's log is origin, and ends at head.
 func detectRollback(tail stream.Tail, origin crdt.Origin, head region.LogHead) string {
-	last := tail.Last.Seq
-	if last == 0 && tail.Damage == "" { // the stream is empty because retention has trimmed all of its entries
-		last = max(tail.Next, 1) - 1
+	last := tail.LastEntry.Seq
+	if last == 0 && tail.DamageReason == "" { // the stream is empty because retention has trimmed all of its entries
+		last = max(tail.NextSeq, 1) - 1
 	}
 	switch {
 	case tail.Origin.Epoch > origin.Epoch:
@@ -160,7 +160,7 @@ func detectRollback(tail stream.Tail, origin crdt.Origin, head region.LogHead) s
 	case last == 0 || last < head.Seq:
 		return ""
 	}
-	e, err := region.Decode(tail.Last.Payload)
+	e, err := region.Decode(tail.LastEntry.Payload)
 	if err != nil || e.Checksum == head.Checksum {
 		return "" // an undecodable entry is no sign of a rollback; the shipper rebuilds a damaged stream
 	}

@@ -20,7 +20,7 @@ func BenchmarkShip(b *testing.B) {
 			s := start(b, newOutbox(us), shipped, us)
 			eventually(b, "it follows", func() bool {
 				tail, err := l.Tail(context.Background())
-				return err == nil && tail.Damage == "" && !tail.Refilling && tail.Next == 1
+				return err == nil && tail.DamageReason == "" && !tail.Refilling && tail.NextSeq == 1
 			})
 			payload := bench.NewLog(us, bench.NewWrites(1).All()).Next(b, n).Payload
 			b.ReportAllocs()

@@ -41,12 +41,12 @@ func TestShipper_GoesOnWithTheNextEpoch(t *testing.T) {
 // readAs reads the stream as a peer does, and expects to find a whole log.
 func readAs(t *testing.T, srv *stream.Server, origin crdt.Origin, o *outbox) {
 	t.Helper()
-	p, err := stream.Dial(stream.PeerConfig{Self: "eu", Name: "us", Address: srv.Address(), Logger: slog.New(slog.DiscardHandler)})
+	p, err := stream.Dial(stream.PeerConfig{LocalRegion: "eu", PeerRegion: "us", Address: srv.Address(), Logger: slog.New(slog.DiscardHandler)})
 	check(t, err)
 	defer p.Close()
-	<-p.Up()
+	<-p.LinkUp()
 	state, err := p.State(t.Context())
-	if want := (stream.State{Origin: origin, First: 1, Last: o.head()}); err != nil || state != want {
+	if want := (stream.State{Origin: origin, FirstSeq: 1, LastSeq: o.head()}); err != nil || state != want {
 		t.Fatalf("a reader finds %+v, want %+v (%v)", state, want, err)
 	}
 	session, err := p.Open(t.Context(), state, 0)

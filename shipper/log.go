@@ -41,5 +41,5 @@ type Stream interface {
 	Publish(ctx context.Context, records []region.EncodedEntry) error
 	Trim(ctx context.Context, first uint64) error
 	Recreate(ctx context.Context, first uint64) error
-	Expose(ctx context.Context) error
+	ExposeToPeers(ctx context.Context) error
 }

@@ -203,6 +203,6 @@ func (s *faultyStream) Recreate(ctx context.Context, first uint64) error {
 	return s.faults.around(func() error { return s.Stream.Recreate(ctx, first) })
 }
 
-func (s *faultyStream) Expose(ctx context.Context) error {
-	return s.faults.around(func() error { return s.Stream.Expose(ctx) })
+func (s *faultyStream) ExposeToPeers(ctx context.Context) error {
+	return s.faults.around(func() error { return s.Stream.ExposeToPeers(ctx) })
 }

@@ -36,9 +36,9 @@ func (s *Shipper) mayRenew() bool { return time.Since(s.lastRebuild) >= s.cfg.Re
 func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
 	switch {
 	case f == nil && tail.OverHalfFull: // the stream is large, so its size limit would evict the older entries again
-		return max(bounds.FirstRetained, tail.First)
-	case f != nil && tail.Refilling && s.refusals > 0 && tail.Last.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
-		half := (tail.Last.Seq - tail.First) / 2
+		return max(bounds.FirstRetained, tail.FirstSeq)
+	case f != nil && tail.Refilling && s.refusals > 0 && tail.LastEntry.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
+		half := (tail.LastEntry.Seq - tail.FirstSeq) / 2
 		s.oldestFittingSeq = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
 		return s.oldestFittingSeq
 	}

@@ -19,7 +19,7 @@ func shipped(t *testing.T, n int) (*stream.Log, *outbox) {
 	l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
 	check(t, l.Recreate(t.Context(), 1))
 	check(t, l.Publish(t.Context(), o.commit(n)))
-	check(t, l.Expose(t.Context()))
+	check(t, l.ExposeToPeers(t.Context()))
 	o.stored = o.head()
 	return l, o
 }
@@ -38,7 +38,7 @@ func begun(t *testing.T, l *stream.Log) uint64 {
 	t.Helper()
 	tail, err := l.Tail(t.Context())
 	check(t, err)
-	return tail.InitialSeq
+	return tail.FirstSeqAtCreation
 }
 
 // A restored database reads from the stream what was written since the backup. So the stream that an erasure leaves has every
@@ -75,7 +75,7 @@ func TestRebuild_AfterHarmKeepsAllThatTheOutboxHas(t *testing.T) {
 			start(t, o, l, us)
 			eventually(t, "the stream is rebuilt", func() bool {
 				tail, err := l.Tail(context.Background())
-				return err == nil && tail.InitialSeq == 11
+				return err == nil && tail.FirstSeqAtCreation == 11
 			})
 			awaitStream(t, l, o, 11, 50)
 		})
@@ -90,7 +90,7 @@ func TestRebuild_CrashAnywhere(t *testing.T) {
 	o.trim(11)
 	for n := 1; n <= 30; n++ { // later points are those of the next check
 		eventually(t, "a new stream", func() bool {
-			return errors.Join(l.Recreate(t.Context(), 1), l.Publish(t.Context(), all), l.Expose(t.Context())) == nil
+			return errors.Join(l.Recreate(t.Context(), 1), l.Publish(t.Context(), all), l.ExposeToPeers(t.Context())) == nil
 		})
 		hit := make(chan struct{})
 		f := &faults{crash: n, onHit: func() { close(hit) }}
@@ -121,7 +121,7 @@ func TestRebuild_ErasuresShareOne(t *testing.T) {
 	eventually(t, "the stream is trimmed", func() bool {
 		s.CheckEntry(0)
 		tail, err := l.Tail(context.Background())
-		return err == nil && tail.First == 21
+		return err == nil && tail.FirstSeq == 21
 	})
 	if first := begun(t, l); first != 11 || s.Expunge(second) {
 		t.Errorf("the stream was created with entry %d, want 11; the second erasure is done: %v", first, s.Expunge(second))
@@ -177,7 +177,7 @@ func (d smallDisk) Publish(ctx context.Context, records []region.EncodedEntry) e
 	if err != nil {
 		return err
 	}
-	if room := tail.InitialSeq + 40 - tail.Next; uint64(len(records)) > room {
+	if room := tail.FirstSeqAtCreation + 40 - tail.NextSeq; uint64(len(records)) > room {
 		return errors.Join(d.Log.Publish(ctx, records[:room]), errors.New("no space left on device"))
 	}
 	return d.Log.Publish(ctx, records)
@@ -211,11 +211,11 @@ func TestRebuild_OfAFullStream(t *testing.T) {
 	s := start(t, o, l, us)
 	awaitStream(t, l, o, 150, 150)
 	full, err := l.Tail(t.Context())
-	if err != nil || full.InitialSeq != 1 || full.First <= 3 {
-		t.Fatalf("the stream was created with entry %d and begins with %d (%v)", full.InitialSeq, full.First, err)
+	if err != nil || full.FirstSeqAtCreation != 1 || full.FirstSeq <= 3 {
+		t.Fatalf("the stream was created with entry %d and begins with %d (%v)", full.FirstSeqAtCreation, full.FirstSeq, err)
 	}
 	expunge(t, s, 2)
-	if first := begun(t, l); first != full.First {
-		t.Errorf("the new stream was created with entry %d, want %d", first, full.First)
+	if first := begun(t, l); first != full.FirstSeq {
+		t.Errorf("the new stream was created with entry %d, want %d", first, full.FirstSeq)
 	}
 }

@@ -75,8 +75,8 @@ func TestShipper_RebuildsAStreamThatTakesNoMore(t *testing.T) {
 		s.commits <- o.commit(1)[0]
 		awaitStream(t, l, o, 8, 11)
 		s.stop()
-		if tail, err := l.Tail(t.Context()); err != nil || tail.InitialSeq != first {
-			t.Errorf("after %d refusals the stream was begun with %d, %v; want %d", refusals, tail.InitialSeq, err, first)
+		if tail, err := l.Tail(t.Context()); err != nil || tail.FirstSeqAtCreation != first {
+			t.Errorf("after %d refusals the stream was begun with %d, %v; want %d", refusals, tail.FirstSeqAtCreation, err, first)
 		}
 	}
 }

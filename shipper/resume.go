@@ -35,7 +35,7 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	}
 	// After its disk was full, JetStream looks healthy but never accepts another entry, even once space is freed. Wait
 	// for a second failure, because a single one may be a timeout on a busy machine.
-	if f == nil && s.refusedSeq == tail.Next && s.refusals > 1 {
+	if f == nil && s.refusedSeq == tail.NextSeq && s.refusals > 1 {
 		f = &streamDefect{causeStuck, "it accepts no entries; its disk may be full"}
 	}
 	if f != nil {
@@ -44,30 +44,30 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if lacksOldestEntries(tail, bounds) && bounds.FirstRetained >= s.oldestFittingSeq && s.mayRenew() {
 		return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, nil)
 	}
-	s.expunge.setOldest(s.log.Origin, tail.InitialSeq)
-	s.logRebuild(tail.Next, bounds.Head) // report an earlier rebuild that succeeded although JetStream's response was lost
-	return tail.Next, nil
+	s.expunge.setOldest(s.log.Origin, tail.FirstSeqAtCreation)
+	s.logRebuild(tail.NextSeq, bounds.Head) // report an earlier rebuild that succeeded although JetStream's response was lost
+	return tail.NextSeq, nil
 }
 
 // findStreamDefect spot-checks the stream, and returns the first defect found, or nil. It reads the last entry, the
 // entry that each peer needs next, and the entry whose sequence number is suspect.
 func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
 	switch {
-	case tail.Next == 0:
-		return &streamDefect{causeAbsent, tail.Damage}, nil
-	case tail.Damage != "":
-		return &streamDefect{causeDamaged, tail.Damage}, nil
-	case tail.Last.Seq == 0:
+	case tail.NextSeq == 0:
+		return &streamDefect{causeAbsent, tail.DamageReason}, nil
+	case tail.DamageReason != "":
+		return &streamDefect{causeDamaged, tail.DamageReason}, nil
+	case tail.LastEntry.Seq == 0:
 		return checkEmpty(tail, bounds), nil
 	}
-	if f, err := s.compareWithOutbox(ctx, tail, bounds, tail.Last); f != nil || err != nil {
+	if f, err := s.compareWithOutbox(ctx, tail, bounds, tail.LastEntry); f != nil || err != nil {
 		return f, err
 	}
 	if f := checkTruncated(tail, bounds, s.nextSeq); f != nil {
 		return f, nil
 	}
 	for _, seq := range append(bounds.NextByPeer, suspect) {
-		if seq < tail.First || seq >= tail.Next {
+		if seq < tail.FirstSeq || seq >= tail.NextSeq {
 			continue
 		}
 		r, err := s.log.Stream.Read(ctx, seq) // JetStream notices damage only when it reads
@@ -88,20 +88,20 @@ func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bound
 // for example after a purge. This matters because a database that is restored from a backup replays the stream to
 // recover its later writes.
 func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
-	if tail.Last.Seq == 0 {
-		return tail.Next > bounds.FirstRetained
+	if tail.LastEntry.Seq == 0 {
+		return tail.NextSeq > bounds.FirstRetained
 	}
-	return tail.First > bounds.FirstRetained && !tail.OverHalfFull
+	return tail.FirstSeq > bounds.FirstRetained && !tail.OverHalfFull
 }
 
 // emptyStreamDefect returns a defect if an empty stream should hold entries. It returns nil if the stream is new or
 // being refilled, or if no peer needs the missing entries.
 func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
-	within := bounds.FirstNeeded <= tail.Next && tail.Next <= bounds.Head+1
-	if tail.Next == 1 || bounds.FirstRetained <= tail.Next && tail.Next <= bounds.FirstNeeded || tail.Refilling && within {
+	within := bounds.FirstNeeded <= tail.NextSeq && tail.NextSeq <= bounds.Head+1
+	if tail.NextSeq == 1 || bounds.FirstRetained <= tail.NextSeq && tail.NextSeq <= bounds.FirstNeeded || tail.Refilling && within {
 		return nil
 	}
-	return &streamDefect{causeEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, bounds.FirstRetained, bounds.Head)}
+	return &streamDefect{causeEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.NextSeq, bounds.FirstRetained, bounds.Head)}
 }
 
 // truncatedStreamDefect returns a defect if the stream has lost its newest entries, which shows when a peer has stored
@@ -115,8 +115,8 @@ func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect 
 		held = min(held, next-1)
 	}
 	for _, seq := range bounds.NextByPeer {
-		if read := min(seq-1, held); read >= tail.Next && !tail.Refilling {
-			return &streamDefect{causeRolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.Last.Seq, read)}
+		if read := min(seq-1, held); read >= tail.NextSeq && !tail.Refilling {
+			return &streamDefect{causeRolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.LastEntry.Seq, read)}
 		}
 	}
 	return nil
@@ -134,7 +134,7 @@ func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bound
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read entry %d of the outbox: %w", r.Seq, err)
-	case !known && r.Seq == tail.Last.Seq:
+	case !known && r.Seq == tail.LastEntry.Seq:
 		return &streamDefect{causeDiverged, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
 	case !known || sum == e.Checksum:
 		return nil, nil

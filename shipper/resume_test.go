@@ -96,8 +96,8 @@ func TestShipper_RebuildsFromTheFloor(t *testing.T) {
 	o.trim(61)
 	s := start(t, o, l, us)
 	awaitStream(t, l, o, 61, 100)
-	if tail, err := l.Tail(t.Context()); err != nil || tail.First != 61 {
-		t.Errorf("the stream begins with %d, want 61 (%v)", tail.First, err)
+	if tail, err := l.Tail(t.Context()); err != nil || tail.FirstSeq != 61 {
+		t.Errorf("the stream begins with %d, want 61 (%v)", tail.FirstSeq, err)
 	}
 	o.trim(101) // every peer has everything
 	check(t, l.Recreate(t.Context(), 1))
@@ -181,7 +181,7 @@ func TestShipper_FindsThatTheStreamIsGone(t *testing.T) {
 	check(t, os.RemoveAll(filepath.Join(dir, "jetstream")))
 	eventually(t, "its files are there again", func() bool {
 		tail, err := l.Tail(context.Background())
-		return err == nil && tail.Damage == ""
+		return err == nil && tail.DamageReason == ""
 	})
 	awaitStream(t, l, o, 1, 10)
 	s.stop()
@@ -196,18 +196,18 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 	}{
 		"emptied": {func(t *testing.T, l *stream.Log, _ *outbox) {
 			check(t, l.Recreate(t.Context(), 101))
-			check(t, l.Expose(t.Context()))
+			check(t, l.ExposeToPeers(t.Context()))
 		}, 1, "it is empty and waits for entry 101"},
 		"emptied, and nobody needs it": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.trim(101)
 			check(t, l.Recreate(t.Context(), 101))
-			check(t, l.Expose(t.Context()))
+			check(t, l.ExposeToPeers(t.Context()))
 		}, 101, ""},
 		"rolled back": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.want(91)
 			check(t, l.Recreate(t.Context(), 1))
 			check(t, l.Publish(t.Context(), o.records(1, 80)))
-			check(t, l.Expose(t.Context()))
+			check(t, l.ExposeToPeers(t.Context()))
 		}, 1, "it ends with entry 80, and a peer has stored 90"},
 		"wrong where a peer reads": {func(t *testing.T, l *stream.Log, o *outbox) {
 			o.want(50)
@@ -215,7 +215,7 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 			check(t, l.Publish(t.Context(), o.records(1, 49)))
 			check(t, l.Publish(t.Context(), otherHistory().commit(50)[49:]))
 			check(t, l.Publish(t.Context(), o.records(51, 100)))
-			check(t, l.Expose(t.Context()))
+			check(t, l.ExposeToPeers(t.Context()))
 		}, 1, "its entry 50 has checksum"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -247,7 +247,7 @@ func TestShipper_OffersWhatItHasRefilled(t *testing.T) {
 	s := start(t, o, l, us)
 	eventually(t, "the stream is offered", func() bool {
 		tail, err := l.Tail(context.Background())
-		return err == nil && !tail.Refilling && tail.Last.Seq == 100
+		return err == nil && !tail.Refilling && tail.LastEntry.Seq == 100
 	})
 	s.stop()
 	if s.log.Len() > 0 {

@@ -106,7 +106,7 @@ func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 	if next, err = s.catchUp(ctx, next); err != nil {
 		return 0, err
 	}
-	if err := s.log.Stream.Expose(ctx); err != nil {
+	if err := s.log.Stream.ExposeToPeers(ctx); err != nil {
 		return 0, err
 	}
 	s.resetBackoff()

@@ -26,7 +26,7 @@ var us = crdt.Origin{Region: "us", Epoch: 1}
 func serve(t testing.TB, dir string) *stream.Server {
 	t.Helper()
 	s, err := stream.Serve(stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: dir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: dir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func awaitStream(t testing.TB, l *stream.Log, o *outbox, first, seq uint64) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("the stream ends in entry %d", seq), func() bool {
 		tail, err := l.Tail(context.Background())
-		return err == nil && tail.Damage == "" && !tail.Refilling && (tail.Last.Seq == seq || first > seq) && tail.Next == seq+1
+		return err == nil && tail.DamageReason == "" && !tail.Refilling && (tail.LastEntry.Seq == seq || first > seq) && tail.NextSeq == seq+1
 	})
 	for want := first; want <= seq; want++ {
 		r, err := l.Read(context.Background(), want)

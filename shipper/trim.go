@@ -42,13 +42,13 @@ func (s *Shipper) needsRebuildToDelete(tail stream.Tail, bounds Bounds) bool {
 	s.expunge.mu.Lock()
 	unwanted := s.expunge.deleteUpTo
 	s.expunge.mu.Unlock()
-	expunge := unwanted.Origin == s.log.Origin && tail.Origin == s.log.Origin && tail.InitialSeq <= unwanted.Seq && unwanted.Seq < bounds.FirstRetained
+	expunge := unwanted.Origin == s.log.Origin && tail.Origin == s.log.Origin && tail.FirstSeqAtCreation <= unwanted.Seq && unwanted.Seq < bounds.FirstRetained
 	return expunge || tail.TrimDenied && hasTrimmableEntries(tail, bounds)
 }
 
 // hasTrimmableEntries reports whether an undamaged stream has entries that were already deleted from the outbox.
 func hasTrimmableEntries(tail stream.Tail, bounds Bounds) bool {
-	return tail.Damage == "" && tail.Last.Seq > 0 && tail.First < bounds.FirstRetained
+	return tail.DamageReason == "" && tail.LastEntry.Seq > 0 && tail.FirstSeq < bounds.FirstRetained
 }
 
 // trim deletes the stream's entries that are no longer in the outbox, and returns the updated tail. If JetStream
@@ -57,7 +57,7 @@ func (s *Shipper) trim(ctx context.Context, tail stream.Tail, bounds Bounds) (st
 	if !hasTrimmableEntries(tail, bounds) {
 		return tail, nil
 	}
-	err := s.log.Stream.Trim(ctx, min(bounds.FirstRetained, tail.Next))
+	err := s.log.Stream.Trim(ctx, min(bounds.FirstRetained, tail.NextSeq))
 	if err != nil && !s.trimFailed && ctx.Err() == nil {
 		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.OriginAttr(s.log.Origin), "err", err)
 	}

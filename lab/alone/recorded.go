@@ -66,7 +66,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS})
+	link, err := dial(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS})
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 		return nil, err
 	}
 	defer session.Close()
-	for ; read[state.Origin] < state.Last; read[state.Origin]++ {
+	for ; read[state.Origin] < state.LastSeq; read[state.Origin]++ {
 		e, err := nextEntry(session, read[state.Origin]+1)
 		if err != nil {
 			return nil, err
@@ -118,10 +118,10 @@ func dial(ctx context.Context, cfg stream.PeerConfig) (*stream.Peer, error) {
 		return nil, err
 	}
 	select {
-	case <-link.Up():
+	case <-link.LinkUp():
 		return link, nil
 	case <-time.After(waitTimeout):
-		err = fmt.Errorf("no connection to %s at %s within %v", cfg.Name, cfg.Address, waitTimeout)
+		err = fmt.Errorf("no connection to %s at %s within %v", cfg.PeerRegion, cfg.Address, waitTimeout)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

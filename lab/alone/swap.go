@@ -77,13 +77,13 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 		return nil, err
 	}
 	server, err := stream.Serve(stream.Config{
-		Region: peer.Name, Listen: peer.NATS, StoreDir: dir, StreamBytes: 1 << 30, Logger: slog.New(slog.DiscardHandler),
+		Region: peer.Name, ListenAddress: peer.NATS, StoreDir: dir, StreamBytes: 1 << 30, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		return nil, err
 	}
 	log := server.Log(last.Origin)
-	if err := errors.Join(log.Recreate(ctx, 1), log.Expose(ctx)); err != nil {
+	if err := errors.Join(log.Recreate(ctx, 1), log.ExposeToPeers(ctx)); err != nil {
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Checksums = map[crdt.Origin]region.Checksum{}
@@ -94,7 +94,7 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	reports := make(chan region.Report)
-	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
+	link, err := dial(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
 		select {
 		case reports <- r:
 		default:
@@ -116,7 +116,7 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 // ends.
 func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	name := regionUnderTest(world).Name
-	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
+	link, err := dial(ctx, stream.PeerConfig{LocalRegion: p.name, PeerRegion: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
 	if err != nil {
 		return err
 	}
@@ -124,11 +124,11 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	for {
 		if err := p.followLog(ctx, link); ctx.Err() != nil {
 			return nil
-		} else if !errors.Is(err, stream.ErrHeartbeat) && !errors.Is(err, stream.ErrLinkLost) {
+		} else if !errors.Is(err, stream.ErrHeartbeatsStopped) && !errors.Is(err, stream.ErrLinkLost) {
 			return fmt.Errorf("%s reads the region's log: %w", p.name, err)
 		}
 		select {
-		case <-link.Up():
+		case <-link.LinkUp():
 		case <-ctx.Done():
 		}
 	}

@@ -24,7 +24,7 @@ import (
 func configureTLS(opts *server.Options, of natsNames, t *trust.Trust) {
 	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.TLSRequired()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
-	opts.CustomClientAuthentication = &authenticator{names: of, trust: t, clients: map[uint64]*trust.Chain{}}
+	opts.CustomClientAuthentication = &authenticator{names: of, trust: t, certChainsByClientID: map[uint64]*trust.Chain{}}
 	if t.TLSRequired() {
 		opts.HTTPHost, opts.HTTPPort = "", 0 // disable the monitoring endpoint, which has no authentication
 	}
@@ -35,8 +35,8 @@ type authenticator struct {
 	names natsNames
 	trust *trust.Trust
 
-	mu      sync.Mutex
-	clients map[uint64]*trust.Chain // certificate chains of admitted clients, by NATS client id
+	mu                   sync.Mutex
+	certChainsByClientID map[uint64]*trust.Chain // certificate chains of admitted clients, by NATS client id
 }
 
 func (d *authenticator) Check(c server.ClientAuthentication) bool {
@@ -48,7 +48,7 @@ func (d *authenticator) Check(c server.ClientAuthentication) bool {
 		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader)})
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.clients[c.GetID()] = chain
+		d.certChainsByClientID[c.GetID()] = chain
 	}
 	return ok
 }
@@ -56,7 +56,7 @@ func (d *authenticator) Check(c server.ClientAuthentication) bool {
 // disconnectUntrusted disconnects the clients whose certificates are no longer trusted.
 func (d *authenticator) disconnectUntrusted(s *server.Server) {
 	d.mu.Lock()
-	inside := maps.Clone(d.clients)
+	inside := maps.Clone(d.certChainsByClientID)
 	d.mu.Unlock()
 	for id, chain := range inside {
 		if d.trust.Check(chain) != nil {
@@ -65,7 +65,7 @@ func (d *authenticator) disconnectUntrusted(s *server.Server) {
 			continue
 		}
 		d.mu.Lock()
-		delete(d.clients, id)
+		delete(d.certChainsByClientID, id)
 		d.mu.Unlock()
 	}
 }
@@ -77,7 +77,7 @@ func (d *authenticator) disconnectUntrusted(s *server.Server) {
 // reply into the stream. Package shipper repairs that by rebuilding the stream.
 func (n natsNames) permissions(reader trust.Identity) *server.Permissions {
 	p := &server.Permissions{
-		Subscribe: &server.SubjectPermission{Allow: []string{n.reportSubject(), inboxPrefix(reader.Name) + ".>"}},
+		Subscribe: &server.SubjectPermission{Allow: []string{n.statusReportSubject(), inboxPrefix(reader.Name) + ".>"}},
 		Publish:   &server.SubjectPermission{Deny: []string{">"}},
 	}
 	if reader.Kind != trust.KindRegion {
@@ -104,9 +104,9 @@ type clusterDialer struct {
 	config tls.Config
 }
 
-// install is a nats.Option that selects this dialer. Unlike nats.Secure it does not force TLS: that depends on the URL
+// applyToOptions is a nats.Option that selects this dialer. Unlike nats.Secure it does not force TLS: that depends on the URL
 // and the server.
-func (d *clusterDialer) install(o *nats.Options) error {
+func (d *clusterDialer) applyToOptions(o *nats.Options) error {
 	if d.trust.TLSEnabled() {
 		o.CustomDialer, o.TLSConfig = d, &d.config
 	}
@@ -138,7 +138,7 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	greeting, hasTLS, err := readGreeting(c)
+	greeting, hasTLS, err := readServerInfoLine(c)
 	if err != nil {
 		c.Close()
 		return nil, err
@@ -159,7 +159,7 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) {
 	switch {
 	case hasTLS:
-		return d.cfg.Trust.ClientHandshake(context.Background(), c, trust.PeerIdentity(d.cfg.Name))
+		return d.cfg.Trust.ClientHandshake(context.Background(), c, trust.PeerIdentity(d.cfg.PeerRegion))
 	case d.cfg.Trust.TLSRequired():
 		c.Close()
 		return nil, errors.New("it has no TLS: give it the key trust in topology.yaml, or give this one insecure: true")
@@ -167,8 +167,8 @@ func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) 
 	return c, nil
 }
 
-// readGreeting reads the server's INFO line. Buffering loses nothing, because the server then waits for the client.
-func readGreeting(c net.Conn) (line []byte, hasTLS bool, err error) {
+// readServerInfoLine reads the server's INFO line. Buffering loses nothing, because the server then waits for the client.
+func readServerInfoLine(c net.Conn) (line []byte, hasTLS bool, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(connectTimeout)); err != nil {
 		return nil, false, err
 	}

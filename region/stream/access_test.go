@@ -21,7 +21,7 @@ import (
 func securedServer(t *testing.T) (*stream.Server, *topology.Topology) {
 	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
 	s, err := stream.Serve(stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.Watch(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.Watch(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 	gotReports := make(chan string, 16)
 	dial := func(name string) *stream.Peer {
 		p, err := stream.Dial(stream.PeerConfig{
-			Self: "eu", Name: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+			LocalRegion: "eu", PeerRegion: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			OnReport: func(r region.Report) { gotReports <- r.Origin.Region },
 		})
 		if err != nil {
@@ -97,7 +97,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 		return p
 	}
 	ap, us := dial("ap"), dial("us")
-	for <-us.Up(); len(gotReports) == 0; time.Sleep(100 * time.Millisecond) {
+	for <-us.LinkUp(); len(gotReports) == 0; time.Sleep(100 * time.Millisecond) {
 		for _, name := range []string{"ap", "us"} {
 			if err := s.PublishReport(region.Report{Origin: crdt.Origin{Region: name, Epoch: 1}}); err != nil {
 				t.Fatal(err)
@@ -118,13 +118,13 @@ func TestAccess_EndsWithARevocation(t *testing.T) {
 			s, world := securedServer(t)
 			ofEU := trusttest.Copy(t, world)
 			p, err := stream.Dial(stream.PeerConfig{
-				Self: "eu", Name: "us", Address: s.Address(), Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+				LocalRegion: "eu", PeerRegion: "us", Address: s.Address(), Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer p.Close()
-			<-p.Up()
+			<-p.LinkUp()
 			trusttest.Revoke(t, map[string]*topology.Topology{"us": ofEU, "eu": world}[revoked], trust.PeerIdentity(revoked))
 			for limit := time.Now().Add(20 * time.Second); p.Connected(); time.Sleep(50 * time.Millisecond) {
 				if err := s.PublishReport(region.Report{Origin: us}); err != nil || time.Now().After(limit) {
@@ -132,7 +132,7 @@ func TestAccess_EndsWithARevocation(t *testing.T) {
 				}
 			}
 			select {
-			case <-p.Up():
+			case <-p.LinkUp():
 				t.Error("the link is up again")
 			case <-time.After(time.Second):
 			}

@@ -19,7 +19,7 @@ import (
 func endsWith(t *testing.T, remove func(), own *stream.Server, address string, ofEU *topology.Topology) {
 	gotReports := make(chan bool, 1000)
 	p, err := stream.Dial(stream.PeerConfig{
-		Self: "eu", Name: "us", Address: address, Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+		LocalRegion: "eu", PeerRegion: "us", Address: address, Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 		OnReport: func(region.Report) { gotReports <- true },
 	})
 	if err != nil {

@@ -22,7 +22,7 @@ type tenant struct {
 func newTenant(t *testing.T, server *stream.Server, instance string, ready bool) tenant {
 	log := &logtest.Log{}
 	return tenant{join(t, stream.ClusterConfig{
-		Region: "us", Instance: instance, URL: "nats://" + server.Address(), Replicas: 1, Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Region: "us", InstanceID: instance, URL: "nats://" + server.Address(), Replicas: 1, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	}), instance, ready, log}
 }
 
@@ -54,7 +54,7 @@ func TestClaim_OneProcessHasTheNames(t *testing.T) {
 			eventually(t, "it is settled", func() bool {
 				one, two = first.report(), second.report()
 				<-time.After(100 * time.Millisecond)
-				return one == nil && two == nil && c.both || errors.Is(one, stream.ErrNamesInUse) || errors.Is(two, stream.ErrNamesInUse)
+				return one == nil && two == nil && c.both || errors.Is(one, stream.ErrStreamNamesInUse) || errors.Is(two, stream.ErrStreamNamesInUse)
 			})
 			if c.ahead && one != nil || !c.both && (one == nil) == (two == nil) {
 				t.Errorf("the first gets %v, the second %v", one, two)

@@ -11,13 +11,13 @@ import (
 // waits for its names too, and does not take it for a rival.
 func TestClaim_WaitsForAProcessThatHasJustEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &nameClaim{connectedAt: time.Now(), rivalReady: true}
+		c := &streamNameClaim{connectedAt: time.Now(), rivalReady: true}
 		time.Sleep(10 * time.Second)
-		c.lastRivalReport = time.Now() // its last report
-		if _, err := c.acquire(); !errors.Is(err, errClaimPending) {
-			t.Errorf("got %v, want %v", err, errClaimPending)
+		c.lastRivalReportAt = time.Now() // its last report
+		if _, err := c.acquire(); !errors.Is(err, errNameClaimPending) {
+			t.Errorf("got %v, want %v", err, errNameClaimPending)
 		}
-		time.Sleep(namesFreeAfter)
+		time.Sleep(quietPeriodBeforeClaim)
 		if _, err := c.acquire(); err != nil {
 			t.Errorf("got %v once it was silent", err)
 		}

@@ -17,35 +17,35 @@ var ErrNoQuorum = errors.New("most replicas of the stream are missing")
 
 // ClusterConfig describes the NATS cluster that keeps a region's stream.
 type ClusterConfig struct {
-	Region      string
-	World       string       // optional namespace for the names of the stream and its subjects
-	Instance    string       // unique ID of this process, as sent in its status reports
-	URL         string       // initial servers, such as nats://a:4222,nats://b:4222; further servers are discovered
-	Credentials string       // path of a NATS credentials file, if the cluster requires one
-	Replicas    int          // number of servers that store the stream
-	StreamBytes int64        // size limit of the stream; the oldest entries are deleted first
-	Trust       *trust.Trust // TLS configuration; may be nil
-	Logger      *slog.Logger
+	Region          string
+	Namespace       string       // optional namespace for the names of the stream and its subjects
+	InstanceID      string       // unique ID of this process, as sent in its status reports
+	URL             string       // initial servers, such as nats://a:4222,nats://b:4222; further servers are discovered
+	CredentialsFile string       // path of a NATS credentials file, if the cluster requires one
+	Replicas        int          // number of servers that store the stream
+	StreamBytes     int64        // size limit of the stream; the oldest entries are deleted first
+	Trust           *trust.Trust // TLS configuration; may be nil
+	Logger          *slog.Logger
 }
 
 // ConnectCluster returns a Server backed by an external NATS cluster. It connects in the background, and reconnects
 // until it is closed.
 func ConnectCluster(cfg ClusterConfig) (*Server, error) {
-	if err := validateBytes(cfg.StreamBytes); err != nil {
+	if err := validateStreamSizeLimit(cfg.StreamBytes); err != nil {
 		return nil, fmt.Errorf("stream: %w", err)
 	}
 	s := &Server{
-		names: natsNames{cfg.World, cfg.Region}, closed: make(chan struct{}),
-		streamBytes: cfg.StreamBytes, replicas: cfg.Replicas, logger: cfg.Logger,
+		names: natsNames{cfg.Namespace, cfg.Region}, closed: make(chan struct{}),
+		maxStreamBytes: cfg.StreamBytes, replicas: cfg.Replicas, logger: cfg.Logger,
 		// A killed server never acknowledges. A short timeout lets the publish be retried at the next stream leader,
 		// which is elected after 4 to 9 s.
 		ackTimeout: 3 * time.Second,
 	}
-	s.claim = &nameClaim{names: s.names, instance: cfg.Instance, logger: cfg.Logger}
-	options := reconnectOptions(cfg.Region, cfg.Credentials, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
-	err := s.connect(cfg.URL, append(options, s.claim.connectionHandlers()...)...)
+	s.nameClaim = &streamNameClaim{names: s.names, instanceID: cfg.InstanceID, logger: cfg.Logger}
+	options := reconnectOptions(cfg.Region, cfg.CredentialsFile, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
+	err := s.connect(cfg.URL, append(options, s.nameClaim.connectionHandlers()...)...)
 	if err == nil {
-		_, err = s.conn.Subscribe(s.names.reportSubject(), s.claim.observeReport)
+		_, err = s.conn.Subscribe(s.names.statusReportSubject(), s.nameClaim.observeReport)
 	}
 	if err != nil {
 		_ = s.Close()
@@ -56,7 +56,7 @@ func ConnectCluster(cfg ClusterConfig) (*Server, error) {
 
 // connectionHandlers returns options that record when the cluster is reached, and log when all of its servers are
 // unreachable. They need no lock, because NATS runs one handler at a time.
-func (c *nameClaim) connectionHandlers() []nats.Option {
+func (c *streamNameClaim) connectionHandlers() []nats.Option {
 	failures := 0 // consecutive failed connection attempts, each to a different server
 	connected := func(conn *nats.Conn) {
 		c.markConnected()
@@ -79,7 +79,7 @@ func reconnectOptions(name, credentials string, t *trust.Trust, d *dialer, log *
 	options := []nats.Option{
 		nats.Name(name),
 		nats.SetCustomDialer(d),
-		(&clusterDialer{dialer: d, trust: t}).install,
+		(&clusterDialer{dialer: d, trust: t}).applyToOptions,
 		nats.SkipHostLookup(), // the custom dialer resolves host names
 		nats.Timeout(d.Timeout),
 		nats.PingInterval(2 * time.Second),

@@ -21,7 +21,7 @@ import (
 // file of them. These need permissions for the region's own names only.
 func TestCluster_ShowsItsCredentials(t *testing.T) {
 	address, creds := guarded(t)
-	cluster := join(t, stream.ClusterConfig{Region: "us", URL: "nats://" + address, Credentials: creds, Replicas: 1})
+	cluster := join(t, stream.ClusterConfig{Region: "us", URL: "nats://" + address, CredentialsFile: creds, Replicas: 1})
 	l := cluster.Log(us)
 	eventually(t, "the cluster is reached", func() bool {
 		_, err := l.Tail(t.Context())
@@ -31,23 +31,23 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 		t.Fatal(err)
 	}
 	publish(t, l, records(us, 1, 3, 1))
-	if err := l.Expose(t.Context()); err != nil {
+	if err := l.ExposeToPeers(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	reports := make(chan region.Report, 16)
 	for credentials, want := range map[string]bool{creds: true, "": false} {
 		p, err := stream.Dial(stream.PeerConfig{
-			Self: "eu", Name: "us", Address: "nats://" + address, Credentials: credentials, Logger: slog.New(slog.DiscardHandler),
+			LocalRegion: "eu", PeerRegion: "us", Address: "nats://" + address, CredentialsFile: credentials, Logger: slog.New(slog.DiscardHandler),
 			OnReport: func(r region.Report) { reports <- r },
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		select {
-		case <-p.Up():
+		case <-p.LinkUp():
 			if !want {
 				t.Error("a peer without credentials was let in")
-			} else if state, err := p.State(t.Context()); err != nil || state.Last != 3 {
+			} else if state, err := p.State(t.Context()); err != nil || state.LastSeq != 3 {
 				t.Errorf("a peer reads %+v, %v", state, err)
 			} else {
 				read(t, p, 1, 3)
@@ -67,7 +67,7 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 func TestCluster_LogsOnceThatItIsUnreachable(t *testing.T) {
 	cfg := config(t)
 	first := serve(t, cfg)
-	cfg.Listen = first.Address()
+	cfg.ListenAddress = first.Address()
 	log := &logtest.Log{}
 	cluster := join(t, stream.ClusterConfig{
 		Region: "us", URL: "nats://" + first.Address() + ",nats://127.0.0.1:1", Replicas: 1, Logger: slog.New(slog.NewTextHandler(log, nil)),

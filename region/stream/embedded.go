@@ -18,13 +18,13 @@ import (
 
 // Config describes an embedded server.
 type Config struct {
-	Region      string
-	Listen      string       // host:port for NATS; port 0 picks a free one
-	Monitor     string       // host:port for the NATS monitoring endpoint; "" disables it
-	StoreDir    string       // JetStream's data directory, which only one process at a time may use
-	StreamBytes int64        // size limit of the stream; the oldest entries are deleted first
-	Trust       *trust.Trust // TLS configuration; may be nil
-	Logger      *slog.Logger
+	Region         string
+	ListenAddress  string       // host:port for NATS; port 0 picks a free one
+	MonitorAddress string       // host:port for the NATS monitoring endpoint; "" disables it
+	StoreDir       string       // JetStream's data directory, which only one process at a time may use
+	StreamBytes    int64        // size limit of the stream; the oldest entries are deleted first
+	Trust          *trust.Trust // TLS configuration; may be nil
+	Logger         *slog.Logger
 }
 
 const startTimeout = 30 * time.Second // time allowed for the server to recover the stream and start listening
@@ -37,30 +37,30 @@ func Serve(cfg Config) (*Server, error) {
 	}
 	s := &Server{
 		names: natsNames{region: cfg.Region}, closed: make(chan struct{}), dir: cfg.StoreDir,
-		streamBytes: cfg.StreamBytes, replicas: 1, ackTimeout: 10 * time.Second, logger: cfg.Logger,
+		maxStreamBytes: cfg.StreamBytes, replicas: 1, ackTimeout: 10 * time.Second, logger: cfg.Logger,
 	}
 	s.streamDir = filepath.Join(s.dir, server.JetStreamStoreDir, "$G", "streams", s.names.streamName())
-	if s.lock, err = lockDir(cfg.StoreDir); err != nil {
+	if s.dirLockFile, err = lockDir(cfg.StoreDir); err != nil {
 		return nil, err
 	}
 	if err := s.start(opts, newLogger(cfg.Logger)); err != nil {
 		_ = s.Close()
-		return nil, fmt.Errorf("start NATS for %s on %s: %w", cfg.Region, cfg.Listen, err)
+		return nil, fmt.Errorf("start NATS for %s on %s: %w", cfg.Region, cfg.ListenAddress, err)
 	}
 	return s, nil
 }
 
 func (s *Server) start(opts *server.Options, log *logger) (err error) {
-	if s.embedded, err = server.NewServer(opts); err != nil {
+	if s.embeddedServer, err = server.NewServer(opts); err != nil {
 		return err
 	}
 	s.auth, _ = opts.CustomClientAuthentication.(*authenticator)
-	s.embedded.SetLoggerV2(log, false, false, false)
-	go s.embedded.Start()
-	if err := s.waitReady(log.fatal); err != nil {
+	s.embeddedServer.SetLoggerV2(log, false, false, false)
+	go s.embeddedServer.Start()
+	if err := s.waitReady(log.fatalErrors); err != nil {
 		return err
 	}
-	return s.connect("", nats.InProcessServer(s.embedded), nats.Name(s.names.region),
+	return s.connect("", nats.InProcessServer(s.embeddedServer), nats.Name(s.names.region),
 		nats.MaxReconnects(-1), nats.ReconnectWait(100*time.Millisecond), nats.ReconnectBufSize(-1)) // reconnect, because the server disconnects even an in-process client that is slow
 }
 
@@ -68,7 +68,7 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 func (s *Server) waitReady(fatal <-chan error) error {
 	const poll = 30 * time.Millisecond // With a shorter timeout than this, ReadyForConnections would busy-wait.
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
-		up := s.embedded.ReadyForConnections(poll)
+		up := s.embeddedServer.ReadyForConnections(poll)
 		select {
 		case err := <-fatal:
 			return err
@@ -82,7 +82,7 @@ func (s *Server) waitReady(fatal <-chan error) error {
 }
 
 // Address is the embedded server's host:port.
-func (s *Server) Address() string { return s.embedded.Addr().String() }
+func (s *Server) Address() string { return s.embeddedServer.Addr().String() }
 
 // options returns the options of the embedded server. It sets explicit limits, because by default each region's server
 // could use three quarters of the machine's memory and all of its disk.
@@ -90,7 +90,7 @@ func (c Config) options() (*server.Options, error) {
 	if c.Region == "" || c.StoreDir == "" { // without a directory JetStream uses the system's temporary one
 		return nil, errors.New("no region or store directory")
 	}
-	host, port, err := splitAddress(c.Listen)
+	host, port, err := splitAddress(c.ListenAddress)
 	if err != nil {
 		return nil, fmt.Errorf("listen address: %w", err)
 	}
@@ -111,18 +111,18 @@ func (c Config) options() (*server.Options, error) {
 		MaxPingsOut:            3,
 		DisableJetStreamBanner: true,
 	}
-	if c.Monitor != "" {
-		if opts.HTTPHost, opts.HTTPPort, err = splitAddress(c.Monitor); err != nil {
+	if c.MonitorAddress != "" {
+		if opts.HTTPHost, opts.HTTPPort, err = splitAddress(c.MonitorAddress); err != nil {
 			return nil, fmt.Errorf("monitor address: %w", err)
 		}
 	}
 	if c.Trust.TLSEnabled() {
 		configureTLS(opts, natsNames{region: c.Region}, c.Trust)
 	}
-	return opts, validateBytes(c.StreamBytes)
+	return opts, validateStreamSizeLimit(c.StreamBytes)
 }
 
-func validateBytes(streamBytes int64) error {
+func validateStreamSizeLimit(streamBytes int64) error {
 	if streamBytes < 4*region.MaxEntryBytes {
 		return fmt.Errorf("StreamBytes is %d, want at least %d", streamBytes, 4*region.MaxEntryBytes)
 	}

@@ -6,5 +6,5 @@ func (s *Server) Disconnect() error {
 	if err != nil {
 		return err
 	}
-	return s.embedded.DisconnectClientByID(id)
+	return s.embeddedServer.DisconnectClientByID(id)
 }

@@ -26,7 +26,7 @@ func TestServer_ConnectsAgain(t *testing.T) {
 	}
 	eventually(t, "an entry is published", func() bool {
 		tail, err := l.Tail(t.Context()) // after an error the entry may be there
-		return err == nil && l.Publish(t.Context(), records(us, tail.Next, tail.Next, 1)) == nil
+		return err == nil && l.Publish(t.Context(), records(us, tail.NextSeq, tail.NextSeq, 1)) == nil
 	})
 	eventually(t, "a report is sent", func() bool { return s.PublishReport(region.Report{Origin: us}) == nil })
 }
@@ -45,7 +45,7 @@ func TestPeer_OutlivesARefusal(t *testing.T) {
 		t.Fatal("NATS has not started")
 	}
 	p, err := stream.Dial(stream.PeerConfig{
-		Self: "eu", Name: "us", Address: "nats://eu:old@" + s.Addr().String(), Logger: slog.New(slog.DiscardHandler),
+		LocalRegion: "eu", PeerRegion: "us", Address: "nats://eu:old@" + s.Addr().String(), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +61,7 @@ func TestPeer_OutlivesARefusal(t *testing.T) {
 		t.Fatal(err)
 	}
 	select {
-	case <-p.Up():
+	case <-p.LinkUp():
 	case <-time.After(10 * time.Second):
 		t.Error("the peer is not let in")
 	}
@@ -79,7 +79,7 @@ func TestLog_TakesUpChangedLimits(t *testing.T) {
 	cfg.StreamBytes, cfg.Logger = 32<<20, slog.New(slog.NewTextHandler(log, nil))
 	s = serve(t, cfg)
 	l := openLog(t, s, us)
-	if err := l.Expose(t.Context()); err != nil {
+	if err := l.ExposeToPeers(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	conn, err := nats.Connect(s.Address())
@@ -104,7 +104,7 @@ func TestLog_TakesUpChangedLimits(t *testing.T) {
 		return err == nil
 	})
 	for range 2 {
-		if err := cluster.Log(us).Expose(t.Context()); err != nil {
+		if err := cluster.Log(us).ExposeToPeers(t.Context()); err != nil {
 			t.Error(err)
 		}
 	}

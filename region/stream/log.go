@@ -15,16 +15,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Keys of the stream's metadata. The log's epoch number is stored under refillKey while a recreated stream is being
-// refilled, and under epochKey once peers may read the stream.
+// Keys of the stream's metadata. The log's epoch number is stored under refillingMetadataKey while a recreated stream is being
+// refilled, and under epochMetadataKey once peers may read the stream.
 const (
-	epochKey  = "epoch"
-	refillKey = "refill"
+	epochMetadataKey     = "epoch"
+	refillingMetadataKey = "refill"
 )
 
-// quietHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
+// noPromptAckHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
 // region need not acknowledge such an entry at once. Older builds ignore the header.
-const quietHeader = "Pangea-Quiet"
+const noPromptAckHeader = "Pangea-Quiet"
 
 // tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
 const tracedHeader = "Pangea-Traced"
@@ -39,14 +39,14 @@ type Log struct {
 // replicas). After an error some records may still be stored, so the caller must read Tail again. Publishing a record
 // twice is safe, because each message states the sequence that it must follow (I3).
 func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error {
-	if _, err := l.server.claim.acquire(); err != nil {
+	if _, err := l.server.nameClaim.acquire(); err != nil {
 		return err
 	}
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
 		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: nats.Header{}}
 		if r.NoClientWaiting {
-			m.Header.Set(quietHeader, "1")
+			m.Header.Set(noPromptAckHeader, "1")
 		}
 		if r.Traced {
 			m.Header.Set(tracedHeader, "1")
@@ -73,13 +73,13 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 // Recreate replaces the stream with an empty one that starts at sequence first. The new stream is hidden from peers
 // until ExposeToPeers is called, because a partly refilled stream would make them believe that they have caught up.
 func (l *Log) Recreate(ctx context.Context, first uint64) error {
-	if _, err := l.server.claim.acquire(); err != nil {
+	if _, err := l.server.nameClaim.acquire(); err != nil {
 		return err
 	}
-	if err := l.remove(ctx); err != nil {
+	if err := l.deleteStream(ctx); err != nil {
 		return err
 	}
-	s, err := l.create(ctx, first)
+	s, err := l.createStream(ctx, first)
 	if err != nil {
 		return fmt.Errorf("create the stream from entry %d: %w", first, err)
 	}
@@ -89,9 +89,9 @@ func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	return nil
 }
 
-// create creates the stream, and tries up to three times if its files cannot be created. After deleting a stream, the
+// createStream creates the stream, and tries up to three times if its files cannot be created. After deleting a stream, the
 // server removes two directories in the background, which races with creating them for the new stream.
-func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err error) {
+func (l *Log) createStream(ctx context.Context, first uint64) (s jetstream.Stream, err error) {
 	const createFailed jetstream.ErrorCode = 10049
 	for range 3 {
 		s, err = l.server.js.CreateStream(ctx, l.config(first))
@@ -105,7 +105,7 @@ func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err
 // Trim deletes the stream's entries before the sequence number first. Their bytes remain on disk in any JetStream block
 // file that also has later entries.
 func (l *Log) Trim(ctx context.Context, first uint64) error {
-	s, err := l.stream(ctx)
+	s, err := l.lookUpStream(ctx)
 	if err == nil {
 		err = s.Purge(ctx, jetstream.WithPurgeSequence(first))
 	}
@@ -115,9 +115,9 @@ func (l *Log) Trim(ctx context.Context, first uint64) error {
 	return nil
 }
 
-// remove deletes the stream and its files. JetStream's own background deletion can skip the files when streams are
+// deleteStream deletes the stream and its files. JetStream's own background deletion can skip the files when streams are
 // deleted in quick succession, and the next stream would then start with the old entries.
-func (l *Log) remove(ctx context.Context) error {
+func (l *Log) deleteStream(ctx context.Context) error {
 	err := l.server.js.DeleteStream(ctx, l.server.names.streamName())
 	if err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return fmt.Errorf("delete the stream: %w", err)
@@ -140,35 +140,35 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 		Replicas:    l.server.replicas,
 		Retention:   jetstream.LimitsPolicy,
 		Discard:     jetstream.DiscardOld, // Peers fetch discarded entries through GET /log instead.
-		MaxBytes:    l.server.streamBytes,
+		MaxBytes:    l.server.maxStreamBytes,
 		MaxMsgSize:  2 * region.MaxEntryBytes,
 		FirstSeq:    first,
 		Duplicates:  2 * time.Second, // The deduplication window has no effect, because entries have no message ID.
 		DenyDelete:  true,
 		AllowDirect: false, // direct reads could be served by a stale replica
-		Metadata:    map[string]string{refillKey: l.epoch()},
+		Metadata:    map[string]string{refillingMetadataKey: l.epoch()},
 	}
 }
 
-// Expose makes a refilled stream visible to peers, and applies the configured size limit and replica count. It is
+// ExposeToPeers makes a refilled stream visible to peers, and applies the configured size limit and replica count. It is
 // idempotent.
-func (l *Log) Expose(ctx context.Context) error {
-	s, err := l.stream(ctx)
+func (l *Log) ExposeToPeers(ctx context.Context) error {
+	s, err := l.lookUpStream(ctx)
 	if err != nil {
 		return fmt.Errorf("look up the stream: %w", err)
 	}
 	cfg := s.CachedInfo().Config
-	hidden := cfg.Metadata[refillKey] == l.epoch()
-	if !hidden && cfg.MaxBytes == l.server.streamBytes && cfg.Replicas == l.server.replicas {
+	hidden := cfg.Metadata[refillingMetadataKey] == l.epoch()
+	if !hidden && cfg.MaxBytes == l.server.maxStreamBytes && cfg.Replicas == l.server.replicas {
 		return nil
 	}
 	if hidden {
-		cfg.Metadata = map[string]string{epochKey: l.epoch()}
+		cfg.Metadata = map[string]string{epochMetadataKey: l.epoch()}
 	}
-	cfg.MaxBytes, cfg.Replicas = l.server.streamBytes, l.server.replicas
+	cfg.MaxBytes, cfg.Replicas = l.server.maxStreamBytes, l.server.replicas
 	_, err = l.server.js.UpdateStream(ctx, cfg)
 	if refusal := (*jetstream.APIError)(nil); !hidden && errors.As(err, &refusal) {
-		l.server.logLimitsRefused(refusal)
+		l.server.logLimitUpdateRefused(refusal)
 		return nil
 	}
 	if err != nil {
@@ -177,8 +177,8 @@ func (l *Log) Expose(ctx context.Context) error {
 	return nil
 }
 
-func (l *Log) stream(ctx context.Context) (jetstream.Stream, error) {
-	if _, err := l.server.claim.acquire(); err != nil {
+func (l *Log) lookUpStream(ctx context.Context) (jetstream.Stream, error) {
+	if _, err := l.server.nameClaim.acquire(); err != nil {
 		return nil, err
 	}
 	return l.server.js.Stream(ctx, l.server.names.streamName())

@@ -10,17 +10,17 @@ import (
 // logger forwards nats-server's log to slog. It hands a fatal error to Serve, whereas nats-server's own logger would
 // exit the process.
 type logger struct {
-	slog  *slog.Logger
-	fatal chan error
+	slog        *slog.Logger
+	fatalErrors chan error
 }
 
 func newLogger(l *slog.Logger) *logger {
-	return &logger{slog: l.With("part", "nats-server"), fatal: make(chan error, 1)}
+	return &logger{slog: l.With("part", "nats-server"), fatalErrors: make(chan error, 1)}
 }
 
 func (l *logger) Fatalf(format string, v ...any) {
 	select {
-	case l.fatal <- fmt.Errorf(format, v...):
+	case l.fatalErrors <- fmt.Errorf(format, v...):
 	default:
 	}
 }

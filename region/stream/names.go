@@ -2,17 +2,17 @@ package stream
 
 // natsNames builds the names of a region's stream and subjects. The namespace is set if several deployments share a
 // NATS cluster.
-type natsNames struct{ world, region string }
+type natsNames struct{ namespace, region string }
 
-func (n natsNames) streamName() string    { return "LOG_" + n.qualifiedRegion("_") }
-func (n natsNames) logSubject() string    { return "log." + n.qualifiedRegion(".") }
-func (n natsNames) reportSubject() string { return "position." + n.qualifiedRegion(".") }
+func (n natsNames) streamName() string          { return "LOG_" + n.qualifiedRegion("_") }
+func (n natsNames) logSubject() string          { return "log." + n.qualifiedRegion(".") }
+func (n natsNames) statusReportSubject() string { return "position." + n.qualifiedRegion(".") }
 
 func (n natsNames) qualifiedRegion(separator string) string {
-	if n.world == "" {
+	if n.namespace == "" {
 		return n.region
 	}
-	return n.world + separator + n.region
+	return n.namespace + separator + n.region
 }
 
 // consumerName returns the name of the JetStream consumer through which the named region reads a peer's stream.

@@ -22,19 +22,19 @@ import (
 
 // PeerConfig describes the connection of one region to another's server.
 type PeerConfig struct {
-	Self        string       // name of this region, which reads the peer's stream
-	Name        string       // name of the peer region, whose stream is read
-	Address     string       // host:port of the peer's server or of a proxy for it, or the URL of a NATS cluster
-	World       string       // optional namespace of the peer's stream and subjects in a cluster
-	Credentials string       // path of a NATS credentials file, if the cluster requires one
-	Trust       *trust.Trust // TLS configuration; may be nil
+	LocalRegion     string       // name of this region, which reads the peer's stream
+	PeerRegion      string       // name of the peer region, whose stream is read
+	Address         string       // host:port of the peer's server or of a proxy for it, or the URL of a NATS cluster
+	Namespace       string       // optional namespace of the peer's stream and subjects in a cluster
+	CredentialsFile string       // path of a NATS credentials file, if the cluster requires one
+	Trust           *trust.Trust // TLS configuration; may be nil
 	// OnReport receives the peer's status reports one at a time. If the callback falls behind, reports are dropped.
 	OnReport func(region.Report)
-	// ConfirmInstance returns nil if the peer confirms that instance is its process ID. It is needed in a shared NATS
+	// ConfirmInstanceID returns nil if the peer confirms that instance is its process ID. It is needed in a shared NATS
 	// cluster, where another deployment may publish on the peer's subjects. If it is nil, every status report is
 	// trusted.
-	ConfirmInstance func(ctx context.Context, instance string) error
-	Logger          *slog.Logger
+	ConfirmInstanceID func(ctx context.Context, instance string) error
+	Logger            *slog.Logger
 }
 
 // Peer is the connection to a peer's server. It reconnects until it is closed.
@@ -44,10 +44,10 @@ type Peer struct {
 	conn     *nats.Conn
 	js       jetstream.JetStream
 	closed   chan struct{}
-	verifier verifier
+	verifier publisherVerifier
 
 	mu         sync.Mutex
-	up         chan struct{}      // closed when the connection comes up, and replaced when the connection is lost
+	linkUp     chan struct{}      // closed when the connection comes up, and replaced when the connection is lost
 	linkCtx    context.Context    // cancelled when the current connection is lost
 	cancelLink context.CancelFunc // cancels linkCtx; nil while disconnected
 }
@@ -61,12 +61,12 @@ const connectTimeout = 5 * time.Second
 // region's startup, until the timeout.
 type dialer struct {
 	dial.Dialer
-	attemptsToFail int
+	forcedFailuresLeft int
 }
 
 func (d *dialer) Dial(network, address string) (net.Conn, error) {
-	if d.attemptsToFail > 0 {
-		d.attemptsToFail--
+	if d.forcedFailuresLeft > 0 {
+		d.forcedFailuresLeft--
 		return nil, errors.New("connecting in the background")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // bounds how long Close can block; a slow DNS result is kept for the next attempt
@@ -77,40 +77,40 @@ func (d *dialer) Dial(network, address string) (net.Conn, error) {
 // State describes which log a peer's stream carries, and the range of entries that it holds. The stream is empty if
 // FirstSeq is LastSeq+1.
 type State struct {
-	Origin      crdt.Origin
-	First, Last uint64
+	Origin            crdt.Origin
+	FirstSeq, LastSeq uint64
 }
 
-// ErrNoLog means that the peer has no readable stream, because the peer is starting or is rebuilding the stream.
-var ErrNoLog = errors.New("the peer's stream is missing")
+// ErrPeerStreamMissing means that the peer has no readable stream, because the peer is starting or is rebuilding the stream.
+var ErrPeerStreamMissing = errors.New("the peer's stream is missing")
 
-// Dial returns a Peer that connects in the background. Use Peer.Up to wait for the connection.
+// Dial returns a Peer that connects in the background. Use Peer.LinkUp to wait for the connection.
 func Dial(cfg PeerConfig) (*Peer, error) {
-	cfg.Logger = cfg.Logger.With("peer", cfg.Name)
-	p := &Peer{cfg: cfg, names: natsNames{cfg.World, cfg.Name}, closed: make(chan struct{}), up: make(chan struct{})}
-	p.verifier = verifier{logger: cfg.Logger, firstReport: make(chan struct{})}
-	if cfg.ConfirmInstance != nil {
-		p.verifier.confirm = p.confirmInstance
+	cfg.Logger = cfg.Logger.With("peer", cfg.PeerRegion)
+	p := &Peer{cfg: cfg, names: natsNames{cfg.Namespace, cfg.PeerRegion}, closed: make(chan struct{}), linkUp: make(chan struct{})}
+	p.verifier = publisherVerifier{logger: cfg.Logger, firstReportArrived: make(chan struct{})}
+	if cfg.ConfirmInstanceID != nil {
+		p.verifier.confirmInstanceID = p.confirmInstanceID
 	}
 	var err error
 	if p.conn, err = nats.Connect(cfg.Address, p.options()...); err != nil {
-		return nil, fmt.Errorf("connect to %s at %s: %w", cfg.Name, cfg.Address, err)
+		return nil, fmt.Errorf("connect to %s at %s: %w", cfg.PeerRegion, cfg.Address, err)
 	}
 	if p.js, err = jetstream.New(p.conn); err == nil {
-		err = p.subscribe()
+		err = p.subscribeToReports()
 	}
 	if err != nil {
 		p.Close()
-		return nil, fmt.Errorf("read the reports of %s: %w", cfg.Name, err)
+		return nil, fmt.Errorf("read the reports of %s: %w", cfg.PeerRegion, err)
 	}
 	return p, nil
 }
 
 func (p *Peer) options() []nats.Option {
-	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, attemptsToFail: strings.Count(p.cfg.Address, ",") + 1}
-	options := reconnectOptions(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
+	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, forcedFailuresLeft: strings.Count(p.cfg.Address, ",") + 1}
+	options := reconnectOptions(p.cfg.LocalRegion, p.cfg.CredentialsFile, p.cfg.Trust, d, p.cfg.Logger)
 	if p.cfg.Trust.TLSEnabled() && !strings.Contains(p.cfg.Address, "://") { // An address without a URL scheme denotes the peer's embedded NATS server.
-		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.Self)))
+		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.LocalRegion)))
 	}
 	return append(options,
 		nats.ReconnectJitter(100*time.Millisecond, 100*time.Millisecond),
@@ -130,7 +130,7 @@ func (p *Peer) onConnect() {
 		return
 	}
 	p.linkCtx, p.cancelLink = context.WithCancel(context.Background())
-	close(p.up)
+	close(p.linkUp)
 	p.cfg.Logger.Info("link is up")
 }
 
@@ -141,19 +141,19 @@ func (p *Peer) onDisconnect(err error) {
 		return
 	}
 	p.cancelLink()
-	p.cancelLink, p.up = nil, make(chan struct{})
+	p.cancelLink, p.linkUp = nil, make(chan struct{})
 	p.cfg.Logger.Info("link is down", "address", p.cfg.Address, "err", err)
 }
 
 // Name returns the name of the peer region.
-func (p *Peer) Name() string { return p.cfg.Name }
+func (p *Peer) Name() string { return p.cfg.PeerRegion }
 
-// Up returns a channel that is closed once the peer is connected. After a disconnect, call the method again for a new
+// LinkUp returns a channel that is closed once the peer is connected. After a disconnect, call the method again for a new
 // channel.
-func (p *Peer) Up() <-chan struct{} {
+func (p *Peer) LinkUp() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.up
+	return p.linkUp
 }
 
 // Connected reports whether the connection to the peer's NATS server is up.
@@ -163,8 +163,8 @@ func (p *Peer) Connected() bool {
 	return p.cancelLink != nil
 }
 
-// withConnection returns a child of ctx that is cancelled with ErrLinkLost when the current connection is lost.
-func (p *Peer) withConnection(ctx context.Context) (context.Context, context.CancelFunc, error) {
+// connectionContext returns a child of ctx that is cancelled with ErrLinkLost when the current connection is lost.
+func (p *Peer) connectionContext(ctx context.Context) (context.Context, context.CancelFunc, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cancelLink == nil {
@@ -180,7 +180,7 @@ func (p *Peer) wrapError(ctx context.Context, what string, err error) error {
 	if context.Cause(ctx) == ErrLinkLost || !p.conn.IsConnected() {
 		return ErrLinkLost
 	}
-	return fmt.Errorf("%s the stream of %s: %w", what, p.cfg.Name, err)
+	return fmt.Errorf("%s the stream of %s: %w", what, p.cfg.PeerRegion, err)
 }
 
 // Close ends the connection and waits for its callbacks.
@@ -192,51 +192,51 @@ func (p *Peer) Close() {
 
 // State asks the peer for the state of its stream.
 func (p *Peer) State(ctx context.Context) (State, error) {
-	ctx, end, err := p.withConnection(ctx)
+	ctx, end, err := p.connectionContext(ctx)
 	if err != nil {
 		return State{}, err
 	}
 	defer end()
-	if err := p.verifier.checkStream(ctx); err != nil {
+	if err := p.verifier.checkStreamOwner(ctx); err != nil {
 		return State{}, err
 	}
 	s, err := p.js.Stream(ctx, p.names.streamName())
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return State{}, ErrNoLog
+		return State{}, ErrPeerStreamMissing
 	}
 	if err != nil {
 		return State{}, p.wrapError(ctx, "look up", err)
 	}
 	info := s.CachedInfo()
-	origin, refill := originOf(p.cfg.Name, info.Config.Metadata)
+	origin, refill := originFromMetadata(p.cfg.PeerRegion, info.Config.Metadata)
 	if refill {
-		return State{}, fmt.Errorf("%w: it is being rebuilt", ErrNoLog)
+		return State{}, fmt.Errorf("%w: it is being rebuilt", ErrPeerStreamMissing)
 	}
 	if origin == (crdt.Origin{}) {
-		return State{}, fmt.Errorf("%w: its epoch is unknown", ErrNoLog)
+		return State{}, fmt.Errorf("%w: its epoch is unknown", ErrPeerStreamMissing)
 	}
 	// JetStream reports 0 as the first sequence of a stream that never held a message, but log entries start at 1.
-	return State{Origin: origin, First: max(1, info.State.FirstSeq), Last: info.State.LastSeq}, nil
+	return State{Origin: origin, FirstSeq: max(1, info.State.FirstSeq), LastSeq: info.State.LastSeq}, nil
 }
 
-// confirmInstance calls PeerConfig.ConfirmInstance with a timeout.
-func (p *Peer) confirmInstance(instance string) error {
-	ctx, end, err := p.withConnection(context.Background())
+// confirmInstanceID calls PeerConfig.ConfirmInstanceID with a timeout.
+func (p *Peer) confirmInstanceID(instance string) error {
+	ctx, end, err := p.connectionContext(context.Background())
 	if err != nil {
 		return err
 	}
 	defer end()
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	return p.cfg.ConfirmInstance(ctx, instance)
+	return p.cfg.ConfirmInstanceID(ctx, instance)
 }
 
-// subscribe subscribes to the peer's status reports. They are handled on their own goroutine, so that they never delay
+// subscribeToReports subscribes to the peer's status reports. They are handled on their own goroutine, so that they never delay
 // the delivery of log entries.
-func (p *Peer) subscribe() error {
-	sub, err := p.conn.Subscribe(p.names.reportSubject(), func(m *nats.Msg) {
+func (p *Peer) subscribeToReports() error {
+	sub, err := p.conn.Subscribe(p.names.statusReportSubject(), func(m *nats.Msg) {
 		r, err := decodeReport(m.Data)
-		if err == nil && r.Origin.Region != p.cfg.Name {
+		if err == nil && r.Origin.Region != p.cfg.PeerRegion {
 			err = fmt.Errorf("it claims to be of %.32q", r.Origin.Region)
 		}
 		if err != nil {

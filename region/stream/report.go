@@ -21,7 +21,7 @@ type wireReport struct {
 	MissingDeps   wireVector `json:"rests,omitempty"`
 	FirstRetained wireVector `json:"floors,omitempty"`
 
-	ClaimedAt time.Time `json:"since,omitzero"` // when the sender acquired its stream and subject names in a shared NATS cluster
+	StreamNamesClaimedAt time.Time `json:"since,omitzero"` // when the sender acquired its stream and subject names in a shared NATS cluster
 }
 
 // wireVector is a version vector that is encoded in JSON as a string, such as "eu=3,us=7".
@@ -37,7 +37,7 @@ func (v *wireVector) UnmarshalText(text []byte) error {
 
 func encodeReport(r region.Report, claimedAt time.Time) ([]byte, error) {
 	return json.Marshal(wireReport{
-		Report: r, ClaimedAt: claimedAt,
+		Report: r, StreamNamesClaimedAt: claimedAt,
 		Stored: wireVector(r.Stored), Applied: wireVector(r.Applied), Ordinals: wireVector(r.AppliedEventCounts),
 		MissingDeps: wireVector(r.MissingDeps), FirstRetained: wireVector(r.FirstRetained),
 	})

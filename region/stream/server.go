@@ -18,25 +18,25 @@ import (
 // Server is the NATS server or cluster that stores a region's own stream. Serve starts an embedded server, and
 // ConnectCluster uses an external cluster.
 type Server struct {
-	names           natsNames
-	conn            *nats.Conn
-	closed          chan struct{} // closed after the last callback of conn has run
-	js              jetstream.JetStream
-	streamBytes     int64
-	replicas        int
-	ackTimeout      time.Duration
-	logger          *slog.Logger
-	lastLimitsError string // last logged error from changing the stream's limits
+	names                natsNames
+	conn                 *nats.Conn
+	closed               chan struct{} // closed after the last callback of conn has run
+	js                   jetstream.JetStream
+	maxStreamBytes       int64
+	replicas             int
+	ackTimeout           time.Duration
+	logger               *slog.Logger
+	lastLimitUpdateError string // last logged error from changing the stream's limits
 
-	claim *nameClaim // this process's exclusive right to the region's stream and subject names; nil for an embedded server
+	nameClaim *streamNameClaim // this process's exclusive right to the region's stream and subject names; nil for an embedded server
 
 	// The remaining fields are set only for an embedded server.
 
-	embedded  *server.Server
-	auth      *authenticator // nil without TLS
-	lock      *os.File
-	dir       string // the server's data directory
-	streamDir string // directory of the stream's files
+	embeddedServer *server.Server
+	auth           *authenticator // nil without TLS
+	dirLockFile    *os.File
+	dir            string // the server's data directory
+	streamDir      string // directory of the stream's files
 }
 
 // Log returns an accessor for the stream that carries the log origin. It does not create the stream; Log.Tail reports
@@ -52,13 +52,13 @@ func (s *Server) connect(url string, options ...nats.Option) (err error) {
 	return err
 }
 
-// logLimitsRefused logs, once per distinct error, that NATS has refused to change the stream's limits. The stream keeps
+// logLimitUpdateRefused logs, once per distinct error, that NATS has refused to change the stream's limits. The stream keeps
 // its old limits.
-func (s *Server) logLimitsRefused(refusal error) {
-	if text := refusal.Error(); text != s.lastLimitsError {
+func (s *Server) logLimitUpdateRefused(refusal error) {
+	if text := refusal.Error(); text != s.lastLimitUpdateError {
 		s.logger.Warn("NATS refuses the limits of topology.yaml for the stream, which keeps its own",
-			"stream", s.names.streamName(), "bytes", s.streamBytes, "replicas", s.replicas, "err", refusal)
-		s.lastLimitsError = text
+			"stream", s.names.streamName(), "bytes", s.maxStreamBytes, "replicas", s.replicas, "err", refusal)
+		s.lastLimitUpdateError = text
 	}
 }
 
@@ -66,9 +66,9 @@ func (s *Server) logLimitsRefused(refusal error) {
 // disconnect peers whose certificates are no longer trusted.
 func (s *Server) PublishReport(r region.Report) error {
 	if s.auth != nil {
-		s.auth.disconnectUntrusted(s.embedded)
+		s.auth.disconnectUntrusted(s.embeddedServer)
 	}
-	since, err := s.claim.acquire()
+	since, err := s.nameClaim.acquire()
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (s *Server) PublishReport(r region.Report) error {
 	if err != nil {
 		return fmt.Errorf("encode report: %w", err)
 	}
-	if err := s.conn.Publish(s.names.reportSubject(), payload); err != nil {
+	if err := s.conn.Publish(s.names.statusReportSubject(), payload); err != nil {
 		return fmt.Errorf("publish report: %w", err)
 	}
 	return nil
@@ -89,7 +89,7 @@ func (s *Server) Dir() string { return s.dir }
 func (s *Server) Size() int64 {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	info, err := s.Log(crdt.Origin{}).stream(ctx)
+	info, err := s.Log(crdt.Origin{}).lookUpStream(ctx)
 	if err != nil {
 		return 0
 	}
@@ -102,12 +102,12 @@ func (s *Server) Close() error {
 		s.conn.Close()
 		<-s.closed
 	}
-	if s.embedded != nil {
-		s.embedded.Shutdown()
-		s.embedded.WaitForShutdown()
+	if s.embeddedServer != nil {
+		s.embeddedServer.Shutdown()
+		s.embeddedServer.WaitForShutdown()
 	}
-	if s.lock != nil {
-		return s.lock.Close()
+	if s.dirLockFile != nil {
+		return s.dirLockFile.Close()
 	}
 	return nil
 }

@@ -13,26 +13,26 @@ import (
 
 // Errors that end a session. The reader then opens a new session at its stored position.
 var (
-	ErrLinkLost        = errors.New("the link was lost")
-	ErrHeartbeat       = errors.New("the peer's heartbeats stopped")
-	ErrConsumerDeleted = errors.New("the consumer was deleted")
-	// ErrPositionAhead means that the requested start position is beyond the end of the stream. JetStream itself would
+	ErrLinkLost          = errors.New("the link was lost")
+	ErrHeartbeatsStopped = errors.New("the peer's heartbeats stopped")
+	ErrConsumerDeleted   = errors.New("the consumer was deleted")
+	// ErrPositionBeyondStream means that the requested start position is beyond the end of the stream. JetStream itself would
 	// accept such a position, and silently skip new entries until the stream reaches it.
-	ErrPositionAhead = errors.New("the peer's stream ends before our position")
+	ErrPositionBeyondStream = errors.New("the peer's stream ends before our position")
 )
 
 // Flow control for reading a peer's stream:
 //
-//   - windowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s. It is far below the
+//   - pullWindowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s. It is far below the
 //     server's MaxPending, so that pings do not queue behind data.
-//   - windowMessages limits the number of messages that the NATS client buffers.
+//   - pullWindowMessages limits the number of messages that the NATS client buffers.
 //   - pullExpiry is long, because an expired pull request leaves the link idle for a round trip. A busy link uses half
 //     of the window before then, which renews the request.
 const (
-	windowBytes       = 8 << 20
-	windowMessages    = 4096
-	pullExpiry        = 5 * time.Minute
-	heartbeatInterval = time.Second
+	pullWindowBytes    = 8 << 20
+	pullWindowMessages = 4096
+	pullExpiry         = 5 * time.Minute
+	heartbeatInterval  = time.Second
 	// consumerIdleTimeout is how long the server keeps an unused consumer. The next session creates a new one.
 	consumerIdleTimeout = time.Hour
 )
@@ -44,11 +44,11 @@ const IdleTimeout = 3 * heartbeatInterval
 // Session reads a peer's stream from one position, over one connection. The reader must check each
 // sequence: JetStream does not resend what was in flight when a link was cut.
 type Session struct {
-	peer     *Peer
-	ctx      context.Context // cancelled by the caller's context, by a lost connection, or by Close
-	cancel   context.CancelFunc
-	messages jetstream.MessagesContext
-	received chan receiveResult
+	peer         *Peer
+	ctx          context.Context // cancelled by the caller's context, by a lost connection, or by Close
+	cancel       context.CancelFunc
+	messages     jetstream.MessagesContext
+	receiveQueue chan receiveResult
 }
 
 // receiveResult is a received message, or the error that ended the session.
@@ -64,18 +64,18 @@ const maxBufferedMessages = 16 << 20 / region.MaxEntryBytes
 // Message is one message of a peer's stream.
 type Message struct {
 	region.EncodedEntry
-	Last uint64 // the stream's last sequence at the time this message was sent
+	StreamLastSeq uint64 // the stream's last sequence at the time this message was sent
 }
 
 // Open starts a session that reads from sequence after+1, regardless of what earlier sessions have read. state must
 // come from Peer.State. The session ends when ctx does.
 func (p *Peer) Open(ctx context.Context, state State, after uint64) (*Session, error) {
-	if after > state.Last {
-		return nil, fmt.Errorf("%w: %d, ours is %d", ErrPositionAhead, state.Last, after)
+	if after > state.LastSeq {
+		return nil, fmt.Errorf("%w: %d, ours is %d", ErrPositionBeyondStream, state.LastSeq, after)
 	}
-	s := &Session{peer: p, received: make(chan receiveResult, maxBufferedMessages)}
+	s := &Session{peer: p, receiveQueue: make(chan receiveResult, maxBufferedMessages)}
 	var err error
-	if s.ctx, s.cancel, err = p.withConnection(ctx); err != nil {
+	if s.ctx, s.cancel, err = p.connectionContext(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.startConsumer(after + 1); err != nil {
@@ -99,24 +99,24 @@ func (s *Session) startConsumer(first uint64) error {
 		return p.wrapError(s.ctx, "create a consumer of", err)
 	}
 	s.messages, err = consumer.Messages(
-		jetstream.PullMaxMessagesWithBytesLimit(windowMessages, windowBytes),
+		jetstream.PullMaxMessagesWithBytesLimit(pullWindowMessages, pullWindowBytes),
 		jetstream.PullExpiry(pullExpiry),
 		jetstream.PullHeartbeat(heartbeatInterval))
 	if err != nil {
 		return p.wrapError(s.ctx, "pull from", err)
 	}
-	go s.receive()
+	go s.receiveLoop()
 	go s.deleteLegacyConsumers()
 	return nil
 }
 
-// receive copies incoming messages to s.received. This lets Next poll without blocking, which the NATS client does not
+// receiveLoop copies incoming messages to s.received. This lets Next poll without blocking, which the NATS client does not
 // support.
-func (s *Session) receive() {
+func (s *Session) receiveLoop() {
 	for {
 		m, err := s.messages.Next()
 		select {
-		case s.received <- receiveResult{m, err}:
+		case s.receiveQueue <- receiveResult{m, err}:
 		case <-s.ctx.Done():
 			return
 		}
@@ -129,7 +129,7 @@ func (s *Session) receive() {
 // deleteLegacyConsumers deletes the consumers that older builds have created. After a downgrade, those builds create
 // them again.
 func (s *Session) deleteLegacyConsumers() {
-	for _, name := range legacyConsumerNames(s.peer.cfg.Self) {
+	for _, name := range legacyConsumerNames(s.peer.cfg.LocalRegion) {
 		if err := s.deleteConsumer(name); err != nil {
 			s.peer.cfg.Logger.Debug("cannot delete the consumer of an older build", "consumer", name, "err", err)
 		}
@@ -149,8 +149,8 @@ func (s *Session) deleteConsumer(consumer string) error {
 // own database.
 func (p *Peer) consumerConfig(first uint64) jetstream.ConsumerConfig {
 	return jetstream.ConsumerConfig{
-		Durable:           consumerName(p.cfg.Self),
-		Description:       p.cfg.Self + " reads the log of " + p.cfg.Name,
+		Durable:           consumerName(p.cfg.LocalRegion),
+		Description:       p.cfg.LocalRegion + " reads the log of " + p.cfg.PeerRegion,
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
 		OptStartSeq:       first,
 		AckPolicy:         jetstream.AckNonePolicy,
@@ -176,13 +176,13 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
 	seq, header := meta.Sequence.Stream, r.Headers()
-	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), NoClientWaiting: header.Get(quietHeader) != "", Traced: header.Get(tracedHeader) != ""}
-	return Message{EncodedEntry: record, Last: seq + meta.NumPending}, true, nil
+	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), NoClientWaiting: header.Get(noPromptAckHeader) != "", Traced: header.Get(tracedHeader) != ""}
+	return Message{EncodedEntry: record, StreamLastSeq: seq + meta.NumPending}, true, nil
 }
 
 func (s *Session) awaitMessage(d time.Duration) (r receiveResult, ok bool) {
 	select {
-	case r = <-s.received:
+	case r = <-s.receiveQueue:
 		return r, true
 	default:
 	}
@@ -192,7 +192,7 @@ func (s *Session) awaitMessage(d time.Duration) (r receiveResult, ok bool) {
 	late := time.NewTimer(d)
 	defer late.Stop()
 	select {
-	case r = <-s.received:
+	case r = <-s.receiveQueue:
 		return r, true
 	case <-late.C:
 	case <-s.ctx.Done():
@@ -211,7 +211,7 @@ func (s *Session) Err() error {
 func (s *Session) translateError(err error) error {
 	switch {
 	case errors.Is(err, jetstream.ErrNoHeartbeat):
-		return ErrHeartbeat
+		return ErrHeartbeatsStopped
 	case errors.Is(err, jetstream.ErrConsumerDeleted):
 		return ErrConsumerDeleted
 	default:

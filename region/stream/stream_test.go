@@ -28,7 +28,7 @@ var us = crdt.Origin{Region: "us", Epoch: 1}
 
 func config(t testing.TB) stream.Config {
 	return stream.Config{
-		Region: "us", Listen: "127.0.0.1:0", Monitor: "127.0.0.1:0", StoreDir: filepath.Join(t.TempDir(), "nats"),
+		Region: "us", ListenAddress: "127.0.0.1:0", MonitorAddress: "127.0.0.1:0", StoreDir: filepath.Join(t.TempDir(), "nats"),
 		StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	}
 }
@@ -79,7 +79,7 @@ func recreate(t testing.TB, l *stream.Log, first uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l.Expose(t.Context()); err != nil {
+	if err := l.ExposeToPeers(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -94,7 +94,7 @@ func publish(t testing.TB, l *stream.Log, rs []region.EncodedEntry) {
 func dial(t testing.TB, address string, onReport func(region.Report)) *stream.Peer {
 	t.Helper()
 	p, err := stream.Dial(stream.PeerConfig{
-		Self: "eu", Name: "us", Address: address, OnReport: onReport, Logger: slog.New(slog.DiscardHandler),
+		LocalRegion: "eu", PeerRegion: "us", Address: address, OnReport: onReport, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -110,8 +110,8 @@ func TestServe_TakenPortIsOneClearError(t *testing.T) {
 	}
 	defer taken.Close()
 	for _, set := range []func(*stream.Config){
-		func(c *stream.Config) { c.Listen = taken.Addr().String() },
-		func(c *stream.Config) { c.Monitor = taken.Addr().String() },
+		func(c *stream.Config) { c.ListenAddress = taken.Addr().String() },
+		func(c *stream.Config) { c.MonitorAddress = taken.Addr().String() },
 	} {
 		cfg := config(t)
 		set(&cfg)
@@ -147,8 +147,8 @@ func TestServe_RefusesBadConfig(t *testing.T) {
 		func(c *stream.Config) { c.Region = "" },
 		func(c *stream.Config) { c.StoreDir = "" },
 		func(c *stream.Config) { c.StreamBytes = 1 },
-		func(c *stream.Config) { c.Listen = "nowhere" },
-		func(c *stream.Config) { c.Monitor = "127.0.0.1:http" },
+		func(c *stream.Config) { c.ListenAddress = "nowhere" },
+		func(c *stream.Config) { c.MonitorAddress = "127.0.0.1:http" },
 	} {
 		cfg := config(t)
 		set(&cfg)
@@ -162,7 +162,7 @@ func TestServe_RefusesBadConfig(t *testing.T) {
 func TestLog_SequenceIsSeqFromAnyFirst(t *testing.T) {
 	l := openLog(t, serve(t, config(t)), us)
 	tail, err := l.Tail(t.Context())
-	if err != nil || tail.Damage == "" {
+	if err != nil || tail.DamageReason == "" {
 		t.Fatalf("tail of no stream: %+v, %v", tail, err)
 	}
 	for _, first := range []uint64{1, 1000} {
@@ -170,7 +170,7 @@ func TestLog_SequenceIsSeqFromAnyFirst(t *testing.T) {
 		rs := records(us, first, first+499, 10)
 		publish(t, l, rs)
 		tail, err := l.Tail(t.Context())
-		want := stream.Tail{Origin: us, Last: rs[len(rs)-1], First: first, InitialSeq: first, Next: first + 500}
+		want := stream.Tail{Origin: us, LastEntry: rs[len(rs)-1], FirstSeq: first, FirstSeqAtCreation: first, NextSeq: first + 500}
 		if d := cmp.Diff(want, tail); d != "" || err != nil {
 			t.Fatalf("tail after %d: %v\n%s", first, err, d)
 		}
@@ -196,8 +196,8 @@ func TestLog_RecreateAgainAndAgain(t *testing.T) {
 		recreate(t, l, first)
 		publish(t, l, rs[first-1:])
 		tail, err := l.Tail(t.Context())
-		if err != nil || tail.Damage != "" || tail.First != first || tail.Last.Seq != 2000 {
-			t.Fatalf("round %d: a stream from %d on has %d to %d, damage %q, %v", round, first, tail.First, tail.Last.Seq, tail.Damage, err)
+		if err != nil || tail.DamageReason != "" || tail.FirstSeq != first || tail.LastEntry.Seq != 2000 {
+			t.Fatalf("round %d: a stream from %d on has %d to %d, damage %q, %v", round, first, tail.FirstSeq, tail.LastEntry.Seq, tail.DamageReason, err)
 		}
 	}
 }
@@ -210,13 +210,13 @@ func TestLog_OldestGoFirstWhenFull(t *testing.T) {
 	recreate(t, l, 1)
 	publish(t, l, records(us, 1, 100, 100<<10))
 	tail, err := l.Tail(t.Context())
-	if err != nil || tail.Damage != "" || tail.Last.Seq != 100 {
-		t.Fatalf("tail of a full stream: seq %d, %q, %v", tail.Last.Seq, tail.Damage, err)
+	if err != nil || tail.DamageReason != "" || tail.LastEntry.Seq != 100 {
+		t.Fatalf("tail of a full stream: seq %d, %q, %v", tail.LastEntry.Seq, tail.DamageReason, err)
 	}
 	p := dial(t, s.Address(), nil)
-	<-p.Up()
+	<-p.LinkUp()
 	state, err := p.State(t.Context())
-	if err != nil || state.First < 50 || state.Last != 100 {
+	if err != nil || state.FirstSeq < 50 || state.LastSeq != 100 {
 		t.Fatalf("state of a full stream: %+v, %v", state, err)
 	}
 }
@@ -226,23 +226,23 @@ func TestLog_IsMissingUntilItIsOffered(t *testing.T) {
 	s := serve(t, config(t))
 	l := openLog(t, s, us)
 	p := dial(t, s.Address(), nil)
-	<-p.Up()
+	<-p.LinkUp()
 	for range 2 {
 		if err := l.Recreate(t.Context(), 1); err != nil {
 			t.Fatal(err)
 		}
 		publish(t, l, records(us, 1, 3, 1))
-		if state, err := p.State(t.Context()); !errors.Is(err, stream.ErrNoLog) {
+		if state, err := p.State(t.Context()); !errors.Is(err, stream.ErrPeerStreamMissing) {
 			t.Fatalf("state of a stream that is refilled: %+v, %v", state, err)
 		}
-		if tail, err := l.Tail(t.Context()); err != nil || !tail.Refilling || tail.Damage != "" {
+		if tail, err := l.Tail(t.Context()); err != nil || !tail.Refilling || tail.DamageReason != "" {
 			t.Fatalf("tail of a stream that is refilled: %+v, %v", tail, err)
 		}
 		for range 2 {
-			if err := l.Expose(t.Context()); err != nil {
+			if err := l.ExposeToPeers(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if state, err := p.State(t.Context()); err != nil || state.Last != 3 {
+			if state, err := p.State(t.Context()); err != nil || state.LastSeq != 3 {
 				t.Fatalf("state of a stream that is offered: %+v, %v", state, err)
 			}
 		}
@@ -285,7 +285,7 @@ func TestPeer_ReportArrivesWhole(t *testing.T) {
 		default:
 		}
 	})
-	<-p.Up()
+	<-p.LinkUp()
 	eu := crdt.Origin{Region: "eu", Epoch: 2}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 6000, time.UTC)
 	want := region.Report{
@@ -319,7 +319,7 @@ func TestPeer_ReadsAReportOfTheFirstRelease(t *testing.T) {
 	s := serve(t, config(t))
 	got := make(chan region.Report, 1000)
 	p := dial(t, s.Address(), func(r region.Report) { got <- r })
-	<-p.Up()
+	<-p.LinkUp()
 	nc, err := nats.Connect("nats://" + s.Address())
 	if err != nil {
 		t.Fatal(err)
@@ -343,7 +343,7 @@ func TestSession_GoesBackToThePositionWhateverWasSent(t *testing.T) {
 	recreate(t, l, 1)
 	publish(t, l, records(us, 1, 100, 1))
 	p := dial(t, s.Address(), nil)
-	<-p.Up()
+	<-p.LinkUp()
 	read(t, p, 0, 100)
 	read(t, p, 40, 100)
 	read(t, p, 99, 100)
@@ -376,15 +376,15 @@ func TestSession_EndsWithItsReason(t *testing.T) {
 	s := serve(t, config(t))
 	l := openLog(t, s, us)
 	p := dial(t, s.Address(), nil)
-	<-p.Up()
-	if _, err := p.State(t.Context()); err != stream.ErrNoLog {
+	<-p.LinkUp()
+	if _, err := p.State(t.Context()); err != stream.ErrPeerStreamMissing {
 		t.Fatalf("state of no stream: %v", err)
 	}
 	open := func(ctx context.Context) *stream.Session {
 		t.Helper()
 		recreate(t, l, 5)
 		state, err := p.State(t.Context())
-		if want := (stream.State{Origin: us, First: 5, Last: 4}); err != nil || state != want {
+		if want := (stream.State{Origin: us, FirstSeq: 5, LastSeq: 4}); err != nil || state != want {
 			t.Fatalf("state of an empty stream: %+v, %v", state, err)
 		}
 		if _, err := p.Open(ctx, state, 5); err == nil || !strings.Contains(err.Error(), "ends before") {
@@ -400,7 +400,7 @@ func TestSession_EndsWithItsReason(t *testing.T) {
 
 	sess := open(t.Context())
 	recreate(t, l, 5)
-	if _, _, err := sess.Next(time.Minute); err != stream.ErrConsumerDeleted && err != stream.ErrHeartbeat {
+	if _, _, err := sess.Next(time.Minute); err != stream.ErrConsumerDeleted && err != stream.ErrHeartbeatsStopped {
 		t.Errorf("after the stream was recreated: %v", err)
 	}
 

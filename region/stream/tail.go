@@ -17,23 +17,23 @@ import (
 
 // Tail describes the last entry, the bounds and the health of a region's own stream.
 type Tail struct {
-	Origin       crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
-	Last         region.EncodedEntry // the last readable message; Seq 0 if there is none
-	First        uint64              // sequence number of the oldest message in the stream
-	InitialSeq   uint64              // first sequence number when the stream was created; no earlier entry is in its files
-	TrimDenied   bool                // whether the stream forbids Trim, as streams created by old builds (up to commit 210faf3) do
-	OverHalfFull bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
-	Next         uint64              // the sequence of the next message; 0 if there is no stream
-	Refilling    bool                // the stream is being refilled, and is hidden from peers
-	Damage       string              // why the stream must be recreated before more entries are appended; "" if it is intact
+	Origin             crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
+	LastEntry          region.EncodedEntry // the last readable message; Seq 0 if there is none
+	FirstSeq           uint64              // sequence number of the oldest message in the stream
+	FirstSeqAtCreation uint64              // first sequence number when the stream was created; no earlier entry is in its files
+	TrimDenied         bool                // whether the stream forbids Trim, as streams created by old builds (up to commit 210faf3) do
+	OverHalfFull       bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
+	NextSeq            uint64              // the sequence of the next message; 0 if there is no stream
+	Refilling          bool                // the stream is being refilled, and is hidden from peers
+	DamageReason       string              // why the stream must be recreated before more entries are appended; "" if it is intact
 }
 
 // Tail returns the state of the stream, even if the stream holds the log of another epoch. It also reads the last
 // message, because JetStream's counters may include messages that were lost.
 func (l *Log) Tail(ctx context.Context) (Tail, error) {
-	s, err := l.stream(ctx)
+	s, err := l.lookUpStream(ctx)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return Tail{Damage: "there is no stream"}, nil
+		return Tail{DamageReason: "there is no stream"}, nil
 	}
 	if err != nil {
 		return Tail{}, fmt.Errorf("look up the stream: %w", err)
@@ -42,14 +42,14 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if err := checkQuorum(info.Cluster, info.Config.Replicas); err != nil {
 		return Tail{}, err
 	}
-	tail := Tail{First: info.State.FirstSeq, InitialSeq: max(info.Config.FirstSeq, 1), TrimDenied: info.Config.DenyPurge}
+	tail := Tail{FirstSeq: info.State.FirstSeq, FirstSeqAtCreation: max(info.Config.FirstSeq, 1), TrimDenied: info.Config.DenyPurge}
 	tail.OverHalfFull = info.State.Bytes > uint64(max(info.Config.MaxBytes, 0))/2
-	tail.Origin, tail.Refilling = originOf(l.origin.Region, info.Config.Metadata)
-	if tail.Last, err = toRecord(s.GetLastMsgForSubject(ctx, l.server.names.logSubject())); err != nil {
+	tail.Origin, tail.Refilling = originFromMetadata(l.origin.Region, info.Config.Metadata)
+	if tail.LastEntry, err = toEncodedEntry(s.GetLastMsgForSubject(ctx, l.server.names.logSubject())); err != nil {
 		return Tail{}, err
 	}
-	tail.Next = max(info.State.LastSeq, tail.Last.Seq) + 1 // a message may have arrived between the two requests above
-	tail.Damage = l.describeDamage(info.State, tail)
+	tail.NextSeq = max(info.State.LastSeq, tail.LastEntry.Seq) + 1 // a message may have arrived between the two requests above
+	tail.DamageReason = l.describeDamage(info.State, tail)
 	return tail, nil
 }
 
@@ -78,13 +78,13 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	return nil
 }
 
-// originOf returns the ID (region and epoch) of the log in the named region's stream, according to the stream's
+// originFromMetadata returns the ID (region and epoch) of the log in the named region's stream, according to the stream's
 // metadata. It returns the zero Origin if the metadata has no valid epoch. refill reports whether the stream is still
 // being refilled after it was recreated.
-func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
-	text, refill := metadata[refillKey]
+func originFromMetadata(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
+	text, refill := metadata[refillingMetadataKey]
 	if !refill {
-		text = metadata[epochKey]
+		text = metadata[epochMetadataKey]
 	}
 	epoch, err := strconv.ParseUint(text, 10, 32)
 	if err != nil || epoch == 0 {
@@ -93,9 +93,9 @@ func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bo
 	return crdt.Origin{Region: name, Epoch: uint32(epoch)}, refill
 }
 
-// toRecord converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
+// toEncodedEntry converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
 // 0. Other errors, such as those of a starting cluster, are returned, because the message may exist.
-func toRecord(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
+func toEncodedEntry(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
 	if refused := (*jetstream.APIError)(nil); errors.As(err, &refused) && refused.Code == 404 || errors.Is(err, jetstream.ErrMsgNotFound) {
 		return region.EncodedEntry{}, nil
 	}
@@ -119,8 +119,8 @@ func (l *Log) describeDamage(s jetstream.StreamState, t Tail) string {
 		return fmt.Sprintf("its directory %s is gone", l.server.streamDir)
 	case s.NumDeleted > 0:
 		return fmt.Sprintf("%d entries are missing between %d and %d", s.NumDeleted, s.FirstSeq, s.LastSeq)
-	case s.Msgs > 0 && t.Last.Seq < s.LastSeq:
-		return fmt.Sprintf("it should end with entry %d, but the last readable one is %d", s.LastSeq, t.Last.Seq)
+	case s.Msgs > 0 && t.LastEntry.Seq < s.LastSeq:
+		return fmt.Sprintf("it should end with entry %d, but the last readable one is %d", s.LastSeq, t.LastEntry.Seq)
 	default:
 		return ""
 	}
@@ -129,18 +129,18 @@ func (l *Log) describeDamage(s jetstream.StreamState, t Tail) string {
 // Read returns the log entry with sequence number seq from the stream. The result has Seq 0 if the entry is missing or
 // unreadable.
 func (l *Log) Read(ctx context.Context, seq uint64) (region.EncodedEntry, error) {
-	s, err := l.stream(ctx)
+	s, err := l.lookUpStream(ctx)
 	if err != nil {
 		return region.EncodedEntry{}, fmt.Errorf("look up the stream: %w", err)
 	}
-	return toRecord(s.GetMsg(ctx, seq))
+	return toEncodedEntry(s.GetMsg(ctx, seq))
 }
 
 // Records yields the stream's readable log entries, starting at sequence number from, even if they belong to the log of
 // another epoch. It stops at the current end or after the first error.
 func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.EncodedEntry, error] {
 	return func(yield func(region.EncodedEntry, error) bool) {
-		s, err := l.stream(ctx)
+		s, err := l.lookUpStream(ctx)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
 			return
 		}
@@ -150,7 +150,7 @@ func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.Encoded
 		}
 		held, next := s.CachedInfo().State, jetstream.WithGetMsgSubject(l.server.names.logSubject())
 		for seq := max(1, from, held.FirstSeq); seq <= held.LastSeq; seq++ {
-			r, err := toRecord(s.GetMsg(ctx, seq, next))
+			r, err := toEncodedEntry(s.GetMsg(ctx, seq, next))
 			if r.Seq == 0 && err == nil {
 				continue
 			}

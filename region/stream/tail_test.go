@@ -61,12 +61,12 @@ func TestLog_TailReportsDamage(t *testing.T) {
 			if got := collect(t, l, 1); len(got) != 1000-unreadable {
 				t.Errorf("Records has %d of the %d that can be read", len(got), 1000-unreadable)
 			}
-			t.Logf("last readable %d, next %d, damage %q, %d unreadable", tail.Last.Seq, tail.Next, tail.Damage, unreadable)
+			t.Logf("last readable %d, next %d, damage %q, %d unreadable", tail.LastEntry.Seq, tail.NextSeq, tail.DamageReason, unreadable)
 			if unreadable == 0 {
 				t.Fatal("nothing was harmed")
 			}
 			// A single message that went bad shows in nothing but the reading of it.
-			if tail.Damage == "" && tail.Next == 1001 && tail.Last.Seq == 1000 && unreadable != 1 {
+			if tail.DamageReason == "" && tail.NextSeq == 1001 && tail.LastEntry.Seq == 1000 && unreadable != 1 {
 				t.Error("a damaged stream passes for a whole one")
 			}
 		})
@@ -101,7 +101,7 @@ func TestLog_OtherEpochIsDamageThatCanBeRead(t *testing.T) {
 	publish(t, l, rs)
 	next := openLog(t, s, crdt.Origin{Region: "us", Epoch: 2})
 	tail, err := next.Tail(t.Context())
-	if err != nil || !strings.Contains(tail.Damage, "epoch 1, not 2") || tail.Origin != us || tail.Last.Seq != 300 {
+	if err != nil || !strings.Contains(tail.DamageReason, "epoch 1, not 2") || tail.Origin != us || tail.LastEntry.Seq != 300 {
 		t.Fatalf("tail for epoch 2: %+v, %v", tail, err)
 	}
 	if d := cmp.Diff(rs[99:], collect(t, next, 100)); d != "" {
@@ -132,18 +132,18 @@ func TestLog_TailReportsThatItsFilesAreGone(t *testing.T) {
 	recreate(t, l, 1)
 	rs := records(us, 1, 20, 10)
 	publish(t, l, rs[:10])
-	if tail, err := l.Tail(t.Context()); err != nil || tail.Damage != "" {
+	if tail, err := l.Tail(t.Context()); err != nil || tail.DamageReason != "" {
 		t.Fatalf("tail of a whole stream: %+v, %v", tail, err)
 	}
 	if err := os.RemoveAll(cfg.StoreDir); err != nil {
 		t.Fatal(err)
 	}
-	if tail, err := l.Tail(t.Context()); err != nil || !strings.Contains(tail.Damage, "is gone") {
+	if tail, err := l.Tail(t.Context()); err != nil || !strings.Contains(tail.DamageReason, "is gone") {
 		t.Fatalf("tail without files: %+v, %v", tail, err)
 	}
 	recreate(t, l, 11)
 	publish(t, l, rs[10:])
-	if tail, err := l.Tail(t.Context()); err != nil || tail.Damage != "" || tail.Last.Seq != 20 {
+	if tail, err := l.Tail(t.Context()); err != nil || tail.DamageReason != "" || tail.LastEntry.Seq != 20 {
 		t.Fatalf("tail of a new stream: %+v, %v", tail, err)
 	}
 }

@@ -12,83 +12,83 @@ import (
 // A verifier checks that a peer's stream and status reports in a shared NATS cluster really come from that peer,
 // because another deployment may use the same names. It compares the process ID in the reports with the ID that the
 // peer gives over HTTP. Reading another deployment's stream would take entries away from its rightful readers.
-type verifier struct {
-	confirm       func(instance string) error // asks the peer whether instance is its process ID; nil if the peer's NATS server is not shared
-	logger        *slog.Logger
-	lastConfirmAt time.Time     // when the last request to confirm a process ID finished
-	firstReport   chan struct{} // closed when the first status report has been checked
+type publisherVerifier struct {
+	confirmInstanceID  func(instance string) error // asks the peer whether instance is its process ID; nil if the peer's NATS server is not shared
+	logger             *slog.Logger
+	lastConfirmAt      time.Time     // when the last request to confirm a process ID finished
+	firstReportArrived chan struct{} // closed when the first status report has been checked
 
-	mu           sync.Mutex
-	firstCheckAt time.Time // when checkStream was first called
-	gotReport    bool      // whether at least one status report has arrived
-	confirmed    string    // the last process id that the peer confirmed
-	err          error     // why the sender of the last status report could not be confirmed as the peer, or nil
-	failures     int       // number of consecutive failed confirmations
+	mu                  sync.Mutex
+	firstOwnerCheckAt   time.Time // when checkStreamOwner was first called
+	gotReport           bool      // whether at least one status report has arrived
+	confirmedInstanceID string    // the last process id that the peer confirmed
+	lastConfirmErr      error     // why the sender of the last status report could not be confirmed as the peer, or nil
+	consecutiveFailures int       // number of consecutive failed confirmations
 }
 
-// confirmInterval is the minimum time between requests that ask the peer to confirm a process ID. Without it, every
+// minConfirmInterval is the minimum time between requests that ask the peer to confirm a process ID. Without it, every
 // status report from an unrelated process would cause a request.
-const confirmInterval = time.Second
+const minConfirmInterval = time.Second
 
 // acceptReport reports whether instance, the process ID in a status report, belongs to the peer. It must not be called
 // concurrently.
-func (v *verifier) acceptReport(instance string) bool {
-	if v.confirm == nil {
+func (v *publisherVerifier) acceptReport(instance string) bool {
+	if v.confirmInstanceID == nil {
 		return true
 	}
 	v.mu.Lock()
-	known := v.gotReport && v.confirmed == instance
+	known := v.gotReport && v.confirmedInstanceID == instance
 	v.mu.Unlock()
 	if known {
 		v.recordResult(instance, nil)
 		return true
 	}
-	if time.Since(v.lastConfirmAt) < confirmInterval {
+	if time.Since(v.lastConfirmAt) < minConfirmInterval {
 		return false
 	}
-	err := v.confirm(instance)
+	err := v.confirmInstanceID(instance)
 	v.lastConfirmAt = time.Now()
 	v.recordResult(instance, err)
 	return err == nil
 }
 
-func (v *verifier) recordResult(instance string, err error) {
+func (v *publisherVerifier) recordResult(instance string, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !v.gotReport {
 		v.gotReport = true
-		close(v.firstReport)
+		close(v.firstReportArrived)
 	}
-	if v.err = err; err == nil {
-		v.confirmed, v.failures = instance, 0
+	if v.lastConfirmErr = err; err == nil {
+		v.confirmedInstanceID, v.consecutiveFailures = instance, 0
 		return
 	}
-	if v.failures++; v.failures == 2 { // log the second failure, because a single one may be a network error
+	if v.consecutiveFailures++; v.consecutiveFailures == 2 { // log the second failure, because a single one may be a network error
 		v.logger.Error("peer does not confirm the reports under its names in its NATS cluster; its stream is not read. "+
 			"If another world uses the cluster, set nats.world in topology.yaml and restart the regions", "err", err)
 	}
 }
 
-// checkStream returns an error if the process that publishes under the peer's NATS names could not be confirmed as the
-// peer. It waits up to namesFreeAfter for a first status report, and returns nil if none arrives.
-func (v *verifier) checkStream(ctx context.Context) error {
-	if v.confirm == nil {
+// checkStreamOwner returns an error if the process that publishes under the peer's NATS names could not be confirmed as the
+// peer. It waits up to quietPeriodBeforeClaim for a first status report, and returns nil if none arrives.
+func (v *publisherVerifier) checkStreamOwner(ctx context.Context) error {
+	if v.confirmInstanceID == nil {
 		return nil
 	}
 	v.mu.Lock()
-	v.firstCheckAt = cmp.Or(v.firstCheckAt, time.Now())
-	timeout := time.After(namesFreeAfter - time.Since(v.firstCheckAt))
+	v.firstOwnerCheckAt = cmp.Or(v.firstOwnerCheckAt, time.Now())
+	timeout := time.After(quietPeriodBeforeClaim - time.Since(v.firstOwnerCheckAt))
 	v.mu.Unlock()
 	select {
-	case <-v.firstReport:
+	case <-v.firstReportArrived:
 	case <-timeout:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.err != nil {
-		return fmt.Errorf("%w: another region uses its names (%w)", ErrNoLog, v.err)
+	if v.lastConfirmErr != nil {
+		return fmt.Errorf("%w: another region uses its names (%w)", ErrPeerStreamMissing, v.lastConfirmErr)
 	}
 	return nil
 }

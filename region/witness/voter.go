@@ -63,9 +63,9 @@ func (v *Voter) ApplyTopology(t *topology.Topology) error {
 		if v.peers[name] != nil {
 			continue
 		}
-		c := stream.PeerConfig{Self: region.Witness, Name: name, Address: natsAddress(name, t), OnReport: v.tracker.ObserveReport, Logger: v.deps.Logger}
+		c := stream.PeerConfig{LocalRegion: region.Witness, PeerRegion: name, Address: natsAddress(name, t), OnReport: v.tracker.ObserveReport, Logger: v.deps.Logger}
 		if cluster, ok := t.Cluster(name); ok {
-			c.World, c.Credentials = cluster.NamePrefix, cluster.Credentials
+			c.Namespace, c.CredentialsFile = cluster.NamePrefix, cluster.Credentials
 		}
 		p, err := v.deps.Dial(c)
 		if err != nil {

@@ -39,7 +39,7 @@ func TestWitness_ReportsTheTopologyThatItHasTakenUp(t *testing.T) {
 
 	reports := make(chan region.Report, 100)
 	peer, err := stream.Dial(stream.PeerConfig{
-		Self: "us", Name: region.Witness, Address: at.NATS, Logger: slog.New(slog.DiscardHandler), OnReport: func(r region.Report) { reports <- r },
+		LocalRegion: "us", PeerRegion: region.Witness, Address: at.NATS, Logger: slog.New(slog.DiscardHandler), OnReport: func(r region.Report) { reports <- r },
 	})
 	if err != nil {
 		t.Fatal(err)

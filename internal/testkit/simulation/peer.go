@@ -93,9 +93,9 @@ func (p *peer) receive(conn context.Context, r region.Report) {
 	})
 }
 
-func (p *peer) Name() string { return p.cfg.Name }
+func (p *peer) Name() string { return p.cfg.PeerRegion }
 
-func (p *peer) Up() <-chan struct{} {
+func (p *peer) LinkUp() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.up
@@ -122,9 +122,9 @@ func (p *peer) State(ctx context.Context) (stream.State, error) {
 	}
 	h, _ := to.machine.stream.snapshot()
 	if !h.exists || h.refilling {
-		return stream.State{}, stream.ErrNoLog
+		return stream.State{}, stream.ErrPeerStreamMissing
 	}
-	return stream.State{Origin: h.origin, First: h.first, Last: h.next() - 1}, nil
+	return stream.State{Origin: h.origin, FirstSeq: h.first, LastSeq: h.next() - 1}, nil
 }
 
 // transit waits for d to simulate a message in transit. It fails if the connection ends or the link drops the message.

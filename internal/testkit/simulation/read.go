@@ -21,8 +21,8 @@ type streamReader struct {
 
 // Open implements node.Peer.
 func (p *peer) Open(ctx context.Context, state stream.State, after uint64) (applier.Session, error) {
-	if after > state.Last {
-		return nil, fmt.Errorf("%w: %d, ours is %d", stream.ErrPositionAhead, state.Last, after)
+	if after > state.LastSeq {
+		return nil, fmt.Errorf("%w: %d, ours is %d", stream.ErrPositionBeyondStream, state.LastSeq, after)
 	}
 	p.mu.Lock()
 	conn, to := p.conn, p.to
@@ -57,7 +57,7 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 				r.arrived = h.next()
 			}
 			m.EncodedEntry = h.from(r.next)[0]
-			m.Last = h.next() - 1
+			m.StreamLastSeq = h.next() - 1
 			r.next = m.Seq + 1
 			return m, true, nil
 		}
@@ -68,7 +68,7 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 		case <-r.ctx.Done():
 		case <-until.C:
 			if cut == blackhole && wait >= stream.IdleTimeout {
-				return m, false, stream.ErrHeartbeat
+				return m, false, stream.ErrHeartbeatsStopped
 			}
 			return m, false, nil
 		}

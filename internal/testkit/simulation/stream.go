@@ -88,14 +88,14 @@ func (l streamLog) Tail(context.Context) (stream.Tail, error) {
 	time.Sleep(readTime)
 	h, _ := l.machine.stream.snapshot()
 	if !h.exists {
-		return stream.Tail{Damage: "there is no stream"}, l.alive()
+		return stream.Tail{DamageReason: "there is no stream"}, l.alive()
 	}
-	t := stream.Tail{Origin: h.origin, First: h.first, InitialSeq: h.initialSeq, Next: h.next(), Refilling: h.refilling, OverHalfFull: len(h.records) > streamCapacity/2}
+	t := stream.Tail{Origin: h.origin, FirstSeq: h.first, FirstSeqAtCreation: h.initialSeq, NextSeq: h.next(), Refilling: h.refilling, OverHalfFull: len(h.records) > streamCapacity/2}
 	if len(h.records) > 0 {
-		t.Last = h.records[len(h.records)-1]
+		t.LastEntry = h.records[len(h.records)-1]
 	}
 	if h.origin != l.origin {
-		t.Damage = fmt.Sprintf("it holds epoch %d, not %d", h.origin.Epoch, l.origin.Epoch)
+		t.DamageReason = fmt.Sprintf("it holds epoch %d, not %d", h.origin.Epoch, l.origin.Epoch)
 	}
 	return t, l.alive()
 }
@@ -145,8 +145,8 @@ func (l streamLog) Recreate(_ context.Context, first uint64) error {
 	})
 }
 
-// Expose implements node.Log.
-func (l streamLog) Expose(context.Context) error {
+// ExposeToPeers implements node.Log.
+func (l streamLog) ExposeToPeers(context.Context) error {
 	return l.change(func(h *streamState) error { h.refilling = false; return nil })
 }
 
