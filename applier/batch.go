@@ -71,7 +71,7 @@ func (b *batch) add(r region.EncodedEntry) error {
 func (b *batch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
 	for _, e := range b.entries {
-		trace.LogStage(log, e.Traced, region.EntryReceived, b.origin, e.Seq, slog.String("peer", peer))
+		trace.LogEntryStage(log, e.Traced, region.EntryReceived, b.origin, e.Seq, slog.String("peer", peer))
 	}
 	if err := sink.Deliver(ctx, b.entries); err != nil {
 		return fmt.Errorf("%w %d to %d of %s: %w", errDeliver, first, b.end.seq, b.origin, err)

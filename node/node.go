@@ -67,7 +67,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	cfg.Logger = trace.RateLimited(cfg.Logger)
+	cfg.Logger = trace.NewRateLimitedLogger(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
 	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)

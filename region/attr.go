@@ -27,7 +27,7 @@ func EntryAttr(o crdt.Origin, seq uint64) slog.Attr {
 	return slog.Group("", OriginAttr(o), slog.Uint64("seq", seq))
 }
 
-// The stages of an entry's replication, for trace.LogStage.
+// The stages of an entry's replication, for trace.LogEntryStage.
 const (
 	EntryCommitted = "committed" // committed in the region that wrote it (I1)
 	EntryShipped   = "shipped"   // published to the writing region's stream

@@ -153,7 +153,7 @@ func (f *proxyRequest) wakeCheckers() bool {
 // recoverPanic turns a panic into a 500 response. The request may already have reached a region.
 func (r *Router) recoverPanic(req *fasthttp.RequestCtx, t *trace.Request) {
 	if p := recover(); p != nil {
-		r.cfg.Log.Error("request", t.Attr(), r.routeAttr(req), "err", fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
+		r.cfg.Log.Error("request", t.IDAttr(), r.routeAttr(req), "err", fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
 		refuse(req, refusal{500, "internal", "The router has a fault: look into its log. " + retryAdvice(req.IsGet() || req.IsHead())})
 	}
 }

@@ -11,14 +11,14 @@ import (
 
 // traceAttempt logs that a traced request is being sent to region. The trace headers are forwarded like any others.
 func (f *proxyRequest) traceAttempt(region string) {
-	if f.trace.Logged() {
-		f.trace.Log(trace.Routed, f.routeAttr(f.req), slog.String("to", region))
+	if f.trace.ShouldLog() {
+		f.trace.Log(trace.MsgRequestRouted, f.routeAttr(f.req), slog.String("to", region))
 	}
 }
 
 // traceResponse logs the response status of a traced request. The status is 0 if the client has disconnected.
 func (f *proxyRequest) traceResponse(status int) {
-	if !f.trace.Logged() {
+	if !f.trace.ShouldLog() {
 		return
 	}
 	by := f.routeAttr(f.req) // if the router itself responded, the trace may not show the route yet

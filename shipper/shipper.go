@@ -192,7 +192,7 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 	}
 	for _, r := range records {
 		s.metrics.bytes.Add(float64(len(r.Payload)))
-		trace.LogStage(s.cfg.Logger, r.Traced, region.EntryShipped, s.log.Origin, r.Seq)
+		trace.LogEntryStage(s.cfg.Logger, r.Traced, region.EntryShipped, s.log.Origin, r.Seq)
 	}
 	s.metrics.entries.Add(float64(len(records)))
 	next += uint64(len(records))

@@ -29,7 +29,7 @@ func sortCausally(lines []line) []line {
 	all, last := make([]sortableLine, len(lines)), map[string]time.Time{}
 	for i, l := range lines {
 		all[i] = sortableLine{l, l.time.Add(time.Duration(l.stageRank()) * time.Microsecond)}
-		if l.attr(trace.Key) != "" {
+		if l.attr(trace.IDAttrKey) != "" {
 			all[i].moveAfter(last[l.part])
 			last[l.part] = all[i].sortTime
 		}
@@ -47,10 +47,10 @@ func sortCausally(lines []line) []line {
 func (l line) stageRank() int {
 	const routerResponded = "the router has responded"
 	text := l.text
-	if text == trace.Responded && l.attr("router") != "" {
+	if text == trace.MsgResponseSent && l.attr("router") != "" {
 		text = routerResponded
 	}
-	return slices.Index([]string{trace.Routed, trace.Requested, region.EntryCommitted, trace.Responded, routerResponded, region.EntryShipped, region.EntryReceived, region.EntryMerged}, text)
+	return slices.Index([]string{trace.MsgRequestRouted, trace.MsgRequestReceived, region.EntryCommitted, trace.MsgResponseSent, routerResponded, region.EntryShipped, region.EntryReceived, region.EntryMerged}, text)
 }
 
 // orderStages adjusts sort times so that each replication log entry appears as committed, shipped, received and merged,

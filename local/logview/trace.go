@@ -40,7 +40,7 @@ func (v *View) ShowTrace(id string, inputs []Input) error {
 	}
 	for _, l := range sortCausally(lines) {
 		if !v.json { // drop the attributes that repeat the trace ID or the process name
-			l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == trace.Key || a.Key == "region" || a.Key == "router" })
+			l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == trace.IDAttrKey || a.Key == "region" || a.Key == "router" })
 		}
 		l.time = l.time.Local()
 		if err := v.write(l); err != nil {
@@ -96,7 +96,7 @@ func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
 		return nil
 	}
 	l := parseCollected(text)
-	if l.attr(trace.Key) != s.id {
+	if l.attr(trace.IDAttrKey) != s.id {
 		return nil
 	}
 	if entry := l.entryID(); entry != "" {
@@ -108,7 +108,7 @@ func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
 // matchEntry is the second pass of the search: it collects a log line about a replication log entry that contains a
 // traced write. Lines that carry another trace's ID are skipped.
 func (s *traceSearch) matchEntry(text string) error {
-	if l := parseCollected(text); s.entries[l.entryID()] && l.attr(trace.Key) == "" {
+	if l := parseCollected(text); s.entries[l.entryID()] && l.attr(trace.IDAttrKey) == "" {
 		return s.add(l)
 	}
 	return nil

@@ -121,7 +121,7 @@ func (c *httpCall) asProblem(err error) *problem {
 func (c *httpCall) unexpectedProblem(err error) *problem {
 	interrupted := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	if !interrupted {
-		c.api.cfg.Logger.Error("request", c.trace.Attr(), c.routeLogAttr(), "err", err)
+		c.api.cfg.Logger.Error("request", c.trace.IDAttr(), c.routeLogAttr(), "err", err)
 	}
 	switch {
 	case c.op != nil && c.op.kind >= kindBatch:

@@ -43,7 +43,7 @@ func (s *bodyStream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
-			s.api.cfg.Logger.Error("response aborted", s.trace.Attr(), s.routeLogAttr(), "err", err)
+			s.api.cfg.Logger.Error("response aborted", s.trace.IDAttr(), s.routeLogAttr(), "err", err)
 		}
 	}()
 	return 0, s.write(w)

@@ -11,18 +11,18 @@ import (
 // callers cannot exhaust the rate limit for traces.
 func (c *httpCall) beginTrace() {
 	head := &c.req.Request.Header
-	if c.trace = c.api.tracer.Begin(head); !c.trace.Logged() {
+	if c.trace = c.api.tracer.Begin(head); !c.trace.ShouldLog() {
 		return
 	}
 	var from slog.Attr
 	if by := string(head.Peek(handles.ForwardedHeader)); c.isForwarded() && c.api.Positions.RegionExists(by) {
 		from = slog.String("peer", by)
 	}
-	c.trace.Log(trace.Requested, c.routeLogAttr(), from)
+	c.trace.Log(trace.MsgRequestReceived, c.routeLogAttr(), from)
 }
 
 func (c *httpCall) endTrace() {
-	if !c.trace.Logged() {
+	if !c.trace.ShouldLog() {
 		return
 	}
 	var problem slog.Attr

@@ -13,6 +13,6 @@
 // from a header of its stream message (decision 034).
 //
 // No logged line contains a record's key or value, a token, or the tracestate header. Two rate limits bound the output
-// of a process. Tracer limits the number of traced requests, and RateLimited limits the lines about replicated log
+// of a process. Tracer limits the number of traced requests, and NewRateLimitedLogger limits the lines about replicated log
 // entries.
 package trace

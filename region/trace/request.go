@@ -10,15 +10,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Key is the name of the log attribute that holds the trace id.
-const Key = "trace"
+// IDAttrKey is the name of the log attribute that holds the trace id.
+const IDAttrKey = "trace"
 
 // Log messages for the steps of a traced request. The messages for the replication of its writes, such as
 // region.EntryCommitted, are in package region.
 const (
-	Routed    = "routed"    // a router has sent the request to a region; logged once per attempt
-	Requested = "requested" // a region has received the request from a client, a router or another region
-	Responded = "answered"
+	MsgRequestRouted   = "routed"    // a router has sent the request to a region; logged once per attempt
+	MsgRequestReceived = "requested" // a region has received the request from a client, a router or another region
+	MsgResponseSent    = "answered"
 )
 
 // Tracer selects the requests whose steps are logged: those with a sampled traceparent header, up to a rate limit.
@@ -47,7 +47,7 @@ func (t *Tracer) Begin(head Headers) *Request {
 	}
 	r := &Request{headers: headers, startedAt: time.Now()}
 	if headers.Sampled() && t.log.Enabled(context.Background(), slog.LevelInfo) && t.limit.allow() {
-		r.log = t.log.With(r.Attr())
+		r.log = t.log.With(r.IDAttr())
 	}
 	return r
 }
@@ -89,17 +89,17 @@ func (r *Request) Propagate(header map[string][]string) {
 	}
 }
 
-// Attr returns the trace id as a log attribute, for lines that are logged regardless of sampling. It is empty if r is
+// IDAttr returns the trace id as a log attribute, for lines that are logged regardless of sampling. It is empty if r is
 // nil.
-func (r *Request) Attr() slog.Attr {
+func (r *Request) IDAttr() slog.Attr {
 	if r == nil {
 		return slog.Attr{}
 	}
-	return slog.String(Key, r.headers.ID())
+	return slog.String(IDAttrKey, r.headers.ID())
 }
 
-// Logged reports whether the request's steps are logged. Log, LogCommit and LogResponse may be called only if they are.
-func (r *Request) Logged() bool { return r != nil && r.log != nil }
+// ShouldLog reports whether the request's steps are logged. Log, LogCommit and LogResponse may be called only if they are.
+func (r *Request) ShouldLog() bool { return r != nil && r.log != nil }
 
 // Log logs a step of the request.
 func (r *Request) Log(message string, attrs ...slog.Attr) {
@@ -109,12 +109,12 @@ func (r *Request) Log(message string, attrs ...slog.Attr) {
 // LogCommit logs that a write of this request was committed in the log entry e. One batch request may produce many
 // entries, so these lines are rate-limited.
 func (r *Request) LogCommit(e *region.Entry) {
-	r.log.LogAttrs(entryLogContext(), slog.LevelInfo, region.EntryCommitted, region.EntryAttr(e.Origin, e.Seq))
+	r.log.LogAttrs(tracedEntryContext(), slog.LevelInfo, region.EntryCommitted, region.EntryAttr(e.Origin, e.Seq))
 }
 
 // LogResponse logs the status and duration of the finished request.
 func (r *Request) LogResponse(status int, more ...slog.Attr) {
-	r.Log(Responded, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.startedAt).Round(time.Microsecond))}, more...)...)
+	r.Log(MsgResponseSent, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.startedAt).Round(time.Microsecond))}, more...)...)
 }
 
 // RouteAttr returns the log attributes for a request's method and route. They never contain text that the client has

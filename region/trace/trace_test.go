@@ -37,7 +37,7 @@ func head(pairs ...string) *fasthttp.RequestHeader {
 
 func logged(tracer *trace.Tracer, parent string, requests int) (n int) {
 	for range requests {
-		if tracer.Begin(head("traceparent", parent)).Logged() {
+		if tracer.Begin(head("traceparent", parent)).ShouldLog() {
 			n++
 		}
 	}
@@ -79,10 +79,10 @@ func TestRequest_IsPassedOnThoughItIsNotLogged(t *testing.T) {
 func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, log := logger(slog.LevelInfo)
-		l = trace.RateLimited(l)
+		l = trace.NewRateLimitedLogger(l)
 		for range 2 {
 			for seq := range uint64(2000) {
-				trace.LogStage(l.With("peer", "us"), true, region.EntryMerged, us, seq)
+				trace.LogEntryStage(l.With("peer", "us"), true, region.EntryMerged, us, seq)
 				l.Info("another line")
 			}
 			time.Sleep(time.Second)
@@ -94,7 +94,7 @@ func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 }
 
 func TestRecent_DistinguishesEntriesOfOneSlot(t *testing.T) {
-	var r trace.RecentEntries
+	var r trace.RecentTracedEntries
 	r.Add(region.Position{Origin: us, Seq: 7})
 	for p, want := range map[region.Position]bool{
 		{Origin: us, Seq: 7}: true, {Origin: us, Seq: 8}: false, {Origin: us, Seq: 7 + 1024}: false, {Origin: crdt.Origin{Region: "us", Epoch: 2}, Seq: 7}: false,
@@ -109,8 +109,8 @@ func TestTracer_AllocatesNothingWithoutATrace(t *testing.T) {
 	l, _ := logger(slog.LevelInfo)
 	tracer, h, ctx := trace.New(l), head("Prefer", "wait=1"), t.Context()
 	n := testing.AllocsPerRun(100, func() {
-		traced := trace.FromContext(tracer.Begin(h).AddToContext(ctx)).Logged()
-		trace.LogStage(l, traced, region.EntryReceived, us, 1, slog.String("peer", "us"))
+		traced := trace.FromContext(tracer.Begin(h).AddToContext(ctx)).ShouldLog()
+		trace.LogEntryStage(l, traced, region.EntryReceived, us, 1, slog.String("peer", "us"))
 	})
 	if n > 0 {
 		t.Errorf("%v allocations", n)

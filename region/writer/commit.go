@@ -49,7 +49,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	// the tracker does not know, and that would look like a rollback of this database.
 	if e := c.LocalEntry; e != nil {
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
-			trace.LogStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
+			trace.LogEntryStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
 		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced})
 	}

@@ -134,7 +134,7 @@ func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store
 func (w *Writer) recordMergeSuccess(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.toApply {
-		trace.LogStage(w.cfg.Logger, e.Traced, region.EntryMerged, e.Origin, e.Seq)
+		trace.LogEntryStage(w.cfg.Logger, e.Traced, region.EntryMerged, e.Origin, e.Seq)
 		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.mergeTx.observe(len(a.toApply), time.Since(start))

@@ -11,7 +11,7 @@ import (
 func (g *commitGroup) traces(e *region.Entry) (all []*trace.Request) {
 	for i := range g.writes {
 		m := &g.writes[i]
-		if t := m.request.trace; t.Logged() && m.err == nil && m.result.Position == positionOf(e) && !slices.Contains(all, t) {
+		if t := m.request.trace; t.ShouldLog() && m.err == nil && m.result.Position == positionOf(e) && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}

@@ -32,8 +32,8 @@ type Writer struct {
 	snapshotInstalls chan *installRequest
 	tasks            chan *task
 	committedEntries chan region.EncodedEntry
-	groupCommitCount atomic.Uint64       // the number of group commits started so far
-	tracedEntries    trace.RecentEntries // the recent entries of this region's log that contain a write of a traced request
+	groupCommitCount atomic.Uint64             // the number of group commits started so far
+	tracedEntries    trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
 
 	mu               sync.Mutex
 	acceptsWrites    bool          // whether writes are accepted
