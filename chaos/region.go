@@ -39,7 +39,7 @@ const statusTimeout = 2 * time.Second
 func (w *World) fetchStatus(ctx context.Context, r topology.Region) (response region.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	err = request.GetJSON(ctx, trust.DirectClient(w.Topology), "http://"+r.HTTP, "/status", &response)
+	err = request.GetJSON(ctx, trust.NewUnproxiedClient(w.Topology), "http://"+r.HTTP, "/status", &response)
 	return response, err
 }
 

@@ -13,7 +13,7 @@ type Endpoint struct {
 	Name string `json:"name"`
 	URL  string `json:"url"`
 
-	Credentials *trust.ToolAccess `json:"-"` // the credentials for https; nil for none
+	Credentials *trust.CLIAccess `json:"-"` // the credentials for https; nil for none
 }
 
 // Client returns an HTTP client for the endpoint, with the given timeout per request.
@@ -35,9 +35,9 @@ func Routers(world *topology.Topology) []Endpoint {
 }
 
 func endpoints(world *topology.Topology, address func(topology.Region) string) []Endpoint {
-	var tool *trust.ToolAccess
+	var tool *trust.CLIAccess
 	if world.TrustPath != "" {
-		tool = new(trust.NewToolAccess(world))
+		tool = new(trust.NewCLIAccess(world))
 	}
 	list := make([]Endpoint, len(world.Regions))
 	for i, r := range world.Regions {

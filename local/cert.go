@@ -134,7 +134,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), shellPath(next.File))
 		if former.State == cert.Valid || former.State == cert.RenewalDue || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
-				former.Serial, formatDate(former.Expires), shellPath(trust.RevokedFile(world.TrustDir())))
+				former.Serial, formatDate(former.Expires), shellPath(trust.RevocationListFile(world.TrustDir())))
 		}
 	}
 	if len(chosen) == 0 {
@@ -189,7 +189,7 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	if err := d.Revoke(one); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, shellPath(trust.RevokedFile(world.TrustDir())))
+	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, shellPath(trust.RevocationListFile(world.TrustDir())))
 	if one.ID != one.Serial {
 		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
 	}

@@ -25,7 +25,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 		err = checkServerCerts(world, d)
 	}
 	if err == nil && !d.CanSign() { // the certificates exist, and tokens can be created without the CA key
-		made, err = trust.CreateMissing(world)
+		made, err = trust.CreateMissingCredentials(world)
 	}
 	out := c.Root().Writer
 	for _, file := range made {

@@ -45,7 +45,7 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	all := routerSet{trust.DirectClient(s.Topology()), s.Topology().Regions}
+	all := routerSet{trust.NewUnproxiedClient(s.Topology()), s.Topology().Regions}
 	responding, err := all.responding(ctx, c.Root().ErrWriter)
 	if err != nil {
 		return err

@@ -71,7 +71,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 // newRegionClient returns a client that contacts only the named region, or any region if the name is empty.
 func newRegionClient(topo *topology.Topology, home string) (*client.Client, error) {
-	cfg := client.Config{HTTP: trust.DirectClient(topo)}
+	cfg := client.Config{HTTP: trust.NewUnproxiedClient(topo)}
 	for _, r := range topo.Regions {
 		if home == "" || r.Name == home {
 			cfg.Addresses = append(cfg.Addresses, "http://"+r.HTTP)

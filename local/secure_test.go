@@ -38,7 +38,7 @@ func becomesSecure(t *testing.T, root, router string) {
 	plain := read(t, root, "topology.yaml")
 	increment(t, router)
 	welcome := says(t, root, "up", "--secure")
-	for _, role := range trust.Roles() {
+	for _, role := range trust.UserRoles() {
 		if token := strings.Split(read(t, root, ".pangea", "tokens", role.String()), "\n"); len(token) != 2 || strings.Contains(welcome, token[0]) {
 			t.Errorf("the file of %s has %d lines, or its token was printed", role, len(token)-1)
 		}
@@ -102,7 +102,7 @@ func TestCert_KeepsADirectory(t *testing.T) {
 	has("cert show --json", `"revoked"`)
 
 	dir := filepath.Join(root, ".pangea")
-	if err := trust.Issue(dir, trust.PeerIdentity("us"), []string{"127.0.0.1"}, time.Minute); err != nil {
+	if err := trust.IssueCertificate(dir, trust.PeerIdentity("us"), []string{"127.0.0.1"}, time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	has("cert show", "due")

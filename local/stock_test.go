@@ -56,7 +56,7 @@ func releasesWithTrust(t *testing.T, root string) {
 		t.Fatal(err)
 	}
 	soon(t, func() error {
-		_, err := request.Do(t.Context(), trust.DirectClient(s.Topology()), s.Topology().URLs()["eu"], request.AddStock("shop/lamp", 10))
+		_, err := request.Do(t.Context(), trust.NewUnproxiedClient(s.Topology()), s.Topology().URLs()["eu"], request.AddStock("shop/lamp", 10))
 		return err
 	})
 	has := func(want string, words ...string) error {

@@ -46,7 +46,7 @@ type stockRow struct {
 }
 
 func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
-	return &stockClient{topo: topo, client: trust.DirectClient(topo), warnings: notes, failedRegions: map[string]bool{}}
+	return &stockClient{topo: topo, client: trust.NewUnproxiedClient(topo), warnings: notes, failedRegions: map[string]bool{}}
 }
 
 // regionsForKey returns the regions that may receive requests for key. A key pinned to one region for data residency

@@ -31,7 +31,7 @@ func verifyCommand() *cli.Command {
 func verifyRegions(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Duration("timeout"))
 	defer cancel()
-	report, err := verify.Compare(ctx, trust.NewToolAccess(s.Topology()), s.Topology().URLs(), program.ProgressWriter(c))
+	report, err := verify.Compare(ctx, trust.NewCLIAccess(s.Topology()), s.Topology().URLs(), program.ProgressWriter(c))
 	if err != nil {
 		return err
 	}

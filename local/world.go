@@ -72,7 +72,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	var troubles []error
 	for _, r := range s.Topology().Regions {
 		var w region.WorldStatus
-		switch err := request.GetJSON(ctx, trust.DirectClient(s.Topology()), "http://"+r.HTTP, "/world", &w); {
+		switch err := request.GetJSON(ctx, trust.NewUnproxiedClient(s.Topology()), "http://"+r.HTTP, "/world", &w); {
 		case err != nil:
 			troubles = append(troubles, fmt.Errorf("%s does not respond: %w", r.Name, err))
 			continue

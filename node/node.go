@@ -107,7 +107,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.monitor.run, n.runRetention,
 		n.election.Run,
 		n.runLinks,
-		n.trust.Watch,
+		n.trust.WatchCredentialFiles,
 	}
 	var g run.Group
 	for _, loop := range loops {

@@ -84,7 +84,7 @@ func (w secureWorld) limitsTickets(t *testing.T) {
 
 func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
 	config := trusttest.TLS(t, w.topo)
-	ticket := trust.Ticket([]byte("Bearer "+trusttest.Token(t, w.topo, trust.RoleReader)), nil, time.Now().Add(3*time.Second))
+	ticket := trust.NewFeedTicket([]byte("Bearer "+trusttest.Token(t, w.topo, trust.RoleReader)), nil, time.Now().Add(3*time.Second))
 	named := map[*watcher]bool{}
 	for _, address := range []string{w.region, w.router} {
 		for accept, want := range map[string]bool{"text/event-stream": true, "*/*": false} {

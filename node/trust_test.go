@@ -82,7 +82,7 @@ func (w secureWorld) withToken(t *testing.T, token string) visitor {
 	return visitor{trusttest.TLS(t, w.topo), []string{"Authorization", "Bearer " + token}}
 }
 
-func (w secureWorld) as(t *testing.T, kind trust.Kind, name string, header ...string) visitor {
+func (w secureWorld) as(t *testing.T, kind trust.IdentityKind, name string, header ...string) visitor {
 	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.TrustPath, trust.Identity{Kind: kind, Name: name}), header}
 }
 
@@ -221,7 +221,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	bob.await(t, 200, w.region, "GET /counter/a")
 	shown, _ := bob.tls.GetClientCertificate(nil)
 	direct := bob.watch(t, "https://"+w.region+"/changes?prefix=none").want("start")
-	write(trust.RevokedFile(w.topo.TrustPath), trust.Serial(shown.Leaf))
+	write(trust.RevocationListFile(w.topo.TrustPath), trust.Serial(shown.Leaf))
 	bob.await(t, 401, w.region, "GET /counter/a")
 	routed.want("end")
 	direct.want("end")
@@ -229,7 +229,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	renewed := visitor{tls: trusttest.TLS(t, w.topo)}
 	renewed.tls.ServerName = "renewed.example"
 	renewed.want(t, 0, w.region, "GET /readyz", "")
-	if err := trust.Issue(w.topo.TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
+	if err := trust.IssueCertificate(w.topo.TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	renewed.await(t, 200, w.region, "GET /readyz")

@@ -26,20 +26,20 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 		Conn: httpserver.AcceptedConn(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if need, _, _ := trust.RequiredRole(string(head.Method()), path); why == nil && need != trust.RoleNone && caller.Region != "" {
-		why = r.cfg.Trust.Forbid("Use a token: a region's certificate is accepted only by other regions, not by routers.")
+		why = r.cfg.Trust.RefuseAsForbidden("Use a token: a region's certificate is accepted only by other regions, not by routers.")
 	}
 	if why == nil {
 		if strings.HasPrefix(path, "/console") {
-			req.SetUserValue(trust.CallerKey{}, caller)
+			req.SetUserValue(trust.CallerContextKey{}, caller)
 		}
 		return true
 	}
 	if why.Status == http.StatusUnauthorized {
-		for _, challenge := range trust.Challenges() {
+		for _, challenge := range trust.AuthChallenges() {
 			req.Response.Header.Add("WWW-Authenticate", challenge)
 		}
 	}
 	r.metrics.observeResponse(-1, why.Status, 0)
-	refuse(req, refusal{why.Status, why.Name, why.Detail})
+	refuse(req, refusal{why.Status, why.ProblemType, why.Detail})
 	return false
 }

@@ -56,7 +56,7 @@ func (c *conn) Close() error { return c.socket.Close() }
 func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.writeErr = c.socket.SendAndWait(request)
-	} else if quiet = c.socket.NothingToRead() && !c.pendingEOF && !trust.IsStale(c.Conn); quiet {
+	} else if quiet = c.socket.NothingToRead() && !c.pendingEOF && !trust.HasStaleCertificates(c.Conn); quiet {
 		_, c.writeErr = c.Write(request)
 	}
 	return quiet

@@ -63,7 +63,7 @@ func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	r.loopbackOnly = s.loopbackOnly
 	r.refs.Store(1)
 	s.group.Go(func() error { r.runCheckers(open); return nil })
-	s.group.Go(func() error { return r.cfg.Trust.Watch(open) })
+	s.group.Go(func() error { return r.cfg.Trust.WatchCredentialFiles(open) })
 	if r.cfg.Console != nil {
 		s.group.Go(func() error { return r.cfg.Console.Run(ctx) })
 	}

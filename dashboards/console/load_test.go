@@ -73,7 +73,7 @@ func TestGuard_ChecksTheRole(t *testing.T) {
 	} {
 		for role := trust.RoleNone; role <= trust.RoleOperator; role++ {
 			method, path, _ := strings.Cut(request, " ")
-			ctx, cancel := context.WithCancel(context.WithValue(t.Context(), trust.CallerKey{}, trust.Caller{Role: role}))
+			ctx, cancel := context.WithCancel(context.WithValue(t.Context(), trust.CallerContextKey{}, trust.Caller{Role: role}))
 			cancel() // no region is to be asked
 			w := httptest.NewRecorder()
 			c.ServeHTTP(w, httptest.NewRequestWithContext(ctx, method, "http://localhost/console/"+path, nil))

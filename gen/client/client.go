@@ -34,7 +34,7 @@ type Response struct {
 // safe for concurrent use.
 type Client struct {
 	host        string
-	credentials trust.ToolAccess
+	credentials trust.CLIAccess
 	timeout     time.Duration
 
 	handshakes chan struct{} // semaphore that spaces out handshakes; nil without TLS
@@ -48,19 +48,19 @@ type Client struct {
 // New returns a client for a base URL such as http://127.0.0.1:8081. timeout limits each request, including the time to
 // connect.
 func New(base string, timeout time.Duration) (*Client, error) {
-	return NewWithCredentials(base, timeout, trust.ToolAccess{})
+	return NewWithCredentials(base, timeout, trust.CLIAccess{})
 }
 
 // NewWithCredentials is like New, but uses the given credentials for an https URL. If they have no Dial function, the
 // system's root CAs are trusted.
-func NewWithCredentials(base string, timeout time.Duration, tool trust.ToolAccess) (*Client, error) {
+func NewWithCredentials(base string, timeout time.Duration, tool trust.CLIAccess) (*Client, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
 		return nil, fmt.Errorf("target %q: want a base URL such as http://127.0.0.1:8081", base)
 	}
 	port, handshakes := "443", make(chan struct{}, 1)
 	if u.Scheme == "http" {
-		port, handshakes, tool = "80", nil, trust.ToolAccess{Dial: new(net.Dialer).DialContext}
+		port, handshakes, tool = "80", nil, trust.CLIAccess{Dial: new(net.Dialer).DialContext}
 	} else if tool.Dial == nil {
 		tool.Dial = new(tls.Dialer).DialContext
 	}

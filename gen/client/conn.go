@@ -30,7 +30,7 @@ type conn struct {
 	idleSince time.Time
 }
 
-func dial(tool trust.ToolAccess, host string, deadline time.Time) (*conn, error) {
+func dial(tool trust.CLIAccess, host string, deadline time.Time) (*conn, error) {
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	c, err := tool.Dial(ctx, "tcp", host)

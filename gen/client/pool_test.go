@@ -28,7 +28,7 @@ func TestTake_OpensFewConnectionsWithTLS(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var dials atomic.Int64
-			client, _ := NewWithCredentials(c.base, time.Minute, trust.ToolAccess{})
+			client, _ := NewWithCredentials(c.base, time.Minute, trust.CLIAccess{})
 			client.credentials.Dial = func(context.Context, string, string) (net.Conn, error) {
 				dials.Add(1)
 				time.Sleep(c.handshake)
@@ -65,7 +65,7 @@ func TestOpen_MakesConnectionsForLaterRequests(t *testing.T) {
 	server.StartTLS()
 	defer server.Close()
 	dialer := &tls.Dialer{Config: server.Client().Transport.(*http.Transport).TLSClientConfig}
-	client, _ := NewWithCredentials(server.URL, time.Minute, trust.ToolAccess{Dial: dialer.DialContext})
+	client, _ := NewWithCredentials(server.URL, time.Minute, trust.CLIAccess{Dial: dialer.DialContext})
 	defer client.Close()
 	client.Preconnect(3, time.Now().Add(time.Minute))
 	if _, err := client.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || opened.Load() != 3 || len(client.idle) != 3 {

@@ -138,7 +138,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	defer file.Close()
-	if err := os.Unsetenv(trust.TokenVariable); err != nil { // ignore the user's access token: the benchmark's cluster generates its own
+	if err := os.Unsetenv(trust.TokenEnvVar); err != nil { // ignore the user's access token: the benchmark's cluster generates its own
 		return err
 	}
 	l, world := experiment.Open(c, s, nil), applySecureFlag(c, *s.Topology())

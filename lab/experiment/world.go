@@ -141,7 +141,7 @@ func (w *World) AwaitReplication(ctx context.Context) (time.Duration, error) {
 func (w *World) Verify(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, convergenceTimeout)
 	defer cancel()
-	found, err := verify.Compare(ctx, trust.NewToolAccess(w.Topology), w.Topology.URLs(), w.Out())
+	found, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), w.Topology.URLs(), w.Out())
 	if err != nil {
 		return err
 	}

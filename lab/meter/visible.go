@@ -29,7 +29,7 @@ type visibilityProber struct {
 }
 
 func newVisibilityProber(world *topology.Topology, origin string, t *probeResults) *visibilityProber {
-	via := trust.NewToolAccess(world).Client(&http.Transport{MaxIdleConnsPerHost: 1000})
+	via := trust.NewCLIAccess(world).Client(&http.Transport{MaxIdleConnsPerHost: 1000})
 	via.Timeout = visibilityTimeout + time.Second
 	return &visibilityProber{
 		world: world, origin: origin, results: t,

@@ -58,7 +58,7 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 	defer watching.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	base := client.Config{HTTP: trust.DirectClient(w.Topology)}
+	base := client.Config{HTTP: trust.NewUnproxiedClient(w.Topology)}
 	for i := range p.load.watchers {
 		one, r := newWatcher(i), rand.New(rand.NewPCG(p.load.seed, 2<<32+uint64(i)))
 		a.watchers = append(a.watchers, one)

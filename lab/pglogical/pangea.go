@@ -60,6 +60,6 @@ func (w world) get(ctx context.Context, region, key string) (string, error) {
 func (w world) countDifferingKeys(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	found, err := verify.Compare(ctx, trust.NewToolAccess(w.Topology), w.Topology.URLs(), w.Out())
+	found, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), w.Topology.URLs(), w.Out())
 	return len(found.Differences), err
 }

@@ -38,7 +38,7 @@ type watcherPool struct {
 
 func newWatcherPool(w *experiment.World, region string) *watcherPool {
 	c := &watcherPool{
-		region: w.Regions[region], http: trust.DirectClient(w.Topology), url: w.Topology.URLs()[region],
+		region: w.Regions[region], http: trust.NewUnproxiedClient(w.Topology), url: w.Topology.URLs()[region],
 		rate: w.Float("rate"), watchers: make([]watcher, w.Int("watchers")), stop: func() {},
 	}
 	for i := range c.watchers {

@@ -58,7 +58,7 @@ var (
 
 // Issue creates a client certificate for a person or application. It fails if one exists already.
 func (d Directory) Issue(role, name string, validity time.Duration) (Certificate, error) {
-	h := trust.Identity{Kind: trust.Kind(role), Name: name}
+	h := trust.Identity{Kind: trust.IdentityKind(role), Name: name}
 	if h.IsServer() || h.Role() == trust.RoleNone {
 		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
 	}
@@ -86,7 +86,7 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, validity tim
 	if !d.CanSign() {
 		return previous, fmt.Errorf("there is no %s: run this where it is, or ask your authority for %s", trust.AuthorityKeyFile(d.path), d.DescribeSigningRequest(previous.Holder, hosts))
 	}
-	if err := trust.Issue(d.path, previous.Holder, hosts, validity); err != nil {
+	if err := trust.IssueCertificate(d.path, previous.Holder, hosts, validity); err != nil {
 		return previous, err
 	}
 	next, err := d.Find(previous.Holder.String())
@@ -99,9 +99,9 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, validity tim
 // Revoke adds the certificate to the revocation list. It is idempotent.
 func (d Directory) Revoke(c Certificate) error {
 	if c.Serial == "" {
-		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevokedFile(d.path))
+		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevocationListFile(d.path))
 	}
-	file := trust.RevokedFile(d.path)
+	file := trust.RevocationListFile(d.path)
 	lines, err := textfile.Read(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

@@ -84,7 +84,7 @@ func (d Directory) holders() (map[string]trust.Identity, error) {
 	for _, file := range files {
 		name, isPEM := strings.CutSuffix(file.Name(), ".pem")
 		if kind, own, ok := strings.Cut(name, "-"); isPEM && ok && kind != string(trust.KindWitness) {
-			holders[name] = trust.Identity{Kind: trust.Kind(kind), Name: own}
+			holders[name] = trust.Identity{Kind: trust.IdentityKind(kind), Name: own}
 		} else if isPEM && name == string(trust.KindWitness) {
 			holders[name] = trust.PeerIdentity(name)
 		}
@@ -97,7 +97,7 @@ func (d Directory) holders() (map[string]trust.Identity, error) {
 
 func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
 	c := Certificate{Name: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
-	found, err := t.Inspect(h)
+	found, err := t.InspectCertificate(h)
 	if found.Leaf != nil {
 		c = c.withDetails(found)
 	}

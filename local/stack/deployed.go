@@ -55,7 +55,7 @@ func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
 func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	ctx, cancel := context.WithTimeout(ctx, remoteStatusTimeout)
 	defer cancel()
-	via := trust.DirectClient(s.topo)
+	via := trust.NewUnproxiedClient(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
 		return p.statusPath == routerStatusPath && s.topo.IsMultiHost() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})

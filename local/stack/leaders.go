@@ -46,7 +46,7 @@ func (s *Stack) checkLeaders(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
 		var w region.WorldStatus
-		err := request.GetJSON(ctx, trust.DirectClient(s.topo), "http://"+r.HTTP, "/world", &w)
+		err := request.GetJSON(ctx, trust.NewUnproxiedClient(s.topo), "http://"+r.HTTP, "/world", &w)
 		if problem := (*request.Problem)(nil); errors.As(err, &problem) && problem.Status == http.StatusNotFound {
 			return nil
 		}

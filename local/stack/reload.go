@@ -40,7 +40,7 @@ func sighupReloader[Page any](s *Stack, part, address, path string, applied func
 		}
 		return poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 			var page Page
-			err := request.GetJSON(ctx, trust.DirectClient(s.topo), "http://"+address, path, &page)
+			err := request.GetJSON(ctx, trust.NewUnproxiedClient(s.topo), "http://"+address, path, &page)
 			return err == nil && applied(page), nil
 		})
 	}

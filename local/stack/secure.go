@@ -86,7 +86,7 @@ func MakeCredentials(world *topology.Topology) (made []string, err error) {
 	case fileMissing(certificate) && !fileMissing(key):
 		return nil, fmt.Errorf("%s is there, and %s is not: copy the authority's certificate there, or delete the key to get a new authority", key, certificate)
 	}
-	return trust.CreateMissing(world)
+	return trust.CreateMissingCredentials(world)
 }
 
 func fileMissing(file string) bool {

@@ -91,7 +91,7 @@ func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
 		if server.name != p.Name {
 			continue
 		}
-		read, err := server.fetchStatus(ctx, trust.DirectClient(s.topo))
+		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(s.topo))
 		if err == nil {
 			return read.ownProblems()
 		}

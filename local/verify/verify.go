@@ -24,7 +24,7 @@ var ErrDiverged = errors.New("the regions have diverged")
 // Compare waits until all regions have equal version vectors, and then compares digests of their data. The map regions
 // holds each region's base URL by name. The report lists the keys that differ. An error means that the comparison could
 // not be completed. Progress messages go to out.
-func Compare(ctx context.Context, tool trust.ToolAccess, regions map[string]string, out io.Writer) (Report, error) {
+func Compare(ctx context.Context, tool trust.CLIAccess, regions map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	v := &verifier{

@@ -102,7 +102,7 @@ func run(t *testing.T, timeout time.Duration, us, eu, ap fakeRegion) (verify.Rep
 
 // compare writes what the command prints.
 func compare(ctx context.Context, regions map[string]string, out io.Writer) (verify.Report, error) {
-	report, err := verify.Compare(ctx, trust.ToolAccess{}, regions, out)
+	report, err := verify.Compare(ctx, trust.CLIAccess{}, regions, out)
 	if err != nil {
 		return report, err
 	}

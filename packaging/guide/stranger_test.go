@@ -55,7 +55,7 @@ func (w *world) stranger(t *testing.T) {
 func (w *world) foreignCertificate(t *testing.T) string {
 	dir, holder := t.TempDir(), trust.Identity{Kind: trust.KindRegion, Name: "us"}
 	must(t, trust.MakeAuthority(dir))
-	must(t, trust.Issue(dir, holder, []string{"us" + domain}, time.Hour))
+	must(t, trust.IssueCertificate(dir, holder, []string{"us" + domain}, time.Hour))
 	return string(contentOf(t, trust.CertificateFile(dir, holder)))
 }
 

@@ -71,7 +71,7 @@ func (w *world) rent(t *testing.T, name, region string) *host {
 func (w *world) handOver(t *testing.T, h *host, region string) {
 	t.Helper()
 	holder := trust.Identity{Kind: trust.KindRouter, Name: region}
-	must(t, trust.Issue(w.public, holder, []string{region + domain}, 24*time.Hour))
+	must(t, trust.IssueCertificate(w.public, holder, []string{region + domain}, 24*time.Hour))
 	pair := string(contentOf(t, trust.CertificateFile(w.public, holder)))
 	h.write(t, "/etc/ssl/certs/public.pem", pair, 0o600)
 	h.write(t, "/etc/ssl/private/public.key", pair, 0o600)

@@ -27,7 +27,7 @@ func (c *httpCall) authProblem(r *trust.Refusal) error {
 	if r.Status == http.StatusForbidden {
 		return problemForbidden.withDetail("%s", r.Detail)
 	}
-	for _, challenge := range trust.Challenges() {
+	for _, challenge := range trust.AuthChallenges() {
 		c.req.Response.Header.Add("WWW-Authenticate", challenge)
 	}
 	return problemUnauthorized.withDetail("%s", r.Detail)

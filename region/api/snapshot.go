@@ -23,7 +23,7 @@ func (c *httpCall) getSnapshot(query url.Values) error {
 		return problemMalformed.withDetail("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
 	}
 	if c.caller.Region != "" && !c.caller.MayActAs(peer) {
-		return c.authProblem(c.api.cfg.Trust.Forbid("Set ?for= to the region that the client certificate names."))
+		return c.authProblem(c.api.cfg.Trust.RefuseAsForbidden("Set ?for= to the region that the client certificate names."))
 	}
 	if c.req.IsHead() {
 		c.setHeaders(http.StatusOK, contentBinary)

@@ -32,7 +32,7 @@ func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error)
 	case t.TLSEnabled() && len(authorization) == 0:
 		return Ticket{}, problemMalformed.withDetail("Send a token in Authorization, because a ticket is signed with it.")
 	case t.TLSEnabled():
-		query.Set("ticket", trust.Ticket(authorization, prefixes, expires))
+		query.Set("ticket", trust.NewFeedTicket(authorization, prefixes, expires))
 	}
 	return Ticket{"/changes?" + query.Encode(), expires}, nil
 }
@@ -51,8 +51,8 @@ func AuthorizeRequest(t *trust.Trust, r trust.Request, uri []byte) (trust.Caller
 	if r.Path == "/changes" {
 		_, raw, _ := strings.Cut(string(uri), "?")
 		if query, err := parseQuery(raw); err == nil && query.Has("ticket") {
-			return t.AdmitTicket(r.Conn, query.Get("ticket"), query["prefix"])
+			return t.AuthorizeFeedTicket(r.Conn, query.Get("ticket"), query["prefix"])
 		}
 	}
-	return t.Admit(r)
+	return t.Authorize(r)
 }

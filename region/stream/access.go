@@ -43,7 +43,7 @@ func (d *authenticator) Check(c server.ClientAuthentication) bool {
 	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // the region's own in-process connection
 		return true
 	}
-	reader, chain, ok := d.trust.AdmitStreamPeer(c.GetTLSConnectionState())
+	reader, chain, ok := d.trust.AuthorizeStreamPeer(c.GetTLSConnectionState())
 	if ok && chain != nil {
 		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader)})
 		d.mu.Lock()
@@ -59,7 +59,7 @@ func (d *authenticator) disconnectUntrusted(s *server.Server) {
 	inside := maps.Clone(d.certChainsByClientID)
 	d.mu.Unlock()
 	for id, chain := range inside {
-		if d.trust.Check(chain) != nil {
+		if d.trust.VerifyChain(chain) != nil {
 			_ = s.DisconnectClientByID(id) // fails only if the client has already disconnected
 		} else if s.GetClient(id) != nil {
 			continue
@@ -118,7 +118,7 @@ func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return d.trust.PrepareExternal(c, &d.config), nil
+	return d.trust.PrepareThirdPartyTLS(c, &d.config), nil
 }
 
 // peerTLSDialer connects to a peer's embedded server, using TLS if the server offers it.
@@ -151,7 +151,7 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 		return nil, err
 	}
 	d.lastTLSError = ""
-	return trust.Unread(c, greeting), nil
+	return trust.PrependBytes(c, greeting), nil
 }
 
 // upgradeToTLS performs the handshake if the server has TLS, and refuses a plaintext server in strict mode. It closes c

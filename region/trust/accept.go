@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/internal/problem"
 )
 
-// handshakeRecord is the first byte that a TLS client sends. No HTTP request begins with it.
-const handshakeRecord = 0x16
+// tlsHandshakeRecordType is the first byte that a TLS client sends. No HTTP request begins with it.
+const tlsHandshakeRecordType = 0x16
 
 // Accept wraps an accepted connection so that it serves both TLS and plaintext. The first Read detects TLS and performs
 // the handshake.
@@ -29,11 +29,11 @@ func (t *Trust) Accept(c net.Conn) net.Conn {
 // serverConn is an accepted connection that detects TLS. Read must not be called concurrently.
 type serverConn struct {
 	net.Conn
-	trust   *Trust
-	sniffed bool
-	tlsConn atomic.Pointer[tls.Conn] // nil on a plaintext connection
+	trust            *Trust
+	protocolDetected bool
+	tlsConn          atomic.Pointer[tls.Conn] // nil on a plaintext connection
 
-	request atomic.Pointer[requestAuth] // credentials of the latest request; nil before the first request
+	lastRequestAuth atomic.Pointer[requestAuth] // credentials of the latest request; nil before the first request
 
 	// The TLS handshake sets the following fields.
 	keys           *keyPair
@@ -57,10 +57,10 @@ func ShouldClose(accepted net.Conn) bool {
 		return false
 	}
 	t := c.trust
-	if r := c.request.Load(); r != nil {
+	if r := c.lastRequestAuth.Load(); r != nil {
 		t = r.trust // Use the latest request's Trust, because a router creates a new one at each reload of topology.yaml.
 	}
-	return t.renewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > maxConnectionAge || t.Check(c.clientChain) != nil)
+	return t.certRenewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > maxConnectionAge || t.VerifyChain(c.clientChain) != nil)
 }
 
 // Read implements net.Conn.
@@ -69,10 +69,10 @@ func (c *serverConn) Read(p []byte) (int, error) {
 		return secured.Read(p)
 	}
 	n, err := c.Conn.Read(p)
-	if c.sniffed || n == 0 {
+	if c.protocolDetected || n == 0 {
 		return n, err
 	}
-	if c.sniffed = true; p[0] != handshakeRecord {
+	if c.protocolDetected = true; p[0] != tlsHandshakeRecordType {
 		return n, err
 	}
 	if err := c.handshake(append([]byte(nil), p[:n]...)); err != nil {
@@ -100,7 +100,7 @@ func (c *serverConn) handshake(read []byte) error {
 // Write implements net.Conn. It ends a long response, such as a feed or a snapshot, whose credentials are no longer valid.
 func (c *serverConn) Write(p []byte) (int, error) {
 	if secured := c.tlsConn.Load(); secured != nil {
-		if c.request.Load().isRevoked(c) {
+		if c.lastRequestAuth.Load().isRevoked(c) {
 			return 0, errors.New("the credentials of the request are no longer valid")
 		}
 		return secured.Write(p)
@@ -116,9 +116,9 @@ func (c *serverConn) Close() error {
 	return c.Conn.Close()
 }
 
-// Unread returns a connection that first replays the given bytes, which were already consumed from c, and then reads on
+// PrependBytes returns a connection that first replays the given bytes, which were already consumed from c, and then reads on
 // from c.
-func Unread(c net.Conn, read []byte) net.Conn { return &prefixedConn{c, read} }
+func PrependBytes(c net.Conn, read []byte) net.Conn { return &prefixedConn{c, read} }
 
 type prefixedConn struct {
 	net.Conn
@@ -141,18 +141,18 @@ func (t *Trust) Serve(server *http.Server, l net.Listener) error {
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, key{}, c) }
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := r.Context().Value(key{}).(net.Conn)
-		caller, refusal := t.Admit(Request{c, r.Method, r.URL.EscapedPath(), []byte(r.Header.Get("Authorization"))})
+		caller, refusal := t.Authorize(Request{c, r.Method, r.URL.EscapedPath(), []byte(r.Header.Get("Authorization"))})
 		if ShouldClose(c) {
 			w.Header().Set("Connection", "close")
 		}
 		if refusal == nil {
-			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), CallerKey{}, caller)))
+			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), CallerContextKey{}, caller)))
 			return
 		}
 		if refusal.Status == http.StatusUnauthorized {
-			w.Header()["WWW-Authenticate"] = Challenges()
+			w.Header()["WWW-Authenticate"] = AuthChallenges()
 		}
-		problem.Write(w, refusal.Status, refusal.Name, refusal.Detail)
+		problem.Write(w, refusal.Status, refusal.ProblemType, refusal.Detail)
 	})
 	return server.Serve(listener{l, t})
 }
@@ -183,17 +183,17 @@ func (t *Trust) handshakeConfig() *tls.Config {
 	}
 }
 
-// AdmitStreamPeer authenticates a NATS client as a region or as the witness (the tie-breaking voter). state is nil for
+// AuthorizeStreamPeer authenticates a NATS client as a region or as the witness (the tie-breaking voter). state is nil for
 // a plaintext connection. The client's certificate chain is returned so that the caller can verify it again later; it
 // is nil for a permitted plaintext connection.
-func (t *Trust) AdmitStreamPeer(state *tls.ConnectionState) (h Identity, c *Chain, ok bool) {
+func (t *Trust) AuthorizeStreamPeer(state *tls.ConnectionState) (h Identity, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
 		return h, nil, true
 	}
 	if state != nil && len(state.VerifiedChains) > 0 {
 		h, c = IdentityOf(state.PeerCertificates[0]), &Chain{certs: state.PeerCertificates, usage: x509.ExtKeyUsageClientAuth}
 	}
-	if ok = (h.Kind == KindRegion || h.Kind == KindWitness) && t.Check(c) == nil; !ok {
+	if ok = (h.Kind == KindRegion || h.Kind == KindWitness) && t.VerifyChain(c) == nil; !ok {
 		t.countRefusal(notAPeer)
 	}
 	return h, c, ok

@@ -21,25 +21,25 @@ const minTokenLength = 16
 // TokenFile returns the path of the file with the tokens of role r.
 func TokenFile(dir string, r Role) string { return filepath.Join(dir, "tokens", r.String()) }
 
-// RevokedFile returns the path of the certificate revocation list.
-func RevokedFile(dir string) string { return filepath.Join(dir, "revoked") }
+// RevocationListFile returns the path of the certificate revocation list.
+func RevocationListFile(dir string) string { return filepath.Join(dir, "revoked") }
 
 // accessPolicy is an immutable snapshot of the trusted CAs, the tokens and the revoked certificates.
 type accessPolicy struct {
-	files           map[string]string // contents of the source files, by path
-	authorities     []*x509.Certificate
-	roots           *x509.CertPool             // the trusted CA certificates, as a pool for verification
-	roles           map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
-	revoked         map[string]bool            // revoked serial numbers and fingerprints
-	ambiguousSerial string                     // a revoked serial number that is too short to be unique, or ""
-	parseErr        error                      // describes the invalid entries that were skipped
+	contentsByPath         map[string]string // contents of the source files, by path
+	authorities            []*x509.Certificate
+	roots                  *x509.CertPool             // the trusted CA certificates, as a pool for verification
+	rolesByTokenHash       map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
+	revokedCertIDs         map[string]bool            // revoked serial numbers and fingerprints
+	ambiguousRevokedSerial string                     // a revoked serial number that is too short to be unique, or ""
+	parseErr               error                      // describes the invalid entries that were skipped
 }
 
 // readPolicyFiles returns the contents of ca.pem, the revocation list and, if tokens is set, the token files. Only
 // ca.pem must exist. An unusable file is reported in errs and keeps its previous content, so that it does not block
 // changes to the other files.
 func readPolicyFiles(dir string, tokens bool, previous map[string]string) (files map[string]string, errs error) {
-	names := []string{AuthorityFile(dir), RevokedFile(dir)}
+	names := []string{AuthorityFile(dir), RevocationListFile(dir)}
 	if tokens {
 		names = append(names, TokenFile(dir, RoleReader), TokenFile(dir, RoleWriter), TokenFile(dir, RoleOperator))
 	}
@@ -51,7 +51,7 @@ func readPolicyFiles(dir string, tokens bool, previous map[string]string) (files
 			err = fmt.Errorf("%s has no certificate in PEM", name)
 		}
 		if files[name] = string(text); err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
-			files[name], errs = previous[name], errors.Join(errs, withRemedy(err))
+			files[name], errs = previous[name], errors.Join(errs, withOperatorAdvice(err))
 		}
 	}
 	return files, errs
@@ -60,16 +60,16 @@ func readPolicyFiles(dir string, tokens bool, previous map[string]string) (files
 // parsePolicy builds a policy from the valid entries in files. While the revocation list has an invalid line, all
 // previously revoked certificates remain revoked.
 func parsePolicy(dir string, files map[string]string, previous *accessPolicy) *accessPolicy {
-	a := &accessPolicy{files: files, roles: map[[sha256.Size]byte]Role{}, revoked: map[string]bool{}}
-	if a.parseErr = eachLine(files, RevokedFile(dir), a.revoke); a.parseErr != nil {
-		maps.Copy(a.revoked, previous.revoked)
+	a := &accessPolicy{contentsByPath: files, rolesByTokenHash: map[[sha256.Size]byte]Role{}, revokedCertIDs: map[string]bool{}}
+	if a.parseErr = parseEachLine(files, RevocationListFile(dir), a.addRevocation); a.parseErr != nil {
+		maps.Copy(a.revokedCertIDs, previous.revokedCertIDs)
 	}
 	for _, role := range []Role{RoleOperator, RoleWriter, RoleReader} { // A token that is in two files gets the lower role.
-		a.parseErr = errors.Join(a.parseErr, eachLine(files, TokenFile(dir, role), func(token string) error {
+		a.parseErr = errors.Join(a.parseErr, parseEachLine(files, TokenFile(dir, role), func(token string) error {
 			if !isToken(token) {
 				return fmt.Errorf("want a token of at least %d characters of ASCII without spaces, or a comment after #", minTokenLength)
 			}
-			a.roles[sha256.Sum256([]byte(token))] = role
+			a.rolesByTokenHash[sha256.Sum256([]byte(token))] = role
 			return nil
 		}))
 	}
@@ -85,9 +85,9 @@ func isToken(line string) bool {
 	return len(line) >= minTokenLength && !strings.ContainsFunc(line, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
-// eachLine calls parse for each line of file, and returns the first error. The error has the line's number but not its
+// parseEachLine calls parse for each line of file, and returns the first error. The error has the line's number but not its
 // content, which may be secret.
-func eachLine(files map[string]string, file string, parse func(string) error) (err error) {
+func parseEachLine(files map[string]string, file string, parse func(string) error) (err error) {
 	for n, line := range contentLines(files[file]) {
 		if bad := parse(line); bad != nil && err == nil {
 			err = fmt.Errorf("%s, line %d: %w", file, n, bad)
@@ -108,10 +108,10 @@ func contentLines(text string) iter.Seq2[int, string] {
 	}
 }
 
-// Token returns a token of the most privileged role whose token file in dir this process can read. It returns "" if
+// MostPrivilegedToken returns a token of the most privileged role whose token file in dir this process can read. It returns "" if
 // there is none.
-func Token(dir string) string {
-	for _, role := range slices.Backward(Roles()) {
+func MostPrivilegedToken(dir string) string {
+	for _, role := range slices.Backward(UserRoles()) {
 		text, _ := textfile.Read(TokenFile(dir, role))
 		for _, token := range contentLines(string(text)) {
 			if isToken(token) {

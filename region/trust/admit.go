@@ -22,16 +22,16 @@ type Request struct {
 type Caller struct {
 	Role         Role
 	Region       string // region named by the client certificate, or ""
-	unrestricted bool   // whether authentication is disabled for the connection
+	authDisabled bool   // whether authentication is disabled for the connection
 }
 
 // MayActAs reports whether the caller may act on behalf of region.
 func (c Caller) MayActAs(region string) bool {
-	return c.unrestricted || c.Region != "" && c.Region == region
+	return c.authDisabled || c.Region != "" && c.Region == region
 }
 
-// CallerKey is the context key for the Caller of an authorized request.
-type CallerKey struct{}
+// CallerContextKey is the context key for the Caller of an authorized request.
+type CallerContextKey struct{}
 
 // RoleFromContext returns the role of the Caller in ctx, or RoleNone if ctx has no Caller. Without TLS it returns
 // RoleOperator.
@@ -39,45 +39,45 @@ func (t *Trust) RoleFromContext(ctx context.Context) Role {
 	if !t.TLSEnabled() {
 		return RoleOperator
 	}
-	caller, _ := ctx.Value(CallerKey{}).(Caller)
+	caller, _ := ctx.Value(CallerContextKey{}).(Caller)
 	return caller.Role
 }
 
 // Refusal describes why a request was denied. It never contains credentials.
 type Refusal struct {
-	Status       int    // 401 or 403
-	Name, Detail string // "type" name and "detail" text of the RFC 9457 error response
+	Status              int    // 401 or 403
+	ProblemType, Detail string // "type" name and "detail" text of the RFC 9457 error response
 }
 
-// Challenges returns the WWW-Authenticate values for a 401 response. Browsers use the Basic challenge.
-func Challenges() []string {
+// AuthChallenges returns the WWW-Authenticate values for a 401 response. Browsers use the Basic challenge.
+func AuthChallenges() []string {
 	return []string{`Bearer realm="pangea"`, `Basic realm="pangea", charset="UTF-8"`}
 }
 
-// Admit authenticates and authorizes r. The Refusal is nil if the request is allowed.
-func (t *Trust) Admit(r Request) (Caller, *Refusal) {
+// Authorize authenticates and authorizes r. The Refusal is nil if the request is allowed.
+func (t *Trust) Authorize(r Request) (Caller, *Refusal) {
 	if !t.TLSEnabled() {
-		return Caller{Role: RoleOperator, unrestricted: true}, nil
+		return Caller{Role: RoleOperator, authDisabled: true}, nil
 	}
 	caller, why := t.authenticate(r)
 	need, peers, _ := RequiredRole(r.Method, r.Path)
 	switch {
-	case caller.unrestricted || caller.Role >= need || peers && caller.Region != "":
+	case caller.authDisabled || caller.Role >= need || peers && caller.Region != "":
 		return caller, nil
 	case why != "":
 		t.countRefusal(why)
 		return caller, &Refusal{http.StatusUnauthorized, "unauthorized", why.advice()}
 	}
-	return caller, t.Forbid(fmt.Sprintf("Use the credentials of the role %s: these are of the role %s.", need, caller.role()))
+	return caller, t.RefuseAsForbidden(fmt.Sprintf("Use the credentials of the role %s: these are of the role %s.", need, caller.effectiveRole()))
 }
 
-// Forbid returns a 403 Refusal with the given detail, and counts it in the metrics.
-func (t *Trust) Forbid(detail string) *Refusal {
+// RefuseAsForbidden returns a 403 Refusal with the given detail, and counts it in the metrics.
+func (t *Trust) RefuseAsForbidden(detail string) *Refusal {
 	t.countRefusal(insufficientRole)
 	return &Refusal{http.StatusForbidden, "forbidden", detail}
 }
 
-func (c Caller) role() Role {
+func (c Caller) effectiveRole() Role {
 	if c.Region != "" {
 		return RolePeer
 	}
@@ -90,14 +90,14 @@ func (t *Trust) authenticate(r Request) (Caller, refusalReason) {
 	c, _ := r.Conn.(*serverConn)
 	if c == nil || c.tlsConn.Load() == nil {
 		if t.cfg.Insecure {
-			return Caller{Role: RoleOperator, unrestricted: true}, ""
+			return Caller{Role: RoleOperator, authDisabled: true}, ""
 		}
 		return Caller{}, plaintextRefused
 	}
-	a := &requestAuth{trust: t, arrivedAt: time.Now(), byToken: len(r.Authorization) > 0, tokenHash: sha256.Sum256(parseToken(r.Authorization))}
+	a := &requestAuth{trust: t, arrivedAt: time.Now(), usesToken: len(r.Authorization) > 0, tokenHash: sha256.Sum256(parseToken(r.Authorization))}
 	caller, why := a.authenticate(c)
 	a.caller = caller
-	c.request.Store(a)
+	c.lastRequestAuth.Store(a)
 	return caller, why
 }
 
@@ -106,7 +106,7 @@ func (t *Trust) authenticate(r Request) (Caller, refusalReason) {
 type requestAuth struct {
 	trust     *Trust
 	arrivedAt time.Time
-	byToken   bool
+	usesToken bool
 	tokenHash [sha256.Size]byte
 	caller    Caller
 }
@@ -118,12 +118,12 @@ func (a *requestAuth) isRevoked(c *serverConn) bool {
 		return false
 	}
 	now, _ := a.authenticate(c)
-	return now.role() < a.caller.role()
+	return now.effectiveRole() < a.caller.effectiveRole()
 }
 
 func (a *requestAuth) authenticate(c *serverConn) (Caller, refusalReason) {
-	if a.byToken {
-		if role := a.trust.policy.Load().roles[a.tokenHash]; role != RoleNone {
+	if a.usesToken {
+		if role := a.trust.policy.Load().rolesByTokenHash[a.tokenHash]; role != RoleNone {
 			return Caller{Role: role}, ""
 		}
 		return Caller{}, badToken
@@ -131,7 +131,7 @@ func (a *requestAuth) authenticate(c *serverConn) (Caller, refusalReason) {
 	switch {
 	case c.clientChain == nil:
 		return Caller{}, noCredentials
-	case a.trust.Check(c.clientChain) != nil:
+	case a.trust.VerifyChain(c.clientChain) != nil:
 		return Caller{}, badCertificate
 	case c.clientIdentity.Kind == KindRegion:
 		return Caller{Region: c.clientIdentity.Name}, ""

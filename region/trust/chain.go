@@ -8,12 +8,12 @@ import (
 )
 
 // Chain is the certificate chain that the remote side of a connection presented. TLS verifies it only during the
-// handshake; Trust.Check verifies it again while the connection is in use.
+// handshake; Trust.VerifyChain verifies it again while the connection is in use.
 type Chain struct {
-	certs          []*x509.Certificate
-	usage          x509.ExtKeyUsage
-	useSystemRoots bool // whether the operating system's CAs are trusted too
-	cached         atomic.Pointer[verifyResult]
+	certs            []*x509.Certificate
+	usage            x509.ExtKeyUsage
+	useSystemRoots   bool // whether the operating system's CAs are trusted too
+	lastVerification atomic.Pointer[verifyResult]
 }
 
 // verifyResult is the cached result of verifying a Chain. It is valid until the policy changes or the chain expires.
@@ -23,13 +23,13 @@ type verifyResult struct {
 	err     error
 }
 
-// Check returns an error if the certificate chain c is not currently trusted.
-func (t *Trust) Check(c *Chain) error {
-	a, v := t.policy.Load(), c.cached.Load()
+// VerifyChain returns an error if the certificate chain c is not currently trusted.
+func (t *Trust) VerifyChain(c *Chain) error {
+	a, v := t.policy.Load(), c.lastVerification.Load()
 	if v == nil || v.policy != a || v.err == nil && time.Now().After(v.expires) {
 		path, err := a.verify(c)
 		v = &verifyResult{a, firstToExpire(path).NotAfter, err}
-		c.cached.Store(v)
+		c.lastVerification.Store(v)
 	}
 	return v.err
 }
@@ -39,7 +39,7 @@ func (t *Trust) Check(c *Chain) error {
 func (a *accessPolicy) verify(c *Chain) ([]*x509.Certificate, error) {
 	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addToPool(x509.NewCertPool(), c.certs[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
 	if c.useSystemRoots {
-		options.Roots = a.externalRoots()
+		options.Roots = a.rootsWithSystemCAs()
 	}
 	paths, err := c.certs[0].Verify(options)
 	if err != nil {
@@ -51,8 +51,8 @@ func (a *accessPolicy) verify(c *Chain) ([]*x509.Certificate, error) {
 	return slices.MaxFunc(paths, func(p, q []*x509.Certificate) int { return byExpiry(firstToExpire(p), firstToExpire(q)) }), nil
 }
 
-// externalRoots returns a pool with the CAs in ca.pem and, if available, the operating system's CAs.
-func (a *accessPolicy) externalRoots() *x509.CertPool {
+// rootsWithSystemCAs returns a pool with the CAs in ca.pem and, if available, the operating system's CAs.
+func (a *accessPolicy) rootsWithSystemCAs() *x509.CertPool {
 	system, err := x509.SystemCertPool()
 	if err != nil {
 		return a.roots

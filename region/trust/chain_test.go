@@ -30,7 +30,7 @@ func later(d time.Duration) { <-time.After(d) }
 
 func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 	revoke := func(line string) func(rig, func()) {
-		return func(r rig, _ func()) { r.write(trust.RevokedFile(r.world.TrustPath), line) }
+		return func(r rig, _ func()) { r.write(trust.RevocationListFile(r.world.TrustPath), line) }
 	}
 	for name, end := range map[string]func(r rig, removeRoot func()){
 		"the root is removed":         func(_ rig, remove func()) { remove() },
@@ -59,7 +59,7 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 				want := func(trusted bool) {
 					_, request := io.WriteString(client, "a")
 					_, response := io.WriteString(accepted, "a")
-					got := []bool{request == nil, response == nil, r.status(accepted, "") == 200, !trust.ShouldClose(accepted), !trust.IsStale(client), len(r.us.Problems()) == 0}
+					got := []bool{request == nil, response == nil, r.status(accepted, "") == 200, !trust.ShouldClose(accepted), !trust.HasStaleCertificates(client), len(r.us.Problems()) == 0}
 					if slices.Contains(got, !trusted) {
 						t.Errorf("got %v, want all %t", got, trusted)
 					}
@@ -88,7 +88,7 @@ func TestRevoked_DistinguishesIssuers(t *testing.T) {
 		fmt.Sprintf("%X", sha256.Sum256(joe.Leaf.Raw)):                   {401, 200, 200},
 		fmt.Sprintf("%x", sha256.Sum256(a.Leaf.RawSubjectPublicKeyInfo)): {401, 200, 401},
 	} {
-		r.write(trust.RevokedFile(r.world.TrustPath), line)
+		r.write(trust.RevocationListFile(r.world.TrustPath), line)
 		r.must(settle(r.us))
 		for i, c := range visits {
 			if got := r.status(c, ""); got != want[i] {
@@ -104,7 +104,7 @@ func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
 		c := r.visit(trusttest.TLS(t, r.world))
 		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.RoleWriter))
 		r.write(trust.TokenFile(r.world.TrustPath, trust.RoleWriter), "")
-		r.must(os.Mkdir(trust.RevokedFile(r.world.TrustPath), 0o700)) // a file that cannot be read does not delay the others
+		r.must(os.Mkdir(trust.RevocationListFile(r.world.TrustPath), 0o700)) // a file that cannot be read does not delay the others
 		_ = settle(r.us)
 		_, early := io.WriteString(c, "a")
 		later(time.Second)
@@ -118,8 +118,8 @@ func TestRenewal_RetiresConnections(t *testing.T) {
 	r, us := newRig(t), trust.PeerIdentity("us")
 	client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return r.us.ClientHandshake(t.Context(), c, us) })
 	r.must(err)
-	r.must(trust.Issue(r.world.TrustPath, us, nil, year))
-	if r.must(r.us.Read()); !trust.IsStale(client) || !trust.ShouldClose(accepted) || r.status(accepted, "") != 200 {
+	r.must(trust.IssueCertificate(r.world.TrustPath, us, nil, year))
+	if r.must(r.us.Read()); !trust.HasStaleCertificates(client) || !trust.ShouldClose(accepted) || r.status(accepted, "") != 200 {
 		t.Error("a connection with the former certificate must finish its request, and get no other")
 	}
 }
@@ -133,8 +133,8 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 		"operator, line 1": add("tokens/operator", "changeme\n"),
 		"revoked, line 1":  add("revoked", "changeme\n"),
 		"damaged":          add("ca.pem", "-----BEGIN CERTIFICATE-----\nabcd\n-----END CERTIFICATE-----\n"),
-		"lacks the host a": func(r rig) { r.must(trust.Issue(r.world.TrustPath, us, []string{"b"}, year)) },
-		"valid only until": func(r rig) { r.must(trust.Issue(r.world.TrustPath, us, []string{"a"}, 10*time.Minute)) },
+		"lacks the host a": func(r rig) { r.must(trust.IssueCertificate(r.world.TrustPath, us, []string{"b"}, year)) },
+		"valid only until": func(r rig) { r.must(trust.IssueCertificate(r.world.TrustPath, us, []string{"a"}, 10*time.Minute)) },
 		"is revoked":       func(r rig) { trusttest.Revoke(r, r.world, us) },
 	} {
 		r := newRig(t)
@@ -144,7 +144,7 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 		if len(got) != 1 || !strings.Contains(got[0].Detail, want) || !slices.Equal(got, started) {
 			t.Errorf("want %q, got %v after a reload and %v after a start", want, got, started)
 		}
-		if strings.Contains(fmt.Sprint(got, trust.Token(r.world.TrustPath)), "changeme") {
+		if strings.Contains(fmt.Sprint(got, trust.MostPrivilegedToken(r.world.TrustPath)), "changeme") {
 			t.Errorf("%s: the invalid line is shown or used", want)
 		}
 	}

@@ -100,28 +100,28 @@ func IsCertRejected(err error) bool {
 	return ok && op.Op == "remote error"
 }
 
-// TokenVariable is the environment variable with the token for command-line tools. If it is unset, they use the most
+// TokenEnvVar is the environment variable with the token for command-line tools. If it is unset, they use the most
 // privileged token that they can read in the trust directory.
-const TokenVariable = "PANGEA_TOKEN"
+const TokenEnvVar = "PANGEA_TOKEN"
 
-// ToolAccess holds the dialer and credentials with which a command-line tool connects to regions and routers.
-type ToolAccess struct {
+// CLIAccess holds the dialer and credentials with which a command-line tool connects to regions and routers.
+type CLIAccess struct {
 	Dial          Dial
 	Authorization string // value of the Authorization header; "" without TLS or without a token
 }
 
-// NewToolAccess returns the dialer and credentials for a command-line tool to reach the given cluster. If the
+// NewCLIAccess returns the dialer and credentials for a command-line tool to reach the given cluster. If the
 // credentials cannot be read, the returned dialer fails with that error.
-func NewToolAccess(world *topology.Topology) ToolAccess {
+func NewCLIAccess(world *topology.Topology) CLIAccess {
 	t, err := Open(ConfigFor(world, Identity{}))
 	if err != nil {
-		return ToolAccess{Dial: func(_ context.Context, network, _ string) (net.Conn, error) {
+		return CLIAccess{Dial: func(_ context.Context, network, _ string) (net.Conn, error) {
 			return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 		}}
 	}
-	tool := ToolAccess{Dial: t.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return world })}
+	tool := CLIAccess{Dial: t.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return world })}
 	if t.TLSEnabled() {
-		if token := cmp.Or(os.Getenv(TokenVariable), Token(t.cfg.Dir)); token != "" {
+		if token := cmp.Or(os.Getenv(TokenEnvVar), MostPrivilegedToken(t.cfg.Dir)); token != "" {
 			tool.Authorization = "Bearer " + token
 		}
 	}
@@ -129,17 +129,17 @@ func NewToolAccess(world *topology.Topology) ToolAccess {
 }
 
 // Client returns an HTTP client that uses transport and sends the token. It overwrites transport.DialContext.
-func (t ToolAccess) Client(transport *http.Transport) *http.Client {
+func (t CLIAccess) Client(transport *http.Transport) *http.Client {
 	if transport.DialContext = t.Dial; t.Authorization == "" {
 		return &http.Client{Transport: transport}
 	}
 	return &http.Client{Transport: tokenTransport{transport, t.Authorization}}
 }
 
-// DirectClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of the given
+// NewUnproxiedClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of the given
 // cluster.
-func DirectClient(world *topology.Topology) *http.Client {
-	return NewToolAccess(world).Client(&http.Transport{DisableKeepAlives: true})
+func NewUnproxiedClient(world *topology.Topology) *http.Client {
+	return NewCLIAccess(world).Client(&http.Transport{DisableKeepAlives: true})
 }
 
 type tokenTransport struct {

@@ -16,16 +16,16 @@ import (
 func FuzzTokens(f *testing.F) {
 	f.Add("# comment\r\n  0123456789abcdef:#x\t# mine\nshort\n", "00:ab\nzz", "bearer  x")
 	f.Fuzz(func(t *testing.T, tokens, revoked, header string) {
-		a := parsePolicy("d", map[string]string{TokenFile("d", RoleWriter): tokens, RevokedFile("d"): revoked}, &accessPolicy{})
+		a := parsePolicy("d", map[string]string{TokenFile("d", RoleWriter): tokens, RevocationListFile("d"): revoked}, &accessPolicy{})
 		err := a.parseErr
-		if token := parseToken([]byte(header)); a.roles[sha256.Sum256(token)] != RoleNone && (len(token) < minTokenLength || !strings.Contains(tokens, string(token))) {
+		if token := parseToken([]byte(header)); a.rolesByTokenHash[sha256.Sum256(token)] != RoleNone && (len(token) < minTokenLength || !strings.Contains(tokens, string(token))) {
 			t.Errorf("%q is admitted", header)
 		}
 		for _, line := range contentLines(tokens) {
-			if a.roles[sha256.Sum256([]byte(line))] == RoleNone && err == nil {
+			if a.rolesByTokenHash[sha256.Sum256([]byte(line))] == RoleNone && err == nil {
 				t.Errorf("%q is neither a token nor an error", line)
 			}
-			if a.roles[sha256.Sum256([]byte(line))] == RoleNone {
+			if a.rolesByTokenHash[sha256.Sum256([]byte(line))] == RoleNone {
 				continue
 			}
 			for _, header := range []string{"Bearer " + line, "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+line))} {
@@ -47,15 +47,15 @@ func FuzzRevoked(f *testing.F) {
 		if err != nil {
 			return
 		}
-		a := parsePolicy("d", map[string]string{RevokedFile("d"): string(text)}, &accessPolicy{revoked: map[string]bool{"former": true}})
+		a := parsePolicy("d", map[string]string{RevocationListFile("d"): string(text)}, &accessPolicy{revokedCertIDs: map[string]bool{"former": true}})
 		err = a.parseErr
-		if a.revoked["former"] != (err != nil) {
-			t.Errorf("the error is %v, and revoked are %v", err, a.revoked)
+		if a.revokedCertIDs["former"] != (err != nil) {
+			t.Errorf("the error is %v, and revoked are %v", err, a.revokedCertIDs)
 		}
 		for _, line := range contentLines(string(text)) {
 			digits := strings.ReplaceAll(line, ":", "")
 			serial, notHex := hex.DecodeString(strings.Repeat("0", len(digits)%2) + digits)
-			if valid := notHex == nil && digits != ""; valid && !a.revoked[Serial(&x509.Certificate{SerialNumber: new(big.Int).SetBytes(serial)})] || !valid && err == nil {
+			if valid := notHex == nil && digits != ""; valid && !a.revokedCertIDs[Serial(&x509.Certificate{SerialNumber: new(big.Int).SetBytes(serial)})] || !valid && err == nil {
 				t.Errorf("%q is neither revoked nor an error", line)
 			}
 		}

@@ -19,27 +19,27 @@ const (
 	RolePeer // pseudo-role for routes that only other regions may use
 )
 
-// Roles returns the roles that users can have, least privileged first.
-func Roles() []Role { return []Role{RoleReader, RoleWriter, RoleOperator} }
+// UserRoles returns the roles that users can have, least privileged first.
+func UserRoles() []Role { return []Role{RoleReader, RoleWriter, RoleOperator} }
 
 // String returns the role's name as used in file names and responses.
 func (r Role) String() string {
 	return [...]string{"nobody", "reader", "writer", "operator", "region"}[r]
 }
 
-// Kind is the type of an Identity: a kind of server, or the name of a user's Role.
-type Kind string
+// IdentityKind is the type of an Identity: a kind of server, or the name of a user's Role.
+type IdentityKind string
 
 const (
-	KindRegion  Kind = "region"
-	KindRouter  Kind = "router"
-	KindWitness Kind = "witness"
+	KindRegion  IdentityKind = "region"
+	KindRouter  IdentityKind = "router"
+	KindWitness IdentityKind = "witness"
 )
 
 // Identity is the server or user that a certificate identifies. The certificate's subject has OU=pangea-<Kind> and
 // CN=<Name>.
 type Identity struct {
-	Kind Kind
+	Kind IdentityKind
 	Name string
 }
 
@@ -71,8 +71,8 @@ func (h Identity) IsServer() bool {
 // Role returns the user role that a certificate with this identity grants. A router gets RoleOperator, because it
 // checks its clients' roles itself. Other servers get RoleNone.
 func (h Identity) Role() Role {
-	if at := slices.IndexFunc(Roles(), func(r Role) bool { return r.String() == string(h.Kind) }); at >= 0 {
-		return Roles()[at]
+	if at := slices.IndexFunc(UserRoles(), func(r Role) bool { return r.String() == string(h.Kind) }); at >= 0 {
+		return UserRoles()[at]
 	}
 	if h.Kind == KindRouter {
 		return RoleOperator
@@ -88,7 +88,7 @@ func IdentityOf(c *x509.Certificate) (h Identity) {
 			if h.Kind != "" {
 				return Identity{}
 			}
-			h = Identity{Kind(kind), c.Subject.CommonName}
+			h = Identity{IdentityKind(kind), c.Subject.CommonName}
 		}
 	}
 	return h

@@ -26,8 +26,8 @@ const (
 	CertificateValidity = 365 * 24 * time.Hour
 )
 
-// clockSlack is how far a new certificate is backdated, for machines whose clocks are behind.
-const clockSlack = time.Hour
+// clockSkewAllowance is how far a new certificate is backdated, for machines whose clocks are behind.
+const clockSkewAllowance = time.Hour
 
 // AuthorityKeyFile returns the path of the CA's private key.
 func AuthorityKeyFile(dir string) string { return filepath.Join(dir, "ca.key") }
@@ -47,9 +47,9 @@ func MakeAuthority(dir string) error {
 	return writeAtomically(AuthorityFile(dir), certificate, 0o644)
 }
 
-// Issue writes a new certificate and key for the identity h, signed by the CA in dir. hosts become the subject
+// IssueCertificate writes a new certificate and key for the identity h, signed by the CA in dir. hosts become the subject
 // alternative names, which external clients verify. The certificate expires no later than the CA.
-func Issue(dir string, h Identity, hosts []string, validity time.Duration) error {
+func IssueCertificate(dir string, h Identity, hosts []string, validity time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {
 		return fmt.Errorf("read the authority in %s: %w", dir, err)
@@ -86,7 +86,7 @@ func newCertificate(template *x509.Certificate, authority *tls.Certificate) (cer
 	if err != nil {
 		return nil, nil, err
 	}
-	template.NotBefore, template.BasicConstraintsValid = time.Now().Add(-clockSlack), true
+	template.NotBefore, template.BasicConstraintsValid = time.Now().Add(-clockSkewAllowance), true
 	parent, signer := template, crypto.PrivateKey(private)
 	if authority != nil {
 		parent, signer = authority.Leaf, authority.PrivateKey
@@ -137,9 +137,9 @@ func hostsOf(world *topology.Topology) map[Identity]string {
 	return hosts
 }
 
-// CreateMissing creates the credentials that the trust directory lacks: the CA, a certificate for each server, and a
+// CreateMissingCredentials creates the credentials that the trust directory lacks: the CA, a certificate for each server, and a
 // token for each role. It returns the paths of the new files.
-func CreateMissing(world *topology.Topology) (made []string, err error) {
+func CreateMissingCredentials(world *topology.Topology) (made []string, err error) {
 	dir := world.TrustDir()
 	unless := func(file string, write func() error) {
 		if _, missing := os.Stat(file); err == nil && errors.Is(missing, os.ErrNotExist) {
@@ -150,9 +150,9 @@ func CreateMissing(world *topology.Topology) (made []string, err error) {
 	}
 	unless(AuthorityFile(dir), func() error { return MakeAuthority(dir) })
 	for h, hosts := range ServerHosts(world) {
-		unless(CertificateFile(dir, h), func() error { return Issue(dir, h, hosts, CertificateValidity) })
+		unless(CertificateFile(dir, h), func() error { return IssueCertificate(dir, h, hosts, CertificateValidity) })
 	}
-	for _, role := range Roles() {
+	for _, role := range UserRoles() {
 		unless(TokenFile(dir, role), func() error { return writeAtomically(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
 	}
 	slices.Sort(made)

@@ -58,9 +58,9 @@ func (t *Trust) Authorities() (list []CertStatus) {
 	return list
 }
 
-// Inspect returns the status of the certificate for the identity h in the trust directory. It returns an error if a
+// InspectCertificate returns the status of the certificate for the identity h in the trust directory. It returns an error if a
 // process could not start with that certificate.
-func (t *Trust) Inspect(h Identity) (CertStatus, error) {
+func (t *Trust) InspectCertificate(h Identity) (CertStatus, error) {
 	k, err := t.readKeys(h, &keyPair{})
 	return k.CertStatus, err
 }
@@ -68,21 +68,23 @@ func (t *Trust) Inspect(h Identity) (CertStatus, error) {
 // keyPair is an immutable snapshot of this process's certificate and private key. It is zero for a command-line tool.
 type keyPair struct {
 	CertStatus
-	source []byte        // contents of the certificate and key files
-	policy *accessPolicy // the policy against which the certificate was verified
-	cert   tls.Certificate
+	pemBytes        []byte        // contents of the certificate and key files
+	verifiedAgainst *accessPolicy // the policy against which the certificate was verified
+	cert            tls.Certificate
 }
 
-func (t *Trust) renewedSince(previous *keyPair) bool { return !t.keys.Load().Leaf.Equal(previous.Leaf) }
+func (t *Trust) certRenewedSince(previous *keyPair) bool {
+	return !t.keys.Load().Leaf.Equal(previous.Leaf)
+}
 
 // readKeys reads and verifies the certificate and key of the identity h. It returns previous if neither the files nor
 // the access policy have changed. On error the result is partially filled.
 func (t *Trust) readKeys(h Identity, previous *keyPair) (k *keyPair, err error) {
-	file, k := CertificateFile(t.cfg.Dir, h), &keyPair{policy: t.policy.Load()}
-	if k.source, err = readPair(file); err != nil {
-		return k, withRemedy(err)
+	file, k := CertificateFile(t.cfg.Dir, h), &keyPair{verifiedAgainst: t.policy.Load()}
+	if k.pemBytes, err = readCertAndKeyPEM(file); err != nil {
+		return k, withOperatorAdvice(err)
 	}
-	if k.policy == previous.policy && bytes.Equal(k.source, previous.source) {
+	if k.verifiedAgainst == previous.verifiedAgainst && bytes.Equal(k.pemBytes, previous.pemBytes) {
 		return previous, nil
 	}
 	if err := k.load(h); err != nil {
@@ -91,8 +93,8 @@ func (t *Trust) readKeys(h Identity, previous *keyPair) (k *keyPair, err error) 
 	return k, nil
 }
 
-// readPair reads a certificate's file, and the file of its key if there is one.
-func readPair(file string) ([]byte, error) {
+// readCertAndKeyPEM reads a certificate's file, and the file of its key if there is one.
+func readCertAndKeyPEM(file string) ([]byte, error) {
 	pair, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
@@ -107,15 +109,15 @@ func readPair(file string) ([]byte, error) {
 // load parses and verifies the key pair's PEM data. It requires the private key only for a server, because a user's key
 // may be stored elsewhere.
 func (k *keyPair) load(h Identity) error {
-	sent, err := parseCertificates(k.source)
+	sent, err := parseCertificates(k.pemBytes)
 	if err != nil {
 		return err
 	}
-	path, err := k.policy.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageClientAuth})
+	path, err := k.verifiedAgainst.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageClientAuth})
 	if err == nil && h.IsServer() {
-		_, err = k.policy.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageServerAuth})
+		_, err = k.verifiedAgainst.verify(&Chain{certs: sent, usage: x509.ExtKeyUsageServerAuth})
 	}
-	k.CertStatus = newCertStatus(path, errors.Is(err, ErrRevoked) || err != nil && k.policy.isPathRevoked(sent))
+	k.CertStatus = newCertStatus(path, errors.Is(err, ErrRevoked) || err != nil && k.verifiedAgainst.isPathRevoked(sent))
 	if errors.Is(err, ErrRevoked) {
 		err = nil // A process with a revoked certificate still starts, and reports a problem.
 	} else if errors.As(err, new(x509.UnknownAuthorityError)) {
@@ -124,7 +126,7 @@ func (k *keyPair) load(h Identity) error {
 	if err = cmp.Or(err, checkIdentity(sent[0], h)); err != nil || !h.IsServer() {
 		return err
 	}
-	if k.cert, err = tls.X509KeyPair(k.source, k.source); err != nil {
+	if k.cert, err = tls.X509KeyPair(k.pemBytes, k.pemBytes); err != nil {
 		return fmt.Errorf("put its key into this file or into %s.key: %w", h, err)
 	}
 	return nil

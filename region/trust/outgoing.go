@@ -18,29 +18,29 @@ type clientConn struct {
 // acceptChain verifies the server's certificate chain, and records it for rechecking on each read and write. An
 // untrusted chain is not recorded: Write would then fail, and the TLS alert could not be sent to the server.
 func (c *clientConn) acceptChain(server *Chain) (err error) {
-	if err = c.trust.Check(server); err == nil {
+	if err = c.trust.VerifyChain(server); err == nil {
 		c.serverChain = server
 	}
 	return err
 }
 
-func (c *clientConn) check() error {
+func (c *clientConn) checkServerStillTrusted() error {
 	if c.serverChain == nil {
 		return nil
 	}
-	return c.trust.Check(c.serverChain)
+	return c.trust.VerifyChain(c.serverChain)
 }
 
 func (c *clientConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if err := c.check(); err != nil {
+	if err := c.checkServerStillTrusted(); err != nil {
 		return 0, err
 	}
 	return n, err
 }
 
 func (c *clientConn) Write(p []byte) (int, error) {
-	if err := c.check(); err != nil {
+	if err := c.checkServerStillTrusted(); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)
@@ -54,18 +54,18 @@ func UnderlyingConn(c net.Conn) net.Conn {
 	return c
 }
 
-// IsStale reports whether a connection returned by ClientHandshake should not be reused: its server is no longer
+// HasStaleCertificates reports whether a connection returned by ClientHandshake should not be reused: its server is no longer
 // trusted, or this process has a new certificate.
-func IsStale(secured net.Conn) bool {
+func HasStaleCertificates(secured net.Conn) bool {
 	c := secured.(*tls.Conn).NetConn().(*clientConn)
-	return c.check() != nil || c.trust.renewedSince(c.keys)
+	return c.checkServerStillTrusted() != nil || c.trust.certRenewedSince(c.keys)
 }
 
-// PrepareExternal sets up c and config for TLS to a third-party server, such as a NATS cluster. The caller sets the
+// PrepareThirdPartyTLS sets up c and config for TLS to a third-party server, such as a NATS cluster. The caller sets the
 // server name, and runs the handshake over the returned connection.
-func (t *Trust) PrepareExternal(c net.Conn, config *tls.Config) net.Conn {
+func (t *Trust) PrepareThirdPartyTLS(c net.Conn, config *tls.Config) net.Conn {
 	under := &clientConn{Conn: c, trust: t}
-	config.RootCAs, config.Certificates = t.policy.Load().externalRoots(), []tls.Certificate{t.keys.Load().cert}
+	config.RootCAs, config.Certificates = t.policy.Load().rootsWithSystemCAs(), []tls.Certificate{t.keys.Load().cert}
 	config.VerifyConnection = func(s tls.ConnectionState) error {
 		return under.acceptChain(&Chain{certs: s.PeerCertificates, usage: x509.ExtKeyUsageServerAuth, useSystemRoots: true})
 	}

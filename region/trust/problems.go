@@ -46,8 +46,8 @@ func (t *Trust) configProblems() (problems []region.Problem) {
 	return problems
 }
 
-// withRemedy adds advice for the operator to an error from reading a credential file.
-func withRemedy(err error) error {
+// withOperatorAdvice adds advice for the operator to an error from reading a credential file.
+func withOperatorAdvice(err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("%w: give the file to the user of this process (uid %d) with chown", err, os.Getuid())

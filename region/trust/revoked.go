@@ -33,9 +33,9 @@ func fingerprint(der []byte) string {
 	return new(big.Int).SetBytes(sum[:]).Text(16)
 }
 
-// revoke adds one line of the revocation list to the policy. A long number with only decimal digits is revoked both as
+// addRevocation adds one line of the revocation list to the policy. A long number with only decimal digits is revoked both as
 // decimal and as hexadecimal. The labels that OpenSSL prints are ignored.
-func (a *accessPolicy) revoke(line string) error {
+func (a *accessPolicy) addRevocation(line string) error {
 	line = strings.ToLower(line)
 	for _, label := range []string{"serial=", "sha256 fingerprint=", "0x"} {
 		line = strings.TrimPrefix(line, label)
@@ -44,11 +44,11 @@ func (a *accessPolicy) revoke(line string) error {
 	if !ok || strings.ContainsAny(line, "+-") { // SetString accepts a sign, which no serial number has.
 		return errors.New("want a serial number or a SHA-256 fingerprint in hexadecimal, or a comment after #")
 	}
-	a.revoked[n.Text(16)] = true
+	a.revokedCertIDs[n.Text(16)] = true
 	if len(n.Text(16)) < minUniqueSerialDigits {
-		a.ambiguousSerial = line
+		a.ambiguousRevokedSerial = line
 	} else if _, decimal := n.SetString(line, 10); decimal {
-		a.revoked[n.Text(16)] = true
+		a.revokedCertIDs[n.Text(16)] = true
 	}
 	return nil
 }
@@ -56,9 +56,9 @@ func (a *accessPolicy) revoke(line string) error {
 // isPathRevoked reports whether any certificate in path is revoked. A short serial number matches only the leaf,
 // because a CA often has the same short number as a certificate that it issued.
 func (a *accessPolicy) isPathRevoked(path []*x509.Certificate) bool {
-	return a.revoked[Serial(path[0])] || slices.ContainsFunc(path, a.isCertRevoked)
+	return a.revokedCertIDs[Serial(path[0])] || slices.ContainsFunc(path, a.isCertRevoked)
 }
 
 func (a *accessPolicy) isCertRevoked(c *x509.Certificate) bool {
-	return a.revoked[RevocationID(c)] || a.revoked[fingerprint(c.RawSubjectPublicKeyInfo)] || a.revoked[fingerprint(c.Raw)]
+	return a.revokedCertIDs[RevocationID(c)] || a.revokedCertIDs[fingerprint(c.RawSubjectPublicKeyInfo)] || a.revokedCertIDs[fingerprint(c.Raw)]
 }

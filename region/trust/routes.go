@@ -7,9 +7,9 @@ import (
 
 // accessRule gives the roles required for a path and all paths below it.
 type accessRule struct {
-	path        string
-	read, write Role // role required for GET and HEAD requests, and role required for all other methods
-	allowPeers  bool // whether other regions may use the path too
+	path                string
+	readRole, writeRole Role // role required for GET and HEAD requests, and role required for all other methods
+	allowPeers          bool // whether other regions may use the path too
 }
 
 // accessRules returns the rules for regions, routers and the witness. The first matching rule applies.
@@ -57,7 +57,7 @@ func accessRules() []accessRule {
 // RequiredRole returns the role that a request needs, and whether other regions may send it. For a path without a rule,
 // known is false and a default role is returned, so that only authorized callers see the 404.
 func RequiredRole(method, path string) (role Role, peers, known bool) {
-	found := accessRule{read: RoleReader, write: RoleWriter}
+	found := accessRule{readRole: RoleReader, writeRole: RoleWriter}
 	path = strings.TrimPrefix(path, "/")
 	for _, r := range accessRules() {
 		if rest, ok := strings.CutPrefix(path, r.path); ok && (rest == "" || rest[0] == '/') {
@@ -66,7 +66,7 @@ func RequiredRole(method, path string) (role Role, peers, known bool) {
 		}
 	}
 	if method == http.MethodGet || method == http.MethodHead {
-		return found.read, found.allowPeers, found.path != ""
+		return found.readRole, found.allowPeers, found.path != ""
 	}
-	return found.write, found.allowPeers, found.path != ""
+	return found.writeRole, found.allowPeers, found.path != ""
 }

@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// Ticket returns an expiring credential for the change feed of exactly the given key prefixes. The ticket is signed
+// NewFeedTicket returns an expiring credential for the change feed of exactly the given key prefixes. The ticket is signed
 // with the token in the Authorization header value. Any process that has this token can verify the ticket, and removing
 // the token revokes the ticket.
-func Ticket(authorization []byte, prefixes []string, expires time.Time) string {
+func NewFeedTicket(authorization []byte, prefixes []string, expires time.Time) string {
 	return signTicket(sha256.Sum256(parseToken(authorization)), prefixes, expires.Unix())
 }
 
@@ -27,23 +27,23 @@ func signTicket(tokenHash [sha256.Size]byte, prefixes []string, expires int64) s
 	return fmt.Sprintf("%d.%x.%x", expires, tokenHash[:2], mac.Sum(nil))
 }
 
-// AdmitTicket authorizes a change feed request by the signed ticket in its URL. A bad ticket gets 403, because a 401
+// AuthorizeFeedTicket authorizes a change feed request by the signed ticket in its URL. A bad ticket gets 403, because a 401
 // makes a browser ask its user for a password.
-func (t *Trust) AdmitTicket(accepted net.Conn, ticket string, prefixes []string) (Caller, *Refusal) {
+func (t *Trust) AuthorizeFeedTicket(accepted net.Conn, ticket string, prefixes []string) (Caller, *Refusal) {
 	c, _ := accepted.(*serverConn)
 	if c == nil || c.tlsConn.Load() == nil {
-		return t.Admit(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // Without TLS the ticket is ignored.
+		return t.Authorize(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // Without TLS the ticket is ignored.
 	}
-	c.request.Store(nil) // The credentials of an earlier request on this connection no longer count.
+	c.lastRequestAuth.Store(nil) // The credentials of an earlier request on this connection no longer count.
 	expiry, rest, _ := strings.Cut(ticket, ".")
 	expires, err := strconv.ParseInt(expiry, 10, 64)
 	if err == nil && time.Now().Unix() < expires {
-		for hash := range t.policy.Load().roles {
+		for hash := range t.policy.Load().rolesByTokenHash {
 			if strings.HasPrefix(rest, hex.EncodeToString(hash[:2])) && hmac.Equal([]byte(ticket), []byte(signTicket(hash, prefixes, expires))) {
-				c.request.Store(&requestAuth{trust: t, arrivedAt: time.Now(), byToken: true, tokenHash: hash, caller: Caller{Role: RoleReader}})
+				c.lastRequestAuth.Store(&requestAuth{trust: t, arrivedAt: time.Now(), usesToken: true, tokenHash: hash, caller: Caller{Role: RoleReader}})
 				return Caller{Role: RoleReader}, nil
 			}
 		}
 	}
-	return Caller{}, t.Forbid("Get a new ticket from GET /ticket. This one has expired, is for other prefixes, or was not made with a valid token.")
+	return Caller{}, t.RefuseAsForbidden("Get a new ticket from GET /ticket. This one has expired, is for other prefixes, or was not made with a valid token.")
 }

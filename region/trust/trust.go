@@ -41,9 +41,9 @@ type Trust struct {
 	refusals *prometheus.CounterVec
 
 	// After Open, only the goroutine that reloads the credential files uses the following fields.
-	lastFiles      map[string]string // contents of the policy files at the last read
-	loggedProblems []region.Problem
-	loggedAt       time.Time
+	lastFileContents map[string]string // contents of the policy files at the last read
+	loggedProblems   []region.Problem
+	problemsLoggedAt time.Time
 }
 
 // Open reads the credentials and registers the metrics. It fails if a file is unusable. Invalid entries within a file
@@ -72,7 +72,7 @@ func (t *Trust) reload() error {
 	err := t.reloadPolicy()
 	if previous := t.keys.Load(); t.cfg.Self != (Identity{}) && len(t.policy.Load().authorities) > 0 {
 		k, keysErr := t.readKeys(t.cfg.Self, previous)
-		if err = errors.Join(err, keysErr); keysErr == nil && t.renewedSince(t.keys.Swap(k)) {
+		if err = errors.Join(err, keysErr); keysErr == nil && t.certRenewedSince(t.keys.Swap(k)) {
 			t.cfg.Logger.Info("certificate loaded", "holder", t.cfg.Self, "serial", Serial(k.Leaf), "expires", k.FirstToExpire.NotAfter)
 		}
 	}
@@ -83,20 +83,20 @@ func (t *Trust) reload() error {
 // reloadPolicy applies changed policy files once two consecutive reads agree, so that a half-written file is not used.
 func (t *Trust) reloadPolicy() error {
 	previous := t.policy.Load()
-	files, err := readPolicyFiles(t.cfg.Dir, t.cfg.Self != Identity{}, previous.files)
-	settled := t.lastFiles == nil || maps.Equal(files, t.lastFiles)
-	if t.lastFiles = files; settled && !maps.Equal(files, previous.files) {
+	files, err := readPolicyFiles(t.cfg.Dir, t.cfg.Self != Identity{}, previous.contentsByPath)
+	settled := t.lastFileContents == nil || maps.Equal(files, t.lastFileContents)
+	if t.lastFileContents = files; settled && !maps.Equal(files, previous.contentsByPath) {
 		a := parsePolicy(t.cfg.Dir, files, previous)
-		if t.policy.Store(a); a.ambiguousSerial != "" {
+		if t.policy.Store(a); a.ambiguousRevokedSerial != "" {
 			t.cfg.Logger.Warn("a short serial number revokes the certificate of every issuer with that hexadecimal number, and no authority: write the fingerprint of the key instead",
-				"file", RevokedFile(t.cfg.Dir), "serial", a.ambiguousSerial)
+				"file", RevocationListFile(t.cfg.Dir), "serial", a.ambiguousRevokedSerial)
 		}
 	}
 	return err
 }
 
-// Watch reloads the credential files every second, until ctx is cancelled.
-func (t *Trust) Watch(ctx context.Context) error {
+// WatchCredentialFiles reloads the credential files every second, until ctx is cancelled.
+func (t *Trust) WatchCredentialFiles(ctx context.Context) error {
 	var tick <-chan time.Time
 	if t.TLSEnabled() {
 		tick = time.Tick(time.Second)
@@ -115,7 +115,7 @@ func (t *Trust) Watch(ctx context.Context) error {
 // logProblems logs the credential problems when they change, and repeats them once an hour.
 func (t *Trust) logProblems() {
 	problems := t.Problems()
-	if slices.Equal(problems, t.loggedProblems) && time.Since(t.loggedAt) < time.Hour {
+	if slices.Equal(problems, t.loggedProblems) && time.Since(t.problemsLoggedAt) < time.Hour {
 		return
 	}
 	for _, p := range problems {
@@ -124,7 +124,7 @@ func (t *Trust) logProblems() {
 	if len(problems) == 0 && len(t.loggedProblems) > 0 {
 		t.cfg.Logger.Info("the credentials are in order again")
 	}
-	t.loggedProblems, t.loggedAt = problems, time.Now()
+	t.loggedProblems, t.problemsLoggedAt = problems, time.Now()
 }
 
 func (t *Trust) registerMetrics() {

@@ -70,7 +70,7 @@ func (r rig) visit(config *tls.Config) net.Conn {
 
 // status is that of the refusal of a write, or 200.
 func (r rig) status(accepted net.Conn, authorization string) int {
-	if _, refusal := r.us.Admit(trust.Request{Conn: accepted, Method: "PUT", Path: "/handle/a", Authorization: []byte(authorization)}); refusal != nil {
+	if _, refusal := r.us.Authorize(trust.Request{Conn: accepted, Method: "PUT", Path: "/handle/a", Authorization: []byte(authorization)}); refusal != nil {
 		return refusal.Status
 	}
 	return 200
@@ -105,7 +105,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	t.Parallel()
 	r, ada, bob := newRig(t), trust.Identity{Kind: "writer", Name: "ada"}, trust.Identity{Kind: "writer", Name: "bob"}
 	ends := time.Now().Add(6 * time.Second)
-	r.must(trust.Issue(r.world.TrustPath, bob, nil, time.Until(ends)))
+	r.must(trust.IssueCertificate(r.world.TrustPath, bob, nil, time.Until(ends)))
 	ofBob, ofAda := r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, bob)), r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, ada))
 	want := func(c net.Conn, status int, when string) {
 		t.Helper()
@@ -117,7 +117,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	trusttest.Revoke(t, r.world, ada)
 	r.must(settle(r.us))
 	want(ofAda, 401, "revoked")
-	r.write(trust.RevokedFile(r.world.TrustPath), "<<<")
+	r.write(trust.RevocationListFile(r.world.TrustPath), "<<<")
 	_ = settle(r.us)
 	want(ofAda, 401, "while the file is damaged")
 	time.Sleep(time.Until(ends) + time.Second)
@@ -127,7 +127,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 	r := newRig(t)
 	for h, want := range map[trust.Identity]bool{trust.PeerIdentity("eu"): true, trust.PeerIdentity("ap"): false, {Kind: trust.KindRouter, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
-		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, h)), Method: "GET", Path: "/handle/a"})
+		caller, refusal := r.us.Authorize(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.TrustPath, h)), Method: "GET", Path: "/handle/a"})
 		if refusal != nil || caller.MayActAs("eu") != want || caller.MayActAs("") {
 			t.Errorf("%s is taken for %+v: %v", h, caller, refusal)
 		}
@@ -174,10 +174,10 @@ func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
 	r := newRig(t)
 	config, us := trusttest.TLS(t, r.world), trust.PeerIdentity("us")
 	config.ServerName = "renewed.example"
-	r.must(trust.Issue(r.world.TrustPath, us, []string{config.ServerName}, time.Hour))
+	r.must(trust.IssueCertificate(r.world.TrustPath, us, []string{config.ServerName}, time.Hour))
 	r.must(r.us.Read())
 	r.visit(config)
-	r.must(trust.Issue(r.world.TrustPath, us, nil, -time.Minute))
+	r.must(trust.IssueCertificate(r.world.TrustPath, us, nil, -time.Minute))
 	expired := r.us.Read()
 	r.must(os.Rename(trust.CertificateFile(r.world.TrustPath, trust.PeerIdentity("eu")), trust.CertificateFile(r.world.TrustPath, us)))
 	if foreign := r.us.Read(); expired == nil || foreign == nil {

@@ -78,7 +78,7 @@ func (w *Witness) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Reloads.Topologies) })
 	g.Go(func() error { return w.serve(ctx) })
-	g.Go(func() error { return w.trust.Watch(ctx) })
+	g.Go(func() error { return w.trust.WatchCredentialFiles(ctx) })
 	return g.Wait()
 }
 

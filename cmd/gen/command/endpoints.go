@@ -26,7 +26,7 @@ func outFlag() cli.Flag {
 
 func caFlag() cli.Flag {
 	return &cli.StringFlag{
-		Name: "ca", Usage: "`FILE` of the authority of an https -target; the token is in " + trust.TokenVariable,
+		Name: "ca", Usage: "`FILE` of the authority of an https -target; the token is in " + trust.TokenEnvVar,
 		DefaultText: "the authority and a token of -topology if it has trust, else the system's authorities",
 	}
 }
@@ -48,10 +48,10 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 // credentials returns the TLS configuration and bearer token for an https target. If the token comes from the
 // credentials directory named in topology.yaml, only that directory's CA is trusted, so the token cannot leak to other
 // servers.
-func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
-	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
+func credentials(cmd *cli.Command) (*trust.CLIAccess, error) {
+	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenEnvVar))
 	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.TrustPath != "" {
-		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
+		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.MostPrivilegedToken(top.TrustDir()))
 	}
 	config := &tls.Config{}
 	if file != "" {
@@ -63,9 +63,9 @@ func credentials(cmd *cli.Command) (*trust.ToolAccess, error) {
 			return nil, fmt.Errorf("ca: %s has no certificate in PEM", file)
 		}
 	}
-	tool := &trust.ToolAccess{Dial: (&tls.Dialer{Config: config}).DialContext}
+	tool := &trust.CLIAccess{Dial: (&tls.Dialer{Config: config}).DialContext}
 	if strings.ContainsFunc(token, unicode.IsSpace) {
-		return nil, fmt.Errorf("%s has several words: want one token", trust.TokenVariable)
+		return nil, fmt.Errorf("%s has several words: want one token", trust.TokenEnvVar)
 	} else if token != "" {
 		tool.Authorization = "Bearer " + token
 	}

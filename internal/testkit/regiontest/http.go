@@ -53,7 +53,7 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 	for i := 0; i+1 < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
-	client := trust.DirectClient(w.Topology)
+	client := trust.NewUnproxiedClient(w.Topology)
 	client.Timeout = 2 * time.Minute
 	resp, err := client.Do(req)
 	if err != nil {

@@ -80,7 +80,7 @@ func (w *World) WaitConverged(t testing.TB) {
 	for name := range w.running {
 		regions[name] = w.URL(name, "")
 	}
-	report, err := verify.Compare(ctx, trust.NewToolAccess(w.Topology), regions, t.Output())
+	report, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), regions, t.Output())
 	if err == nil {
 		err = report.Err()
 	}

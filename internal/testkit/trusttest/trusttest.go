@@ -17,7 +17,7 @@ func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	secure := *world
 	secure.TrustPath = t.TempDir()
-	if _, err := trust.CreateMissing(&secure); err != nil {
+	if _, err := trust.CreateMissingCredentials(&secure); err != nil {
 		t.Fatal(err)
 	}
 	return &secure
@@ -37,7 +37,7 @@ func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Tr
 func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
 	own, ended := Open(t, world, self), make(chan error)
-	go func() { ended <- own.Watch(t.Context()) }()
+	go func() { ended <- own.WatchCredentialFiles(t.Context()) }()
 	t.Cleanup(func() { <-ended })
 	return own
 }
@@ -57,7 +57,7 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 	t.Helper()
 	own, _ := ClientTLS(t, world, world.TrustPath, h).GetClientCertificate(nil)
-	if err := os.WriteFile(trust.RevokedFile(world.TrustPath), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
+	if err := os.WriteFile(trust.RevocationListFile(world.TrustPath), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -83,7 +83,7 @@ func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Id
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
 	if _, err := os.Stat(file); err != nil {
-		if err := trust.Issue(issuer, h, nil, time.Hour); err != nil {
+		if err := trust.IssueCertificate(issuer, h, nil, time.Hour); err != nil {
 			t.Fatal(err)
 		}
 	}
