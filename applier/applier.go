@@ -32,37 +32,37 @@ type Sink interface {
 
 // An Applier reads the log of one peer, and delivers the entries to the Sink.
 type Applier struct {
-	cfg     Config
-	peer    Peer
-	sink    Sink
-	pager   pager
-	metrics *metrics
-	stopErr atomic.Pointer[stopError] // the error that has stopped replication of this log, or nil
+	cfg        Config
+	peer       Peer
+	sink       Sink
+	pageReader logPageReader
+	metrics    *metrics
+	stopErr    atomic.Pointer[replicationStoppedError] // the error that has stopped replication of this log, or nil
 
 	// The remaining fields are accessed only by Run's goroutine.
 
-	backoff time.Duration // delay before reconnecting to the peer's stream
-	fault   streamFault
+	backoff         time.Duration // delay before reconnecting to the peer's stream
+	lastStreamFault streamFault
 	// highestLoggedLevel suppresses repeated log messages. It is the highest severity logged since the stream last
 	// delivered an entry, or debug if nothing was logged.
-	loggedLevel slog.Level
+	highestLoggedLevel slog.Level
 }
 
 // New returns an applier that is not running. The caller closes peer.
 func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier, error) {
 	cfg = cfg.withDefaults()
-	if cfg.Peer == "" || cfg.Address == nil || cfg.Head == nil {
+	if cfg.Peer == "" || cfg.Address == nil || cfg.ReportedLogHead == nil {
 		return nil, errors.New("applier: Peer, Address and Head must be set")
 	}
-	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), backoff: cfg.RetryMin, loggedLevel: slog.LevelDebug}
-	a.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: cfg.BatchEvents, deliver: a.deliver}
+	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), backoff: cfg.RetryMin, highestLoggedLevel: slog.LevelDebug}
+	a.pageReader = logPageReader{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxBatchEvents: cfg.MaxBatchEvents, deliverBatch: a.deliverBatch}
 	return a, nil
 }
 
 // Problems returns a problem for the status page if replication has stopped at a corrupt, forked or too new log entry.
 func (a *Applier) Problems() []region.Problem {
 	stop := a.stopErr.Load()
-	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.RetryStopped+a.cfg.RetryMax { // a persisting error would have been recorded again by now
+	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.BadEntryRetryDelay+a.cfg.RetryMax { // a persisting error would have been recorded again by now
 		return nil
 	}
 	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.remedy()}}
@@ -70,10 +70,10 @@ func (a *Applier) Problems() []region.Problem {
 
 // Run reads and delivers the peer's log, reconnecting after errors, until ctx is cancelled.
 func (a *Applier) Run(ctx context.Context) error {
-	defer a.pager.client.CloseIdleConnections()
+	defer a.pageReader.client.CloseIdleConnections()
 	for {
 		begin := time.Now()
-		err := a.readOnce(ctx)
+		err := a.runSessionWithFallback(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -96,7 +96,7 @@ func (a *Applier) Run(ctx context.Context) error {
 
 // runSessionWithFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
 // the sink accepts entries. If the stream is unusable, it reads the entries over HTTP (GET /log) instead.
-func (a *Applier) readOnce(ctx context.Context) error {
+func (a *Applier) runSessionWithFallback(ctx context.Context) error {
 	if err := a.sink.WaitAcceptingDeliveries(ctx); err != nil {
 		return err
 	}
@@ -106,14 +106,14 @@ func (a *Applier) readOnce(ctx context.Context) error {
 		return ctx.Err()
 	}
 	err := a.runSession(ctx)
-	if needsFallback(causeOf(err)) {
-		err = cmp.Or(a.readFallback(ctx), err)
+	if needsHTTPFallback(errorCauseLabel(err)) {
+		err = cmp.Or(a.catchUpOverHTTP(ctx), err)
 	}
 	return err
 }
 
-func (a *Applier) deliver(ctx context.Context, _ string, b *batch) error {
-	a.metrics.duplicates.Add(float64(b.duplicates))
+func (a *Applier) deliverBatch(ctx context.Context, _ string, b *entryBatch) error {
+	a.metrics.duplicates.Add(float64(b.duplicateCount))
 	if len(b.entries) == 0 {
 		return nil
 	}
@@ -134,14 +134,14 @@ func storedTail(sink Sink, log crdt.Origin) logTail {
 // handleSessionError counts and logs the error that interrupted reading the peer's stream, and returns the delay before
 // reconnecting.
 func (a *Applier) handleSessionError(err error) time.Duration {
-	cause := causeOf(err)
-	a.metrics.resets.WithLabelValues(cause).Inc()
-	if stop := (*stopError)(nil); errors.As(err, &stop) {
-		a.metrics.stopped.WithLabelValues(cause).Set(1)
+	cause := errorCauseLabel(err)
+	a.metrics.sessionRestarts.WithLabelValues(cause).Inc()
+	if stop := (*replicationStoppedError)(nil); errors.As(err, &stop) {
+		a.metrics.replicationStopped.WithLabelValues(cause).Set(1)
 		stop.stoppedAt = time.Now()
 		a.stopErr.Store(stop)
 		a.logProblem(slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
-		return a.cfg.RetryStopped
+		return a.cfg.BadEntryRetryDelay
 	}
 	if cause == causeLinkLost { // no backoff is needed: the next attempt waits for the connection, and package stream has logged its loss
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
@@ -149,9 +149,9 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 	}
 	longest := a.cfg.RetryMax
 	switch {
-	case needsFallback(cause):
+	case needsHTTPFallback(cause):
 		longest = min(longest, maxFallbackBackoff)
-	case cause == causeOvertaken:
+	case cause == causeSessionBehindStore:
 		longest = a.cfg.RetryMin
 	}
 	pause := min(a.backoff, longest)
@@ -163,19 +163,19 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 // logProblem logs a replication problem. To avoid repetition, later problems of the same or lower severity are logged
 // at debug level, until the peer's stream delivers an entry again.
 func (a *Applier) logProblem(level slog.Level, msg string, args ...any) {
-	if level <= a.loggedLevel {
+	if level <= a.highestLoggedLevel {
 		level = slog.LevelDebug
 	}
-	a.loggedLevel = max(a.loggedLevel, level)
-	log := a.cfg.Head(a.cfg.Peer).Origin
+	a.highestLoggedLevel = max(a.highestLoggedLevel, level)
+	log := a.cfg.ReportedLogHead(a.cfg.Peer).Origin
 	a.cfg.Logger.Log(context.Background(), level, msg,
 		append([]any{"peer", a.cfg.Peer, region.EntryAttr(log, storedTail(a.sink, log).seq)}, args...)...)
 }
 
 // markRecovered records that the stream delivers entries again, and logs that if a problem was logged before.
 func (a *Applier) markRecovered(log crdt.Origin, seq uint64) {
-	if a.loggedLevel > slog.LevelDebug {
+	if a.highestLoggedLevel > slog.LevelDebug {
 		a.cfg.Logger.Info("reading a peer's log has resumed", "peer", a.cfg.Peer, region.EntryAttr(log, seq))
 	}
-	a.loggedLevel = slog.LevelDebug
+	a.highestLoggedLevel = slog.LevelDebug
 }

@@ -95,7 +95,7 @@ func TestApplier_GoesOnWhereASnapshotEnds(t *testing.T) {
 		return false
 	}
 	w.sink.shared = true
-	w.read(t, func(c *applier.Config) { c.BatchEvents = 1 })
+	w.read(t, func(c *applier.Config) { c.MaxBatchEvents = 1 })
 	w.awaitAll(t)
 	if n := w.sink.deliveries(); n > 100 {
 		t.Errorf("%d batches were delivered, and ten entries were missing", n)
@@ -270,7 +270,7 @@ func TestApplier_StopsAtANewerFormatAndGoesOnAfterTheUpgrade(t *testing.T) {
 	rs[6].Payload = newer(7, rs[6].Payload)
 	check(t, w.log.Publish(t.Context(), rs))
 	w.usHTTP.spoil = newer
-	w.read(t, func(c *applier.Config) { c.Head = func(string) region.Position { return region.Position{} } })
+	w.read(t, func(c *applier.Config) { c.ReportedLogHead = func(string) region.Position { return region.Position{} } })
 	eventually(t, "an alert", func() bool { return w.value(t, "applier_stopped", "undecodable") == 1 })
 	if seq, _ := w.sink.LastStoredEntry(us); seq != 6 {
 		t.Fatalf("stored up to %d, want 6", seq)
@@ -305,7 +305,7 @@ func TestApplier_FailedDeliveryIsRepeatedFromWhatIsStored(t *testing.T) {
 	w := newWorld(t, time.Millisecond)
 	w.sink.failOn = func(call int) bool { return call%2 == 1 && call < 20 }
 	w.publish(t, 100)
-	w.read(t, func(c *applier.Config) { c.BatchEvents = 10 })
+	w.read(t, func(c *applier.Config) { c.MaxBatchEvents = 10 })
 	w.awaitAll(t)
 	if w.value(t, "applier_resets_total", "deliver") < 5 {
 		t.Error("failed deliveries were not counted")
@@ -326,7 +326,7 @@ func TestApplier_CrashAnywhere(t *testing.T) {
 			}
 			return call >= n // nothing has an effect any more
 		}
-		stop := w.read(t, func(c *applier.Config) { c.BatchEvents = 5 })
+		stop := w.read(t, func(c *applier.Config) { c.MaxBatchEvents = 5 })
 		crashed := false
 		eventually(t, "all is stored, or it was killed", func() bool {
 			select {
@@ -350,14 +350,14 @@ func TestApplier_CrashAnywhere(t *testing.T) {
 
 func TestNew_RefusesBadConfig(t *testing.T) {
 	ok := applier.Config{
-		Peer:    "us",
-		Address: func(string) string { return "" },
-		Head:    func(string) region.Position { return region.Position{} },
+		Peer:            "us",
+		Address:         func(string) string { return "" },
+		ReportedLogHead: func(string) region.Position { return region.Position{} },
 	}
 	for _, spoil := range []func(*applier.Config){
 		func(c *applier.Config) { c.Peer = "" },
 		func(c *applier.Config) { c.Address = nil },
-		func(c *applier.Config) { c.Head = nil },
+		func(c *applier.Config) { c.ReportedLogHead = nil },
 	} {
 		cfg := ok
 		spoil(&cfg)

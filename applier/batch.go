@@ -17,19 +17,19 @@ var (
 )
 
 // entryBatch is a run of consecutive log entries that are stored together.
-type batch struct {
-	origin     crdt.Origin
-	end        logTail // the last entry of the batch or, while the batch is empty, the last stored entry
-	entries    []*region.Entry
-	events     int
-	bytes      int
-	duplicates int
+type entryBatch struct {
+	origin         crdt.Origin
+	lastEntry      logTail // the last entry of the batch or, while the batch is empty, the last stored entry
+	entries        []*region.Entry
+	eventCount     int
+	payloadBytes   int
+	duplicateCount int
 }
 
 // fill adds the log entries that the function next returns, until the batch is full or an error occurs. The function
 // next must return io.EOF if no more entries are available now.
-func (b *batch) fill(maxEvents int, next func() (region.EncodedEntry, error)) error {
-	for b.events < maxEvents && b.bytes < maxBytes {
+func (b *entryBatch) fill(maxEvents int, next func() (region.EncodedEntry, error)) error {
+	for b.eventCount < maxEvents && b.payloadBytes < maxBatchBytes {
 		r, err := next()
 		if err != nil {
 			return err
@@ -41,40 +41,40 @@ func (b *batch) fill(maxEvents int, next func() (region.EncodedEntry, error)) er
 	return nil
 }
 
-func (b *batch) add(r region.EncodedEntry) error {
+func (b *entryBatch) add(r region.EncodedEntry) error {
 	e, err := region.Decode(r.Payload)
 	if err != nil {
-		return fmt.Errorf("entry after %d of %s: %w", b.end.seq, b.origin, err)
+		return fmt.Errorf("entry after %d of %s: %w", b.lastEntry.seq, b.origin, err)
 	}
 	e.NoClientWaiting, e.Traced = r.NoClientWaiting, r.Traced
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errWrongLog, e.Origin, b.origin)
 	}
-	switch b.end.classify(e) {
+	switch b.lastEntry.classify(e) {
 	case entryDuplicate:
-		b.duplicates++
+		b.duplicateCount++
 	case entryAfterGap:
-		return fmt.Errorf("%w: got %d of %s after %d", errGap, e.Seq, b.origin, b.end.seq)
+		return fmt.Errorf("%w: got %d of %s after %d", errGap, e.Seq, b.origin, b.lastEntry.seq)
 	case entryForked:
 		return fmt.Errorf("%w: entry %d of %s does not continue what is stored up to %d with checksum %s",
-			region.ErrFork, e.Seq, b.origin, b.end.seq, b.end.checksum)
+			region.ErrFork, e.Seq, b.origin, b.lastEntry.seq, b.lastEntry.checksum)
 	case entryNext:
 		b.entries = append(b.entries, e)
-		b.end = logTail{e.Seq, e.Checksum}
-		b.events += len(e.Events)
-		b.bytes += len(r.Payload)
+		b.lastEntry = logTail{e.Seq, e.Checksum}
+		b.eventCount += len(e.Events)
+		b.payloadBytes += len(r.Payload)
 	}
 	return nil
 }
 
 // deliver passes the batch's entries to sink, which stores them. The batch must not be empty.
-func (b *batch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
+func (b *entryBatch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
 	for _, e := range b.entries {
 		trace.LogEntryStage(log, e.Traced, region.EntryReceived, b.origin, e.Seq, slog.String("peer", peer))
 	}
 	if err := sink.Deliver(ctx, b.entries); err != nil {
-		return fmt.Errorf("%w %d to %d of %s: %w", errDeliver, first, b.end.seq, b.origin, err)
+		return fmt.Errorf("%w %d to %d of %s: %w", errDeliverFailed, first, b.lastEntry.seq, b.origin, err)
 	}
 	return nil
 }

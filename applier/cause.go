@@ -10,52 +10,52 @@ import (
 
 // Reasons why reading a peer's log, from its stream or over HTTP, was interrupted. The values are metric labels.
 const (
-	causeLinkLost        = "link_lost"
-	causeNoHeartbeat     = "no_heartbeat"
-	causeConsumerDeleted = "consumer_deleted"
-	causeNoLog           = "no_log"
-	causePositionAhead   = "ahead"
-	causeStreamBehind    = "behind"
-	causeStalled         = "stalled"
-	causeOvertaken       = "overtaken"
-	causeGap             = "gap"
-	causeFork            = "fork"
-	causeUndecodable     = "undecodable"
-	causeWrongLog        = "foreign"
-	causeDeliverFailed   = "deliver"
-	causeTrimmed         = "trimmed"
-	causeLogReadFailed   = "log_read"
-	causeOther           = "other"
+	causeLinkLost           = "link_lost"
+	causeNoHeartbeat        = "no_heartbeat"
+	causeConsumerDeleted    = "consumer_deleted"
+	causeStreamMissing      = "no_log"
+	causeAheadOfStream      = "ahead"
+	causeStreamBehind       = "behind"
+	causeStreamStalled      = "stalled"
+	causeSessionBehindStore = "overtaken"
+	causeGap                = "gap"
+	causeFork               = "fork"
+	causeUndecodable        = "undecodable"
+	causeWrongLog           = "foreign"
+	causeDeliverFailed      = "deliver"
+	causeTrimmed            = "trimmed"
+	causeLogReadFailed      = "log_read"
+	causeOther              = "other"
 )
 
 var (
-	errDeliver      = errors.New("deliver entries")
-	errLogRead      = errors.New("read the log")
-	errStalled      = errors.New("the stream does not send what it has")
-	errStreamBehind = errors.New("the stream ends before the log does")
-	errOvertaken    = errors.New("a snapshot or the relay has brought more than the session")
-	errStreamIdle   = errors.New("nothing has come for a while") // not fatal: the applier checks the stream and keeps reading
+	errDeliverFailed      = errors.New("deliver entries")
+	errLogReadFailed      = errors.New("read the log")
+	errStreamStalled      = errors.New("the stream does not send what it has")
+	errStreamBehind       = errors.New("the stream ends before the log does")
+	errSessionBehindStore = errors.New("a snapshot or the relay has brought more than the session")
+	errStreamIdle         = errors.New("nothing has come for a while") // not fatal: the applier checks the stream and keeps reading
 )
 
 // A replicationStoppedError means that a log cannot be replicated further, because its next entry is corrupt, forked or
 // in a newer format. sourceRegion is the region from which that entry was read.
-type stopError struct {
+type replicationStoppedError struct {
 	error
-	holder    string
-	stoppedAt time.Time // when the applier recorded the error
+	sourceRegion string
+	stoppedAt    time.Time // when the applier recorded the error
 }
 
-func (e *stopError) Unwrap() error { return e.error }
+func (e *replicationStoppedError) Unwrap() error { return e.error }
 
 // remedy returns what an operator must do to resume replication.
-func (e *stopError) remedy() string {
+func (e *replicationStoppedError) remedy() string {
 	switch {
 	case errors.Is(e, region.ErrFork):
 		return "one of the two databases was restored or copied: destroy the region that is wrong and start it empty"
 	case errors.Is(e, region.ErrNewerFormat):
 		return "upgrade this region to the origin's version"
 	default:
-		return "the log in the database of " + e.holder + " is damaged: destroy that region and start it empty"
+		return "the log in the database of " + e.sourceRegion + " is damaged: destroy that region and start it empty"
 	}
 }
 
@@ -64,7 +64,7 @@ func isBadEntry(err error) bool {
 	return errors.Is(err, region.ErrFork) || errors.Is(err, region.ErrCorrupt) || errors.Is(err, region.ErrNewerFormat)
 }
 
-func causeOf(err error) string {
+func errorCauseLabel(err error) string {
 	for _, c := range errorCauses {
 		if errors.Is(err, c.err) {
 			return c.cause
@@ -82,17 +82,17 @@ var errorCauses = []struct {
 	{stream.ErrLinkLost, causeLinkLost},
 	{stream.ErrHeartbeatsStopped, causeNoHeartbeat},
 	{stream.ErrConsumerDeleted, causeConsumerDeleted},
-	{stream.ErrPeerStreamMissing, causeNoLog},
-	{stream.ErrPositionBeyondStream, causePositionAhead},
+	{stream.ErrPeerStreamMissing, causeStreamMissing},
+	{stream.ErrPositionBeyondStream, causeAheadOfStream},
 	{errStreamBehind, causeStreamBehind},
-	{errStalled, causeStalled},
-	{errOvertaken, causeOvertaken},
+	{errStreamStalled, causeStreamStalled},
+	{errSessionBehindStore, causeSessionBehindStore},
 	{errGap, causeGap},
 	{region.ErrFork, causeFork},
 	{region.ErrCorrupt, causeUndecodable},
 	{region.ErrNewerFormat, causeUndecodable},
 	{errWrongLog, causeWrongLog},
-	{errDeliver, causeDeliverFailed},
+	{errDeliverFailed, causeDeliverFailed},
 	{region.ErrTrimmed, causeTrimmed},
-	{errLogRead, causeLogReadFailed},
+	{errLogReadFailed, causeLogReadFailed},
 }

@@ -10,45 +10,45 @@ import (
 
 // Size limits of a batch. The last entry of a batch may exceed them.
 const (
-	maxEvents = 1000
-	maxBytes  = 4 << 20
+	maxBatchEvents = 1000
+	maxBatchBytes  = 4 << 20
 )
 
 // Config describes an Applier.
 type Config struct {
-	Peer    string                              // the region whose log is read
-	Address func(region string) string          // returns the address of another region's HTTP interface
-	Head    func(region string) region.Position // returns the last log position that a region has reported, or zero
+	Peer            string                              // the region whose log is read
+	Address         func(region string) string          // returns the address of another region's HTTP interface
+	ReportedLogHead func(region string) region.Position // returns the last log position that a region has reported, or zero
 
-	BatchEvents  int           // a batch of log entries is full once it has this many events. Defaults to 1,000
-	RetryMin     time.Duration // initial backoff before reconnecting to the stream. Defaults to 100 ms
-	RetryMax     time.Duration // maximum backoff. Defaults to 5 s
-	RetryStopped time.Duration // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
-	Dial         Dial          // opens connections for GET /log. Defaults to a TCP dialer
-	Logger       *slog.Logger
+	MaxBatchEvents     int           // a batch of log entries is full once it has this many events. Defaults to 1,000
+	RetryMin           time.Duration // initial backoff before reconnecting to the stream. Defaults to 100 ms
+	RetryMax           time.Duration // maximum backoff. Defaults to 5 s
+	BadEntryRetryDelay time.Duration // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
+	Dial               Dial          // opens connections for GET /log. Defaults to a TCP dialer
+	Logger             *slog.Logger
 }
 
 func (c Config) withDefaults() Config {
-	c.BatchEvents = cmp.Or(c.BatchEvents, maxEvents)
+	c.MaxBatchEvents = cmp.Or(c.MaxBatchEvents, maxBatchEvents)
 	c.RetryMin = cmp.Or(c.RetryMin, 100*time.Millisecond)
 	c.RetryMax = cmp.Or(c.RetryMax, 5*time.Second)
-	c.RetryStopped = cmp.Or(c.RetryStopped, 30*time.Second)
+	c.BadEntryRetryDelay = cmp.Or(c.BadEntryRetryDelay, 30*time.Second)
 	return c
 }
 
 // RelayConfig describes a Relay.
 type RelayConfig struct {
-	Address          func(region string) string // returns the address of another region's HTTP interface
-	Peers            []string                   // regions whose metric series are created at startup
-	UnreachableAfter time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
-	PollInterval     time.Duration              // time between checks for log entries that must be fetched. Defaults to 500 ms
-	RetryStopped     time.Duration              // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
-	Dial             Dial                       // opens connections for GET /log. Defaults to a TCP dialer
-	Logger           *slog.Logger
+	Address            func(region string) string // returns the address of another region's HTTP interface
+	Peers              []string                   // regions whose metric series are created at startup
+	UnreachableAfter   time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
+	PollInterval       time.Duration              // time between checks for log entries that must be fetched. Defaults to 500 ms
+	BadEntryRetryDelay time.Duration              // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
+	Dial               Dial                       // opens connections for GET /log. Defaults to a TCP dialer
+	Logger             *slog.Logger
 }
 
 func (c RelayConfig) withDefaults() RelayConfig {
 	c.PollInterval = cmp.Or(c.PollInterval, 500*time.Millisecond)
-	c.RetryStopped = cmp.Or(c.RetryStopped, 30*time.Second)
+	c.BadEntryRetryDelay = cmp.Or(c.BadEntryRetryDelay, 30*time.Second)
 	return c
 }

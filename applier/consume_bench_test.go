@@ -88,7 +88,7 @@ func newReader(b *testing.B, address string, sink applier.Sink) *applier.Applier
 	b.Cleanup(peer.Close)
 	tracker := position.New("eu", "eu", time.Now)
 	a, err := applier.New(applier.Config{
-		Peer: "us", Logger: quiet, Head: func(name string) region.Position { return tracker.View().PeerHead(name) }, Address: func(string) string { return "127.0.0.1:1" },
+		Peer: "us", Logger: quiet, ReportedLogHead: func(name string) region.Position { return tracker.View().PeerHead(name) }, Address: func(string) string { return "127.0.0.1:1" },
 	}, applier.StreamPeer{Peer: peer}, sink, prometheus.NewRegistry())
 	if err != nil {
 		b.Fatal(err)

@@ -15,31 +15,31 @@ const maxFallbackBackoff = 500 * time.Millisecond
 
 // needsHTTPFallback reports whether cause means that the peer's stream is unusable, so that its log must be read over
 // HTTP. Unrecognized errors count too, because JetStream reports a full disk in many different ways.
-func needsFallback(cause string) bool {
-	return slices.Contains([]string{causeConsumerDeleted, causeNoLog, causePositionAhead, causeStreamBehind, causeOther}, cause)
+func needsHTTPFallback(cause string) bool {
+	return slices.Contains([]string{causeConsumerDeleted, causeStreamMissing, causeAheadOfStream, causeStreamBehind, causeOther}, cause)
 }
 
 // catchUpOverHTTP reads the peer's log with GET /log, up to the last position that the peer has reported.
 //
 // The background Relay is unsuitable for this. It could detect a broken stream only by a timeout, so it would fetch
 // entries twice whenever the local database is slow.
-func (a *Applier) readFallback(ctx context.Context) error {
-	head := a.cfg.Head(a.cfg.Peer)
-	_, err := a.readLog(ctx, storedTail(a.sink, head.Origin), head, false)
+func (a *Applier) catchUpOverHTTP(ctx context.Context) error {
+	head := a.cfg.ReportedLogHead(a.cfg.Peer)
+	_, err := a.readLogOverHTTP(ctx, storedTail(a.sink, head.Origin), head, false)
 	return err
 }
 
 // readLogOverHTTP fetches and stores the peer's log entries in the range (at, to], and returns the position reached.
 // Setting gap notifies the peer that its stream failed to deliver these entries, so that the peer checks the stream.
-func (a *Applier) readLog(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
+func (a *Applier) readLogOverHTTP(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
 	for at.seq < to.Seq {
-		next, err := a.pager.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)
-		a.metrics.logReads.Add(float64(next.seq - at.seq))
+		next, err := a.pageReader.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)
+		a.metrics.entriesReadOverHTTP.Add(float64(next.seq - at.seq))
 		if err != nil {
 			return next, err
 		}
 		if next == at {
-			return at, fmt.Errorf("%w: %s has nothing after entry %d", errLogRead, a.cfg.Peer, at.seq)
+			return at, fmt.Errorf("%w: %s has nothing after entry %d", errLogReadFailed, a.cfg.Peer, at.seq)
 		}
 		at = next
 	}

@@ -60,7 +60,7 @@ func TestClassify(t *testing.T) {
 func TestBatch_TakesOnlyTheContinuation(t *testing.T) {
 	ours, theirs := history("ours", 30), history("theirs", 30)
 	rapid.Check(t, func(t *rapid.T) {
-		b := batch{origin: us}
+		b := entryBatch{origin: us}
 		taken := 0
 		for range rapid.IntRange(0, 200).Draw(t, "messages") {
 			log := rapid.SampledFrom([][]*region.Entry{ours, ours, ours, theirs}).Draw(t, "history")
@@ -72,7 +72,7 @@ func TestBatch_TakesOnlyTheContinuation(t *testing.T) {
 			if err := b.add(region.EncodedEntry{Payload: payload}); err == nil {
 				taken = len(b.entries)
 			}
-			if len(b.entries) > 0 && b.end != at(b.entries[len(b.entries)-1]) {
+			if len(b.entries) > 0 && b.lastEntry != at(b.entries[len(b.entries)-1]) {
 				t.Fatal("the end is not that of the last entry")
 			}
 		}

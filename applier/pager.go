@@ -20,13 +20,13 @@ import (
 const readTimeout = 5 * time.Second
 
 // logPageReader reads log entries from other regions over HTTP (GET /log), one page at a time.
-type pager struct {
-	address   func(region string) string
-	client    *http.Client
-	sink      Sink
-	maxEvents int
+type logPageReader struct {
+	address        func(region string) string
+	client         *http.Client
+	sink           Sink
+	maxBatchEvents int
 	// deliverBatch stores a batch of log entries. holder names the region from which they were read.
-	deliver func(ctx context.Context, holder string, b *batch) error
+	deliverBatch func(ctx context.Context, holder string, b *entryBatch) error
 }
 
 // Dial opens a connection, as a net.Dialer does.
@@ -63,36 +63,36 @@ func (c readTimeoutConn) Read(b []byte) (int, error) {
 //
 // The error wraps region.ErrTrimmed if the region has deleted the next entry. It is a *replicationStoppedError if an
 // entry is corrupt, forked or too new.
-func (p *pager) readPage(ctx context.Context, holder string, log crdt.Origin, at logTail, gap bool) (logTail, error) {
+func (p *logPageReader) readPage(ctx context.Context, holder string, log crdt.Origin, at logTail, gap bool) (logTail, error) {
 	page, err := p.requestPage(ctx, holder, log, at.seq+1, gap)
 	if err != nil {
-		return at, fmt.Errorf("%w of %s at %s: %w", errLogRead, log, holder, err)
+		return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, holder, err)
 	}
 	defer page.Close()
 	defer p.sink.BeginDelivery()()
 	frames := bufio.NewReader(page)
 	for {
-		b := batch{origin: log, end: at}
-		failed := b.fill(p.maxEvents, func() (r region.EncodedEntry, err error) {
+		b := entryBatch{origin: log, lastEntry: at}
+		failed := b.fill(p.maxBatchEvents, func() (r region.EncodedEntry, err error) {
 			r.Payload, err = region.ReadFrame(frames)
 			return r, err
 		})
-		if err := p.deliver(ctx, holder, &b); err != nil {
+		if err := p.deliverBatch(ctx, holder, &b); err != nil {
 			return at, err
 		}
-		switch at = b.end; {
+		switch at = b.lastEntry; {
 		case failed == io.EOF:
 			return at, nil
 		case isBadEntry(failed):
-			return at, &stopError{error: fmt.Errorf("the log at %s: %w", holder, failed), holder: holder}
+			return at, &replicationStoppedError{error: fmt.Errorf("the log at %s: %w", holder, failed), sourceRegion: holder}
 		case failed != nil:
-			return at, fmt.Errorf("%w of %s at %s: %w", errLogRead, log, holder, failed)
+			return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, holder, failed)
 		}
 	}
 }
 
 // requestPage sends GET /log to the region named by holder, for the entries from seq on, and returns the response body.
-func (p *pager) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
+func (p *logPageReader) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
 	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
 	if gap {
 		url += "&gap=1"

@@ -35,9 +35,9 @@ func TestPager_SlowLink(t *testing.T) {
 			}()
 			return near, nil
 		}
-		p := pager{
-			address: func(region string) string { return region }, client: newClient(dial), sink: receiver{}, maxEvents: 1,
-			deliver: func(context.Context, string, *batch) error { return nil },
+		p := logPageReader{
+			address: func(region string) string { return region }, client: newClient(dial), sink: receiver{}, maxBatchEvents: 1,
+			deliverBatch: func(context.Context, string, *entryBatch) error { return nil },
 		}
 		defer p.client.CloseIdleConnections()
 		if end, err := p.readPage(t.Context(), "ap", us, logTail{}, false); err != nil || end != at(entry) {

@@ -21,11 +21,11 @@ const relayWorkers = 2
 // A Relay fetches log entries that cannot be streamed from the region that wrote them, for example because that region
 // is unreachable. It reads them over HTTP from any region that has a copy.
 type Relay struct {
-	cfg     RelayConfig
-	sink    Sink
-	tracker *position.Tracker // reports which entries are missing locally, and which regions store them
-	pager   pager
-	metrics *relayMetrics
+	cfg        RelayConfig
+	sink       Sink
+	tracker    *position.Tracker // reports which entries are missing locally, and which regions store them
+	pageReader logPageReader
+	metrics    *relayMetrics
 
 	mu       sync.Mutex
 	schedule relaySchedule
@@ -41,13 +41,13 @@ func NewRelay(cfg RelayConfig, sink Sink, tracker *position.Tracker, reg prometh
 		return nil, errors.New("relay: Address must be set")
 	}
 	r := &Relay{cfg: cfg, sink: sink, tracker: tracker, metrics: newRelayMetrics(reg, cfg.Peers), schedule: relaySchedule{}, loggedFailures: map[crdt.Origin][]string{}}
-	r.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: maxEvents, deliver: r.deliver}
+	r.pageReader = logPageReader{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxBatchEvents: maxBatchEvents, deliverBatch: r.deliverBatch}
 	return r, nil
 }
 
 // Run relays until ctx is cancelled.
 func (r *Relay) Run(ctx context.Context) error {
-	defer r.pager.client.CloseIdleConnections()
+	defer r.pageReader.client.CloseIdleConnections()
 	var workers sync.WaitGroup
 	tick := time.Tick(r.cfg.PollInterval)
 	for range relayWorkers {
@@ -74,51 +74,51 @@ func (r *Relay) runWorker(ctx context.Context, tick <-chan time.Time) {
 // relayPage fetches and stores one page of entries of the next scheduled log. It returns false if no log is due or ctx
 // has ended.
 func (r *Relay) relayPage(ctx context.Context) bool {
-	w, ok := r.nextLog()
+	w, ok := r.claimNextDueLog()
 	if !ok {
 		return false
 	}
 	before := storedTail(r.sink, w.Origin)
-	err := r.readFromHolders(ctx, w)
+	err := r.readPageFromAnyPeer(ctx, w)
 	pause := r.cfg.PollInterval
 	switch {
 	case ctx.Err() != nil:
 		return false
 	case err != nil:
-		pause = r.handleAllFailed(w.Origin, err)
+		pause = r.handleAllPeersFailed(w.Origin, err)
 	case storedTail(r.sink, w.Origin) != before:
 		pause = 0
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.schedule.endTurn(w.Origin, time.Now().Add(pause))
+	r.schedule.finishRead(w.Origin, time.Now().Add(pause))
 	return true
 }
 
-// nextLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
-func (r *Relay) nextLog() (w position.RelayRequest, ok bool) {
+// claimNextDueLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
+func (r *Relay) claimNextDueLog() (w position.RelayRequest, ok bool) {
 	wanted, now := r.tracker.View().LogsToRelay(r.cfg.UnreachableAfter), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, log := range r.schedule.prune(wanted, now) {
 		r.markRecovered(log)
 	}
-	return r.schedule.beginTurn(wanted, now)
+	return r.schedule.beginNextRead(wanted, now)
 }
 
 // readPageFromAnyPeer reads one page of the requested log. It tries the regions that have a copy (w.Holders) in order,
 // until one succeeds.
-func (r *Relay) readFromHolders(ctx context.Context, w position.RelayRequest) (err error) {
+func (r *Relay) readPageFromAnyPeer(ctx context.Context, w position.RelayRequest) (err error) {
 	for _, holder := range w.SourcePeers {
-		if _, err = r.pager.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
+		if _, err = r.pageReader.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
 			return err
 		}
-		r.recordHolderFailure(w.Origin, holder, err)
+		r.recordPeerReadFailure(w.Origin, holder, err)
 	}
 	return err
 }
 
-func (r *Relay) deliver(ctx context.Context, holder string, b *batch) error {
+func (r *Relay) deliverBatch(ctx context.Context, holder string, b *entryBatch) error {
 	if len(b.entries) == 0 {
 		return nil
 	}
@@ -134,7 +134,7 @@ func (r *Relay) deliver(ctx context.Context, holder string, b *batch) error {
 
 // markRecovered clears the failures of a log that is advancing again or is complete. The caller must hold mu.
 func (r *Relay) markRecovered(log crdt.Origin) {
-	r.metrics.clearStopped(log)
+	r.metrics.clearStoppedGauge(log)
 	if r.loggedFailures[log] != nil {
 		r.cfg.Logger.Info("relaying the log has resumed", region.OriginAttr(log))
 	}
@@ -155,8 +155,8 @@ func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg
 	r.cfg.Logger.Log(context.Background(), level, msg, append([]any{at}, args...)...)
 }
 
-func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
-	cause := causeOf(err)
+func (r *Relay) recordPeerReadFailure(log crdt.Origin, holder string, err error) {
+	cause := errorCauseLabel(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
 	if errors.Is(err, region.ErrTrimmed) { // harmless: that region's next status report will show that it no longer has the entries
 		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.OriginAttr(log))
@@ -167,12 +167,12 @@ func (r *Relay) recordHolderFailure(log crdt.Origin, holder string, err error) {
 
 // handleAllPeersFailed returns the retry delay for a log that could not be read from any region. If the cause is a bad
 // entry, it also reports that replication has stopped.
-func (r *Relay) handleAllFailed(log crdt.Origin, err error) time.Duration {
-	stop, ok := errors.AsType[*stopError](err)
+func (r *Relay) handleAllPeersFailed(log crdt.Origin, err error) time.Duration {
+	stop, ok := errors.AsType[*replicationStoppedError](err)
 	if !ok {
 		return r.cfg.PollInterval
 	}
-	r.metrics.setStopped(log, causeOf(err))
+	r.metrics.setStoppedGauge(log, errorCauseLabel(err))
 	r.logFailure(log, "", slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
-	return r.cfg.RetryStopped
+	return r.cfg.BadEntryRetryDelay
 }

@@ -53,7 +53,7 @@ func newRelay(sink *sink, holders map[string]*logServer) *relay {
 func (r *relay) run(t *testing.T, after time.Duration) {
 	t.Helper()
 	relay, err := applier.NewRelay(applier.RelayConfig{
-		UnreachableAfter: after, PollInterval: r.every, RetryStopped: 300 * time.Millisecond,
+		UnreachableAfter: after, PollInterval: r.every, BadEntryRetryDelay: 300 * time.Millisecond,
 		Address: func(name string) string { return r.holders[name].address() },
 		Logger:  slog.New(slog.NewTextHandler(r.logged, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}, r.sink, r.sink.tracker, r.reg)

@@ -12,41 +12,41 @@ import (
 type relaySchedule map[crdt.Origin]*logSchedule
 
 type logSchedule struct {
-	lastStarted time.Time // when the last read of a page of this log began
-	due         time.Time // earliest time at which the next page may be read
-	busy        bool
+	lastReadStart  time.Time // when the last read of a page of this log began
+	nextReadAt     time.Time // earliest time at which the next page may be read
+	readInProgress bool
 }
 
 // beginNextRead chooses the next log to read, and marks it as being read. Among the wanted logs whose retry delay has
 // passed, it takes the least recently read.
-func (t relaySchedule) beginTurn(wanted []position.RelayRequest, now time.Time) (next position.RelayRequest, ok bool) {
+func (t relaySchedule) beginNextRead(wanted []position.RelayRequest, now time.Time) (next position.RelayRequest, ok bool) {
 	var best *logSchedule
 	for _, w := range wanted {
 		if t[w.Origin] == nil {
 			t[w.Origin] = &logSchedule{}
 		}
 		log := t[w.Origin]
-		if !log.busy && !now.Before(log.due) && (best == nil || log.lastStarted.Before(best.lastStarted)) {
+		if !log.readInProgress && !now.Before(log.nextReadAt) && (best == nil || log.lastReadStart.Before(best.lastReadStart)) {
 			next, best = w, log
 		}
 	}
 	if best == nil {
 		return next, false
 	}
-	best.busy, best.lastStarted = true, now
+	best.readInProgress, best.lastReadStart = true, now
 	return next, true
 }
 
 // finishRead marks log as no longer being read. due is the earliest time for its next read.
-func (t relaySchedule) endTurn(log crdt.Origin, due time.Time) {
-	t[log].busy, t[log].due = false, due
+func (t relaySchedule) finishRead(log crdt.Origin, due time.Time) {
+	t[log].readInProgress, t[log].nextReadAt = false, due
 }
 
 // prune removes from the schedule the idle logs that are no longer wanted, and returns them. A log is kept until its
 // retry delay has passed, so that the delay still applies if the log is wanted again.
 func (t relaySchedule) prune(wanted []position.RelayRequest, now time.Time) (removed []crdt.Origin) {
 	for log, turn := range t {
-		idle := !turn.busy && !now.Before(turn.due)
+		idle := !turn.readInProgress && !now.Before(turn.nextReadAt)
 		if idle && !slices.ContainsFunc(wanted, func(w position.RelayRequest) bool { return w.Origin == log }) {
 			delete(t, log)
 			removed = append(removed, log)

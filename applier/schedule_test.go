@@ -23,14 +23,14 @@ func TestTurns_GoRound(t *testing.T) {
 	var taken []string
 	for range 7 {
 		now = now.Add(time.Second)
-		first, ok := logs.beginTurn(all, now)
-		second, ok2 := logs.beginTurn(all, now.Add(time.Millisecond))
+		first, ok := logs.beginNextRead(all, now)
+		second, ok2 := logs.beginNextRead(all, now.Add(time.Millisecond))
 		if !ok || !ok2 {
 			t.Fatal("nothing is due")
 		}
 		taken = append(taken, first.Origin.Region, second.Origin.Region)
-		logs.endTurn(first.Origin, now)
-		logs.endTurn(second.Origin, now)
+		logs.finishRead(first.Origin, now)
+		logs.finishRead(second.Origin, now)
 	}
 	want := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c", "a", "b", "c", "a", "b"}
 	if !slices.Equal(taken, want) {
@@ -44,13 +44,13 @@ func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
 	due := now.Add(time.Second)
 	take := func(at time.Time, want bool) {
 		t.Helper()
-		if _, ok := logs.beginTurn(a, at); ok != want {
+		if _, ok := logs.beginNextRead(a, at); ok != want {
 			t.Errorf("due: %t, want %t", ok, want)
 		}
 	}
 	take(now, true)
 	take(now, false)
-	logs.endTurn(a[0].Origin, due)
+	logs.finishRead(a[0].Origin, due)
 	take(due.Add(-1), false)
 	take(due, true)
 }
@@ -65,9 +65,9 @@ func TestSchedule_Prune(t *testing.T) {
 			t.Errorf("pruned: %v, want %d", got, want)
 		}
 	}
-	logs.beginTurn(a, now)
+	logs.beginNextRead(a, now)
 	prune(nil, now, 0)
-	logs.endTurn(a[0].Origin, due)
+	logs.finishRead(a[0].Origin, due)
 	prune(nil, due.Add(-1), 0)
 	prune(a, due, 0)
 	prune(nil, due, 1)

@@ -17,9 +17,9 @@ const batchLinger = time.Millisecond
 
 // A streamFault records an entry that the stream has skipped, or has delivered in unusable form.
 type streamFault struct {
-	seq   uint64
-	count int // number of consecutive failures at seq
-	err   error
+	seq                 uint64
+	consecutiveFailures int // number of consecutive failures at seq
+	err                 error
 }
 
 // runSession reads the peer's stream from the stored position until an error occurs. It never returns nil.
@@ -28,7 +28,7 @@ func (a *Applier) runSession(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	at, err := a.startPosition(ctx, state)
+	at, err := a.catchUpToStreamStart(ctx, state)
 	if err != nil {
 		return err
 	}
@@ -37,17 +37,17 @@ func (a *Applier) runSession(ctx context.Context) error {
 		return err
 	}
 	defer s.Close()
-	a.metrics.pending.Set(float64(state.LastSeq - at.seq))
+	a.metrics.pendingEntries.Set(float64(state.LastSeq - at.seq))
 	for knownLast := state.LastSeq; ; {
-		at, err = a.deliverNextBatch(ctx, s, batch{origin: state.Origin, end: at})
+		at, err = a.deliverNextBatch(ctx, s, entryBatch{origin: state.Origin, lastEntry: at})
 		switch now := storedTail(a.sink, state.Origin); {
 		case errors.Is(err, errStreamIdle):
 			knownLast, err = a.checkIdleStream(ctx, at, knownLast)
 		case err == nil && now.seq > at.seq:
-			err = fmt.Errorf("%w: entry %d after %d", errOvertaken, now.seq, at.seq)
+			err = fmt.Errorf("%w: entry %d after %d", errSessionBehindStore, now.seq, at.seq)
 		}
 		if err != nil {
-			a.countFault(at.seq+1, err)
+			a.recordStreamFault(at.seq+1, err)
 			return err
 		}
 	}
@@ -61,9 +61,9 @@ func (a *Applier) runSession(ctx context.Context) error {
 // neither stored here nor in the stream.
 func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uint64) (uint64, error) {
 	if at.seq < knownLast {
-		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStalled, knownLast, at.seq)
+		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStreamStalled, knownLast, at.seq)
 	}
-	head := a.cfg.Head(a.cfg.Peer) // read before the stream's state, so that entries written in between do not count as missing
+	head := a.cfg.ReportedLogHead(a.cfg.Peer) // read before the stream's state, so that entries written in between do not count as missing
 	if storedTail(a.sink, head.Origin).seq >= head.Seq {
 		return knownLast, nil
 	}
@@ -79,32 +79,32 @@ func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uin
 //
 // If that fetch fails and the stream belongs to an earlier epoch of the peer, the error is errStreamBehind. The caller
 // then reads the peer's current log over HTTP.
-func (a *Applier) startPosition(ctx context.Context, state stream.State) (logTail, error) {
+func (a *Applier) catchUpToStreamStart(ctx context.Context, state stream.State) (logTail, error) {
 	at := storedTail(a.sink, state.Origin)
-	wrong := a.fault.seq == at.seq+1 && a.fault.count > 1
+	wrong := a.lastStreamFault.seq == at.seq+1 && a.lastStreamFault.consecutiveFailures > 1
 	if !wrong && at.seq+1 >= state.FirstSeq {
 		return at, nil
 	}
-	a.fault.count = 0 // reset, so that the stream is tried again if the HTTP read fails too
+	a.lastStreamFault.consecutiveFailures = 0 // reset, so that the stream is tried again if the HTTP read fails too
 	to := region.Position{Origin: state.Origin, Seq: max(at.seq+1, state.FirstSeq-1)}
-	at, err := a.readLog(ctx, at, to, true)
-	if now := a.cfg.Head(a.cfg.Peer).Origin; err != nil && now.Epoch > state.Origin.Epoch {
+	at, err := a.readLogOverHTTP(ctx, at, to, true)
+	if now := a.cfg.ReportedLogHead(a.cfg.Peer).Origin; err != nil && now.Epoch > state.Origin.Epoch {
 		return at, fmt.Errorf("%w: it holds %s from entry %d on, the log is %s now (%w)", errStreamBehind, state.Origin, state.FirstSeq, now, err)
 	}
-	if err != nil && wrong && isBadEntry(a.fault.err) && !errors.Is(err, region.ErrTrimmed) {
-		return at, &stopError{error: fmt.Errorf("%w (%w)", a.fault.err, err), holder: a.cfg.Peer}
+	if err != nil && wrong && isBadEntry(a.lastStreamFault.err) && !errors.Is(err, region.ErrTrimmed) {
+		return at, &replicationStoppedError{error: fmt.Errorf("%w (%w)", a.lastStreamFault.err, err), sourceRegion: a.cfg.Peer}
 	}
 	return at, err
 }
 
 // deliverNextBatch reads one batch of log entries from the stream, stores it, and returns the position reached. Entries
 // that were read before an error are still stored.
-func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (logTail, error) {
-	start := b.end
+func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b entryBatch) (logTail, error) {
+	start := b.lastEntry
 	var last stream.Message
 	received := func() {}
 	defer func() { received() }()
-	failed := b.fill(a.cfg.BatchEvents, func() (region.EncodedEntry, error) {
+	failed := b.fill(a.cfg.MaxBatchEvents, func() (region.EncodedEntry, error) {
 		wait, end := batchLinger, io.EOF
 		switch last.Seq {
 		case 0:
@@ -130,33 +130,33 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b batch) (log
 		last = m
 		return m.EncodedEntry, nil
 	})
-	if err := a.deliver(ctx, a.cfg.Peer, &b); err != nil {
+	if err := a.deliverBatch(ctx, a.cfg.Peer, &b); err != nil {
 		return start, err
 	}
 	if failed != nil && failed != io.EOF {
-		return b.end, failed
+		return b.lastEntry, failed
 	}
 	a.markRecovered(b.origin, last.Seq)
-	a.metrics.pending.Set(float64(last.StreamLastSeq - last.Seq))
-	return b.end, nil
+	a.metrics.pendingEntries.Set(float64(last.StreamLastSeq - last.Seq))
+	return b.lastEntry, nil
 }
 
 // recordStreamFault records that the stream failed to deliver entry seq correctly. One failure may be caused by the
 // network. After two in a row at the same entry, that entry is fetched over HTTP instead.
-func (a *Applier) countFault(seq uint64, err error) {
-	switch causeOf(err) {
+func (a *Applier) recordStreamFault(seq uint64, err error) {
+	switch errorCauseLabel(err) {
 	case causeGap:
 		a.metrics.gaps.Inc()
 	case causeFork:
 		a.metrics.forks.Inc()
 	case causeUndecodable:
-		a.metrics.undecodable.Inc()
-	case causeStalled:
+		a.metrics.undecodableEntries.Inc()
+	case causeStreamStalled:
 	default:
 		return
 	}
-	if a.fault.seq != seq {
-		a.fault.count = 0
+	if a.lastStreamFault.seq != seq {
+		a.lastStreamFault.consecutiveFailures = 0
 	}
-	a.fault = streamFault{seq: seq, count: a.fault.count + 1, err: err}
+	a.lastStreamFault = streamFault{seq: seq, consecutiveFailures: a.lastStreamFault.consecutiveFailures + 1, err: err}
 }

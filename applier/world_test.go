@@ -136,12 +136,12 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 	}
 	cfg := applier.Config{
 		Peer: "us", Logger: log, RetryMin: 10 * time.Millisecond, RetryMax: 200 * time.Millisecond,
-		RetryStopped: 300 * time.Millisecond,
-		Address:      func(name string) string { return w.topo.Address("eu", name, topology.HTTP) },
+		BadEntryRetryDelay: 300 * time.Millisecond,
+		Address:            func(name string) string { return w.topo.Address("eu", name, topology.HTTP) },
 	}
 	tracker := position.New("eu", "eu", time.Now)
 	tracker.SetMembership(region.World{Regions: []string{"us"}})
-	cfg.Head = func(name string) region.Position { return tracker.View().PeerHead(name) }
+	cfg.ReportedLogHead = func(name string) region.Position { return tracker.View().PeerHead(name) }
 	if change != nil {
 		change(&cfg)
 	}
