@@ -109,7 +109,7 @@ func (n *Node) openStream() (err error) {
 		return err
 	}
 	age := n.cfg.Topology.Retention.LogAgeOrDefault()
-	c := shipper.Config{CheckEvery: min(5*time.Second, age/5), RenewEvery: age / 10, Logger: n.cfg.Logger}
+	c := shipper.Config{StreamCheckInterval: min(5*time.Second, age/5), MinRebuildInterval: age / 10, Logger: n.cfg.Logger}
 	n.shipper, err = shipper.New(c, n.writer.Commits(), n.registry)
 	return err
 }

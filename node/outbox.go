@@ -47,10 +47,10 @@ func (o outbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Bounds{FirstRetained: max(floors[o.origin], 1), Head: head.Seq, Checksum: head.Checksum}
-	n.FirstNeeded = max(n.FirstRetained, o.node.tracker.View().StoredByAll()+1)
+	n = shipper.Bounds{FirstRetained: max(floors[o.origin], 1), Head: head.Seq, HeadChecksum: head.Checksum}
+	n.FirstNeededByPeers = max(n.FirstRetained, o.node.tracker.View().StoredByAll()+1)
 	for _, p := range o.node.tracker.View().Peers() {
-		n.NextByPeer = append(n.NextByPeer, p.Stored[o.origin]+1)
+		n.NextSeqByPeer = append(n.NextSeqByPeer, p.Stored[o.origin]+1)
 	}
 	return n, nil
 }

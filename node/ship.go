@@ -61,7 +61,7 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
-		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, New: unused,
+		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, StartedEmpty: unused,
 	})
 }
 

@@ -10,10 +10,10 @@ import (
 
 // Log is a log to ship, with its source and destination.
 type Log struct {
-	Origin crdt.Origin
-	Outbox Outbox
-	Stream Stream
-	New    bool // this process created the log, so it is normal that the stream does not exist yet
+	Origin       crdt.Origin
+	Outbox       Outbox
+	Stream       Stream
+	StartedEmpty bool // this process created the log, so it is normal that the stream does not exist yet
 }
 
 // Outbox is the database table that holds the region's committed log entries.
@@ -27,11 +27,11 @@ type Outbox interface {
 
 // Bounds describes which entries the outbox holds, and which of them the peers still need.
 type Bounds struct {
-	FirstNeeded   uint64          // first entry that a registered peer may need; Head+1 if there is none
-	FirstRetained uint64          // first entry in the outbox; Head+1 if the outbox is empty
-	Head          uint64          // last entry of the log
-	Checksum      region.Checksum // checksum of entry Head, which may already be deleted from the outbox
-	NextByPeer    []uint64        // for each peer, the first entry that the peer has not stored
+	FirstNeededByPeers uint64          // first entry that a registered peer may need; Head+1 if there is none
+	FirstRetained      uint64          // first entry in the outbox; Head+1 if the outbox is empty
+	Head               uint64          // last entry of the log
+	HeadChecksum       region.Checksum // checksum of entry Head, which may already be deleted from the outbox
+	NextSeqByPeer      []uint64        // for each peer, the first entry that the peer has not stored
 }
 
 // Stream is the cache of the log that peers read. It is implemented by stream.Log.

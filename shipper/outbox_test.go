@@ -98,9 +98,9 @@ func (o *outbox) ReadAfter(_ context.Context, seq uint64, maxBytes int) (out []r
 func (o *outbox) Bounds(context.Context) (shipper.Bounds, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := shipper.Bounds{FirstNeeded: max(o.floor, o.stored+1), FirstRetained: o.floor, Head: uint64(len(o.entries)), NextByPeer: o.wanted}
+	n := shipper.Bounds{FirstNeededByPeers: max(o.floor, o.stored+1), FirstRetained: o.floor, Head: uint64(len(o.entries)), NextSeqByPeer: o.wanted}
 	if n.Head > 0 {
-		n.Checksum = o.entries[n.Head-1].Checksum
+		n.HeadChecksum = o.entries[n.Head-1].Checksum
 	}
 	return n, nil
 }

@@ -14,54 +14,56 @@ import (
 // skipTrimmedEntries handles the case that the next entry to publish was already deleted from the outbox. It rebuilds
 // the stream from the oldest retained entry, and returns the next sequence number to publish. It fails if a peer may
 // still need the deleted entry.
-func (s *Shipper) skipTrimmed(ctx context.Context, next uint64) (uint64, error) {
+func (s *Shipper) skipTrimmedEntries(ctx context.Context, next uint64) (uint64, error) {
 	bounds, err := s.log.Outbox.Bounds(ctx)
 	if err != nil {
 		return next, err
 	}
-	if bounds.FirstNeeded <= next {
-		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, bounds.FirstNeeded)
+	if bounds.FirstNeededByPeers <= next {
+		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, bounds.FirstNeededByPeers)
 	}
 	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, bounds.FirstRetained)
-	return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{causeDiverged, why})
+	return s.rebuildStream(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{causeStreamDiverged, why})
 }
 
 // rebuildIntervalElapsed reports whether Config.MinRebuildInterval has passed since the stream was last rebuilt.
 // Erasing user data requires a rebuild, so without this limit frequent erasures would leave the stream incomplete most
 // of the time.
-func (s *Shipper) mayRenew() bool { return time.Since(s.lastRebuild) >= s.cfg.RenewEvery }
+func (s *Shipper) rebuildIntervalElapsed() bool {
+	return time.Since(s.lastRebuild) >= s.cfg.MinRebuildInterval
+}
 
-// rebuildStart returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
+// chooseRebuildStartSeq returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
-func (s *Shipper) rebuildStart(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
+func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
 	switch {
 	case f == nil && tail.OverHalfFull: // the stream is large, so its size limit would evict the older entries again
 		return max(bounds.FirstRetained, tail.FirstSeq)
-	case f != nil && tail.Refilling && s.refusals > 0 && tail.LastEntry.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
+	case f != nil && tail.Refilling && s.publishFailures > 0 && tail.LastEntry.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
 		half := (tail.LastEntry.Seq - tail.FirstSeq) / 2
-		s.oldestFittingSeq = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
-		return s.oldestFittingSeq
+		s.oldestSeqFittingDisk = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
+		return s.oldestSeqFittingDisk
 	}
 	return bounds.FirstRetained
 }
 
 // rebuildStream replaces the stream with a new one that begins at the sequence number first, and returns the next
 // sequence number to publish. head is the last entry of the log. The defect f is nil if the old stream is healthy.
-func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
-	s.defect = cmp.Or(s.defect, f) // keep the original defect, not one that a failed rebuild has caused
-	if err := s.checkHead(ctx, head); err != nil {
+func (s *Shipper) rebuildStream(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
+	s.rebuildReason = cmp.Or(s.rebuildReason, f) // keep the original defect, not one that a failed rebuild has caused
+	if err := s.checkOutboxNotRolledBack(ctx, head); err != nil {
 		return 0, err
 	}
 	// Read the first entries now, because retention may delete them from the outbox while the stream is being created.
-	records, err := s.log.Outbox.ReadAfter(ctx, first-1, batchBytes)
+	records, err := s.log.Outbox.ReadAfter(ctx, first-1, maxBatchBytes)
 	if err != nil {
 		return 0, fmt.Errorf("read the outbox from %d: %w", first, err)
 	}
 	if err := s.log.Stream.Recreate(ctx, first); err != nil {
 		return 0, err
 	}
-	s.refusals, s.nextSeq, s.lastRebuild = 0, first, time.Now()
-	s.expunge.setOldest(s.log.Origin, first)
+	s.publishFailures, s.nextSeq, s.lastRebuild = 0, first, time.Now()
+	s.diskErasure.setOldestOnDisk(s.log.Origin, first)
 	s.logRebuild(first, head)
 	s.metrics.outboxReads.Add(float64(len(records)))
 	return s.publish(ctx, first, records)
@@ -70,7 +72,7 @@ func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *streamDefe
 // checkOutboxNotRolledBack returns an error if the outbox ends before the sequence number head. That happens when the
 // database was restored from a backup while this process was running. The stream must then be kept, because it may have
 // the only copy of the later entries.
-func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
+func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, head uint64) error {
 	if head == 0 {
 		return nil
 	}
@@ -87,10 +89,10 @@ func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 // logRebuild reports the reason for a stream rebuild, if any, in the log and the metrics, and clears that reason. The
 // initial creation of a stream is not reported.
 func (s *Shipper) logRebuild(first, head uint64) {
-	f := s.defect
-	if s.defect = nil; f == nil || f.cause == causeAbsent && s.log.New {
+	f := s.rebuildReason
+	if s.rebuildReason = nil; f == nil || f.cause == causeStreamMissing && s.log.StartedEmpty {
 		return
 	}
 	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()
-	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.OriginAttr(s.log.Origin), "from", first, "to", head, "because", f.why)
+	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.OriginAttr(s.log.Origin), "from", first, "to", head, "because", f.description)
 }

@@ -107,7 +107,7 @@ func TestRebuild_CrashAnywhere(t *testing.T) {
 	}
 }
 
-// A second erasure does not replace the stream again before RenewEvery has passed, and is not reported as done.
+// A second erasure does not replace the stream again before MinRebuildInterval has passed, and is not reported as done.
 func TestRebuild_ErasuresShareOne(t *testing.T) {
 	t.Parallel()
 	l, o := shipped(t, 50)

@@ -10,11 +10,11 @@ import (
 )
 
 // A streamDefect is a reason to rebuild the stream. cause is the metric label, and description is the log message.
-type streamDefect struct{ cause, why string }
+type streamDefect struct{ cause, description string }
 
 // checkAndRepairStream checks the stream, rebuilds it if necessary, and returns the next sequence number to publish.
 // suspect is the sequence number of an entry that a peer failed to receive, or 0.
-func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
+func (s *Shipper) checkAndRepairStream(ctx context.Context, suspect uint64) (uint64, error) {
 	tail, err := s.log.Stream.Tail(ctx)
 	if err != nil {
 		return 0, err
@@ -23,50 +23,50 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if s.needsRebuildToDelete(tail, bounds) && s.mayRenew() {
-		return s.rebuild(ctx, s.rebuildStart(tail, bounds, nil), bounds.Head, nil)
+	if s.needsRebuildToDelete(tail, bounds) && s.rebuildIntervalElapsed() {
+		return s.rebuildStream(ctx, s.chooseRebuildStartSeq(tail, bounds, nil), bounds.Head, nil)
 	}
-	if tail, err = s.trim(ctx, tail, bounds); err != nil {
+	if tail, err = s.trimStream(ctx, tail, bounds); err != nil {
 		return 0, err
 	}
-	f, err := s.findDefect(ctx, tail, bounds, suspect)
+	f, err := s.findStreamDefect(ctx, tail, bounds, suspect)
 	if err != nil {
 		return 0, err
 	}
 	// After its disk was full, JetStream looks healthy but never accepts another entry, even once space is freed. Wait
 	// for a second failure, because a single one may be a timeout on a busy machine.
-	if f == nil && s.refusedSeq == tail.NextSeq && s.refusals > 1 {
-		f = &streamDefect{causeStuck, "it accepts no entries; its disk may be full"}
+	if f == nil && s.failedPublishSeq == tail.NextSeq && s.publishFailures > 1 {
+		f = &streamDefect{causeStreamStuck, "it accepts no entries; its disk may be full"}
 	}
 	if f != nil {
-		return s.rebuild(ctx, s.rebuildStart(tail, bounds, f), bounds.Head, f)
+		return s.rebuildStream(ctx, s.chooseRebuildStartSeq(tail, bounds, f), bounds.Head, f)
 	}
-	if lacksOldestEntries(tail, bounds) && bounds.FirstRetained >= s.oldestFittingSeq && s.mayRenew() {
-		return s.rebuild(ctx, bounds.FirstRetained, bounds.Head, nil)
+	if lacksOldestEntries(tail, bounds) && bounds.FirstRetained >= s.oldestSeqFittingDisk && s.rebuildIntervalElapsed() {
+		return s.rebuildStream(ctx, bounds.FirstRetained, bounds.Head, nil)
 	}
-	s.expunge.setOldest(s.log.Origin, tail.FirstSeqAtCreation)
+	s.diskErasure.setOldestOnDisk(s.log.Origin, tail.FirstSeqAtCreation)
 	s.logRebuild(tail.NextSeq, bounds.Head) // report an earlier rebuild that succeeded although JetStream's response was lost
 	return tail.NextSeq, nil
 }
 
 // findStreamDefect spot-checks the stream, and returns the first defect found, or nil. It reads the last entry, the
 // entry that each peer needs next, and the entry whose sequence number is suspect.
-func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
+func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
 	switch {
 	case tail.NextSeq == 0:
-		return &streamDefect{causeAbsent, tail.DamageReason}, nil
+		return &streamDefect{causeStreamMissing, tail.DamageReason}, nil
 	case tail.DamageReason != "":
-		return &streamDefect{causeDamaged, tail.DamageReason}, nil
+		return &streamDefect{causeStreamDamaged, tail.DamageReason}, nil
 	case tail.LastEntry.Seq == 0:
-		return checkEmpty(tail, bounds), nil
+		return emptyStreamDefect(tail, bounds), nil
 	}
 	if f, err := s.compareWithOutbox(ctx, tail, bounds, tail.LastEntry); f != nil || err != nil {
 		return f, err
 	}
-	if f := checkTruncated(tail, bounds, s.nextSeq); f != nil {
+	if f := truncatedStreamDefect(tail, bounds, s.nextSeq); f != nil {
 		return f, nil
 	}
-	for _, seq := range append(bounds.NextByPeer, suspect) {
+	for _, seq := range append(bounds.NextSeqByPeer, suspect) {
 		if seq < tail.FirstSeq || seq >= tail.NextSeq {
 			continue
 		}
@@ -75,7 +75,7 @@ func (s *Shipper) findDefect(ctx context.Context, tail stream.Tail, bounds Bound
 			return nil, err
 		}
 		if r.Seq != seq {
-			return &streamDefect{causeDamaged, fmt.Sprintf("its entry %d cannot be read", seq)}, nil
+			return &streamDefect{causeStreamDamaged, fmt.Sprintf("its entry %d cannot be read", seq)}, nil
 		}
 		if f, err := s.compareWithOutbox(ctx, tail, bounds, r); f != nil || err != nil {
 			return f, err
@@ -96,12 +96,12 @@ func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
 
 // emptyStreamDefect returns a defect if an empty stream should hold entries. It returns nil if the stream is new or
 // being refilled, or if no peer needs the missing entries.
-func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
-	within := bounds.FirstNeeded <= tail.NextSeq && tail.NextSeq <= bounds.Head+1
-	if tail.NextSeq == 1 || bounds.FirstRetained <= tail.NextSeq && tail.NextSeq <= bounds.FirstNeeded || tail.Refilling && within {
+func emptyStreamDefect(tail stream.Tail, bounds Bounds) *streamDefect {
+	within := bounds.FirstNeededByPeers <= tail.NextSeq && tail.NextSeq <= bounds.Head+1
+	if tail.NextSeq == 1 || bounds.FirstRetained <= tail.NextSeq && tail.NextSeq <= bounds.FirstNeededByPeers || tail.Refilling && within {
 		return nil
 	}
-	return &streamDefect{causeEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.NextSeq, bounds.FirstRetained, bounds.Head)}
+	return &streamDefect{causeStreamEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.NextSeq, bounds.FirstRetained, bounds.Head)}
 }
 
 // truncatedStreamDefect returns a defect if the stream has lost its newest entries, which shows when a peer has stored
@@ -109,14 +109,14 @@ func checkEmpty(tail stream.Tail, bounds Bounds) *streamDefect {
 //
 // next is the first unpublished sequence number, or 0 if unknown. Unpublished entries are ignored, because a peer may
 // have read them over HTTP.
-func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect {
+func truncatedStreamDefect(tail stream.Tail, bounds Bounds, next uint64) *streamDefect {
 	held := bounds.Head
 	if next > 0 {
 		held = min(held, next-1)
 	}
-	for _, seq := range bounds.NextByPeer {
+	for _, seq := range bounds.NextSeqByPeer {
 		if read := min(seq-1, held); read >= tail.NextSeq && !tail.Refilling {
-			return &streamDefect{causeRolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.LastEntry.Seq, read)}
+			return &streamDefect{causeStreamRolledBack, fmt.Sprintf("it ends with entry %d, and a peer has stored %d", tail.LastEntry.Seq, read)}
 		}
 	}
 	return nil
@@ -128,24 +128,24 @@ func checkTruncated(tail stream.Tail, bounds Bounds, next uint64) *streamDefect 
 func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bounds Bounds, r region.EncodedEntry) (*streamDefect, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {
-		return &streamDefect{causeDiverged, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
+		return &streamDefect{causeStreamDiverged, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil
 	}
 	sum, known, err := s.outboxChecksum(ctx, bounds, r.Seq)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read entry %d of the outbox: %w", r.Seq, err)
 	case !known && r.Seq == tail.LastEntry.Seq:
-		return &streamDefect{causeDiverged, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
+		return &streamDefect{causeStreamDiverged, fmt.Sprintf("its entry %d is not in the outbox", r.Seq)}, nil
 	case !known || sum == e.Checksum:
 		return nil, nil
 	}
-	return &streamDefect{causeDiverged, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
+	return &streamDefect{causeStreamDiverged, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
 }
 
 // outboxChecksum returns the checksum of entry seq. known is false if the outbox does not have it.
 func (s *Shipper) outboxChecksum(ctx context.Context, bounds Bounds, seq uint64) (sum region.Checksum, known bool, err error) {
 	if seq == bounds.Head {
-		return bounds.Checksum, true, nil
+		return bounds.HeadChecksum, true, nil
 	}
 	records, err := s.log.Outbox.ReadAfter(ctx, seq-1, 1)
 	if errors.Is(err, region.ErrTrimmed) || err == nil && len(records) == 0 {

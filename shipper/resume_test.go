@@ -153,7 +153,7 @@ func TestShipper_MakesTheFirstStreamSilently(t *testing.T) {
 	o := newOutbox(us)
 	o.commit(6)
 	s := create(t, 10*time.Millisecond)
-	s.run(t, shipper.Log{Origin: us, Outbox: o, Stream: l, New: true})
+	s.run(t, shipper.Log{Origin: us, Outbox: o, Stream: l, StartedEmpty: true})
 	awaitStream(t, l, o, 1, 6)
 	s.stop()
 	if s.log.Len() > 0 {

@@ -15,26 +15,26 @@ import (
 
 // Shipper publishes a region's log to its stream.
 type Shipper struct {
-	cfg           Config
-	commits       <-chan region.EncodedEntry
-	checkRequests chan uint64
-	metrics       *metrics
-	expunge       expungeState
+	cfg                Config
+	commits            <-chan region.EncodedEntry
+	entryCheckRequests chan uint64
+	metrics            *metrics
+	diskErasure        diskErasureState
 
 	// The remaining fields are accessed only by Run's goroutine.
 
-	log        Log
-	nextSeq    uint64        // next sequence to publish; 0 if unknown
-	maxNextSeq uint64        // highest value of nextSeq so far
-	defect     *streamDefect // reason for the rebuild in progress, or nil
-	refusedSeq uint64        // first entry of the last publish that failed
-	refusals   int           // number of consecutive failed publishes at refusedSeq
-	failures   int           // number of consecutive errors of any kind
-	backoff    time.Duration
+	log               Log
+	nextSeq           uint64        // next sequence to publish; 0 if unknown
+	nextSeqHighWater  uint64        // highest value of nextSeq so far
+	rebuildReason     *streamDefect // reason for the rebuild in progress, or nil
+	failedPublishSeq  uint64        // first entry of the last publish that failed
+	publishFailures   int           // number of consecutive failed publishes at failedPublishSeq
+	consecutiveErrors int           // number of consecutive errors of any kind
+	backoff           time.Duration
 
-	trimFailed       bool      // the last attempt to delete old entries has failed
-	oldestFittingSeq uint64    // where the stream was made to begin after a rebuild last ran out of disk space
-	lastRebuild      time.Time // when the stream was last replaced
+	trimFailed           bool      // the last attempt to delete old entries has failed
+	oldestSeqFittingDisk uint64    // where the stream was made to begin after a rebuild last ran out of disk space
+	lastRebuild          time.Time // when the stream was last replaced
 }
 
 // New returns a shipper that is not running. The channel commits delivers each newly committed log entry. The sender
@@ -43,14 +43,14 @@ func New(cfg Config, commits <-chan region.EncodedEntry, reg prometheus.Register
 	if cap(commits) == 0 {
 		return nil, errors.New("shipper: the channel of commits must have a buffer")
 	}
-	return &Shipper{cfg: cfg.withDefaults(), commits: commits, checkRequests: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
+	return &Shipper{cfg: cfg.withDefaults(), commits: commits, entryCheckRequests: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
 }
 
 // CheckEntry asks the shipper to check entry seq, which a peer did not receive from the stream. It never blocks, and
 // drops the request if another is pending.
 func (s *Shipper) CheckEntry(seq uint64) {
 	select {
-	case s.checkRequests <- seq:
+	case s.entryCheckRequests <- seq:
 	default:
 	}
 }
@@ -60,7 +60,7 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 	if log.Origin.Region == "" || log.Origin.Epoch == 0 {
 		return errors.New("shipper: Origin must be set")
 	}
-	s.log, s.nextSeq, s.maxNextSeq, s.refusals, s.failures, s.backoff = log, 0, 0, 0, 0, s.cfg.RetryMin
+	s.log, s.nextSeq, s.nextSeqHighWater, s.publishFailures, s.consecutiveErrors, s.backoff = log, 0, 0, 0, 0, s.cfg.RetryMin
 	for len(s.commits) > 0 { // discard queued commits, which may belong to the previous epoch; current ones are in the outbox
 		<-s.commits
 	}
@@ -80,7 +80,7 @@ const failuresBeforeWarning = 4
 // backOff counts err, warns if errors persist, and sleeps for the current backoff.
 func (s *Shipper) backOff(ctx context.Context, err error) {
 	s.metrics.errors.Inc()
-	if s.failures++; s.failures == failuresBeforeWarning {
+	if s.consecutiveErrors++; s.consecutiveErrors == failuresBeforeWarning {
 		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.OriginAttr(s.log.Origin), "err", err)
 	}
 	poll.Sleep(ctx, s.backoff)
@@ -88,20 +88,20 @@ func (s *Shipper) backOff(ctx context.Context, err error) {
 }
 
 func (s *Shipper) resetBackoff() {
-	if s.failures >= failuresBeforeWarning {
+	if s.consecutiveErrors >= failuresBeforeWarning {
 		s.cfg.Logger.Info("shipping the log again", region.OriginAttr(s.log.Origin))
 	}
-	s.failures, s.backoff = 0, s.cfg.RetryMin
+	s.consecutiveErrors, s.backoff = 0, s.cfg.RetryMin
 }
 
 // ship publishes the outbox's unpublished entries, and then each new commit, until the stream is due for another check.
 // It returns the sequence number of an entry that a peer failed to receive, or 0.
 func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
-	next, err := s.resume(ctx, suspect)
+	next, err := s.checkAndRepairStream(ctx, suspect)
 	if err != nil {
 		return suspect, err
 	}
-	s.log.New = false
+	s.log.StartedEmpty = false
 	s.setNextSeq(next) // the last publish may have succeeded in spite of its error
 	if next, err = s.catchUp(ctx, next); err != nil {
 		return 0, err
@@ -116,9 +116,9 @@ func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 // catchUp publishes all entries of the outbox, starting at the sequence number next.
 func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 	for {
-		records, err := s.log.Outbox.ReadAfter(ctx, next-1, batchBytes)
+		records, err := s.log.Outbox.ReadAfter(ctx, next-1, maxBatchBytes)
 		if errors.Is(err, region.ErrTrimmed) {
-			if next, err = s.skipTrimmed(ctx, next); err != nil {
+			if next, err = s.skipTrimmedEntries(ctx, next); err != nil {
 				return next, err
 			}
 			continue
@@ -139,7 +139,7 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 // publishCommits publishes log entries as they are committed. It returns nil when the stream must be checked again: an
 // entry was dropped from the channel, CheckEntry was called, or Config.StreamCheckInterval has passed.
 func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint64, err error) {
-	check := time.NewTimer(s.cfg.CheckEvery)
+	check := time.NewTimer(s.cfg.StreamCheckInterval)
 	defer check.Stop()
 	for {
 		select {
@@ -147,7 +147,7 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint
 			return 0, ctx.Err()
 		case <-check.C:
 			return 0, nil
-		case suspect := <-s.checkRequests:
+		case suspect := <-s.entryCheckRequests:
 			return suspect, nil
 		case r := <-s.commits:
 			batch, missed := s.collectBatch(next, r)
@@ -172,7 +172,7 @@ func (s *Shipper) collectBatch(next uint64, r region.EncodedEntry) (batch []regi
 		case r.Seq > next, r.Seq == 0: // the writer sends Seq 0 to signal that it may have dropped commits
 			missed = true
 		}
-		if size >= batchBytes || len(s.commits) == 0 {
+		if size >= maxBatchBytes || len(s.commits) == 0 {
 			return batch, missed
 		}
 	}
@@ -184,17 +184,17 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 		return next, nil
 	}
 	if err := s.log.Stream.Publish(ctx, records); err != nil {
-		if s.refusedSeq != next {
-			s.refusedSeq, s.refusals = next, 0
+		if s.failedPublishSeq != next {
+			s.failedPublishSeq, s.publishFailures = next, 0
 		}
-		s.refusals++
+		s.publishFailures++
 		return next, err
 	}
 	for _, r := range records {
-		s.metrics.bytes.Add(float64(len(r.Payload)))
+		s.metrics.publishedBytes.Add(float64(len(r.Payload)))
 		trace.LogEntryStage(s.cfg.Logger, r.Traced, region.EntryShipped, s.log.Origin, r.Seq)
 	}
-	s.metrics.entries.Add(float64(len(records)))
+	s.metrics.publishedEntries.Add(float64(len(records)))
 	next += uint64(len(records))
 	s.setNextSeq(next)
 	return next, nil
@@ -204,8 +204,8 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 // maximum, because republishing old entries to a rebuilt stream is not progress.
 func (s *Shipper) setNextSeq(next uint64) {
 	s.nextSeq = next
-	if next > s.maxNextSeq {
-		s.maxNextSeq, s.backoff = next, s.cfg.RetryMin
+	if next > s.nextSeqHighWater {
+		s.nextSeqHighWater, s.backoff = next, s.cfg.RetryMin
 	}
 	s.metrics.nextSeq.Set(float64(next))
 }

@@ -67,7 +67,7 @@ func createRenewing(t testing.TB, checkEvery, renewEvery time.Duration) *running
 	r := &running{commits: make(chan region.EncodedEntry, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
 	var err error
 	r.Shipper, err = shipper.New(shipper.Config{
-		RenewEvery: renewEvery, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
+		MinRebuildInterval: renewEvery, StreamCheckInterval: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
 		Logger: slog.New(slog.NewTextHandler(r.log, nil)),
 	}, r.commits, r.reg)
 	if err != nil {
