@@ -15,7 +15,7 @@ const atomicPath = "/batch?atomic=true"
 
 // Atomic calls Session.Atomic in a new, empty session.
 func (c *Client) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
-	return (&Session{client: c, seen: crdt.Vector{}}).Atomic(ctx, b, opts...)
+	return (&Session{client: c, versionVector: crdt.Vector{}}).Atomic(ctx, b, opts...)
 }
 
 // Atomic commits all writes of the batch or none, and returns their results in order. In every region the writes become
@@ -35,18 +35,18 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
-	r := request.Atomic(b.lines.Bytes())
-	claims := b.guardingClaims()
-	t := &call{request: r, keys: b.keys, retryAnywhere: len(claims) > 0}
-	response, err := s.run(ctx, t, opts)
+	r := request.Atomic(b.encodedWrites.Bytes())
+	claims := b.deduplicatingClaims()
+	t := &call{request: r, keys: b.keys, canRetryInAnyRegion: len(claims) > 0}
+	response, err := s.runCall(ctx, t, opts)
 	if err == nil {
-		return s.atomicResults(response, b.Len())
+		return s.parseAtomicResults(response, b.Len())
 	}
 	refusal := (*LineError)(nil)
 	if errors.As(err, &refusal) && refusal.Line <= b.Len() {
 		refusal.Key = b.keyAt(refusal.Line - 1)
 	}
-	if t.retryAnywhere && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) {
+	if t.canRetryInAnyRegion && t.unknownOutcomeErr != nil && !errors.Is(err, ErrUnknown) {
 		return s.resolveRefusedRetry(t, claims, b.Len(), err)
 	}
 	return nil, err
@@ -54,7 +54,7 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 
 // parseAtomicResults parses the response to a committed atomic batch of count writes. If a write reports an error,
 // which can only be ErrNotAcknowledged, that error is returned for the whole batch.
-func (s *Session) atomicResults(response request.Response, count int) ([]Result, error) {
+func (s *Session) parseAtomicResults(response request.Response, count int) ([]Result, error) {
 	results, err := s.parseResults(response, count)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (e *LineError) Unwrap() error { return e.Err }
 
 // parseAtomicResponse parses the HTTP response to an atomic batch. It returns a *LineError if the response identifies
 // the write that was refused.
-func readAtomic(resp *http.Response, body []byte) (request.Response, error) {
+func parseAtomicResponse(resp *http.Response, body []byte) (request.Response, error) {
 	response, err := request.Batch(nil).ParseResponse(resp, body)
 	if err == nil {
 		return response, nil

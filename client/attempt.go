@@ -12,13 +12,13 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// outcome classifies the result of one attempt by whether the request can be retried.
-type outcome uint8
+// attemptOutcome classifies the result of one attempt by whether the request can be retried.
+type attemptOutcome uint8
 
 const (
-	outcomeFinal    outcome = iota // a success, or an error that another attempt would get too
-	outcomeNoEffect                // the attempt had no effect
-	outcomeUnknown                 // the attempt may have taken effect
+	outcomeFinal    attemptOutcome = iota // a success, or an error that another attempt would get too
+	outcomeNoEffect                       // the attempt had no effect
+	outcomeUnknown                        // the attempt may have taken effect
 )
 
 // unresponsiveAfter is the minimum wait after which a timed-out request marks its endpoint as unavailable. An earlier
@@ -27,11 +27,11 @@ const unresponsiveAfter = time.Second
 
 // attempt sends the request to the endpoint once, provided that the server's version supports the request. It reports
 // the result to Config.Observe.
-func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Response, outcome, error) {
+func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Response, attemptOutcome, error) {
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
 	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, outcomeNoEffect
-	response, err := c.checkFormat(ctx, e, r)
+	response, err := c.checkFormatSupported(ctx, e, r)
 	if err == nil {
 		response, seen.Status, o, err = c.send(ctx, e, r)
 	}
@@ -41,7 +41,7 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 }
 
 // send sends the request to the endpoint once. The returned HTTP status is 0 if there was no response.
-func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o outcome, err error) {
+func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o attemptOutcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
 		GetConn: func(string) { dialed = true }, // a custom transport may never call these hooks
@@ -59,9 +59,9 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	read := r.ParseResponse
 	switch {
 	case r.Path == atomicPath:
-		read = readAtomic
+		read = parseAtomicResponse
 	case request.IsErasurePath(r.Path):
-		read = e.readErasure
+		read = e.parseErasureResponse
 	}
 	response, err = read(resp, body)
 	e.setAvailable(!errors.Is(err, request.NotReady))
@@ -77,18 +77,18 @@ func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err
 	return fmt.Errorf("%s does not respond: %w", e.address, err)
 }
 
-// errOtherRegion means that a write was refused because it was addressed to another region than the one that received
+// errWrongRegion means that a write was refused because it was addressed to another region than the one that received
 // it.
-const errOtherRegion = request.Reason("other-region")
+const errWrongRegion = request.Reason("other-region")
 
 // outcomeOf determines from an error response whether the request may have taken effect (see docs/api.md). Most errors
 // of a proxy leave that unknown, because the proxy may fail after a region has committed the write.
-func outcomeOf(err error) outcome {
+func outcomeOf(err error) attemptOutcome {
 	p := (*Problem)(nil)
 	switch {
 	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write took effect
 		return outcomeFinal
-	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, errOtherRegion):
+	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, errWrongRegion):
 		return outcomeNoEffect
 	case p.Status >= 500, p.Foreign() && (p.Status < 400 || p.Status == http.StatusRequestTimeout):
 		return outcomeUnknown

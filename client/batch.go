@@ -18,13 +18,13 @@ import (
 // Batch holds up to 100,000 writes, of 8 MiB in total, for one request. With Session.Do each write succeeds or fails
 // independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
-	lines               bytes.Buffer
-	err                 error   // the first error in validating or encoding a write
-	nextOptions         options // the options for the next write that is added
-	deletionFormatLines []int   // ascending indexes of the writes that delete, set an expiry or use IfExists; older servers lack these features
+	encodedWrites         bytes.Buffer
+	err                   error   // the first error in validating or encoding a write
+	nextWriteOptions      options // the options for the next write that is added
+	deleteOrExpiryIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists; older servers lack these features
 
-	keys    []string // the key of each write, for choosing a region; "" for the claim or release of a name
-	handles []handleLine
+	keys              []string // the key of each write, for choosing a region; "" for the claim or release of a name
+	claimsAndReleases []claimOrRelease
 }
 
 // Len returns the number of writes.
@@ -35,13 +35,13 @@ func (b *Batch) Len() int { return len(b.keys) }
 //
 //	b.Next(client.Until(end)).PutProfile("session:17", user)
 func (b *Batch) Next(opts ...Option) *Batch {
-	if b.nextOptions = b.nextOptions.with(opts); b.nextOptions.idempotencyKey != "" || b.nextOptions.ack != "" {
+	if b.nextWriteOptions = b.nextWriteOptions.with(opts); b.nextWriteOptions.idempotencyKey != "" || b.nextWriteOptions.ack != "" {
 		b.recordError(errors.New("the options Once and With are for the whole batch: give them to Do or Atomic"))
 	}
 	return b
 }
 
-func (b *Batch) encode(value any) json.RawMessage {
+func (b *Batch) encodeValue(value any) json.RawMessage {
 	text, err := json.Marshal(value)
 	b.recordError(err)
 	return text
@@ -55,18 +55,18 @@ func (b *Batch) recordError(err error) {
 }
 
 func (b *Batch) appendLine(l batchLine) {
-	b.recordError(checkNames(l.Key, l.Tag))
-	if l.Expires = b.nextOptions.expires; b.nextOptions.ifExists {
+	b.recordError(checkUTF8(l.Key, l.Tag))
+	if l.Expires = b.nextWriteOptions.expires; b.nextWriteOptions.ifExists {
 		l.IfMatch = "*"
 	}
-	if b.nextOptions.hasRecordOptions() || strings.HasSuffix(l.Op, deleteOp) {
-		b.deletionFormatLines = append(b.deletionFormatLines, b.Len())
+	if b.nextWriteOptions.hasExpiryOrIfExists() || strings.HasSuffix(l.Op, deleteOpSuffix) {
+		b.deleteOrExpiryIndexes = append(b.deleteOrExpiryIndexes, b.Len())
 	}
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[len(b.keys)-1] = ""
 	}
-	b.nextOptions = options{}
-	_ = json.NewEncoder(&b.lines).Encode(l) // only the value can fail to encode, and encode has recorded that error
+	b.nextWriteOptions = options{}
+	_ = json.NewEncoder(&b.encodedWrites).Encode(l) // only the value can fail to encode, and encode has recorded that error
 }
 
 // Result is the result of one write of a batch.
@@ -88,23 +88,23 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
-	if len(b.handles) > 0 {
+	if len(b.claimsAndReleases) > 0 {
 		return nil, errors.New("client: a batch with Claim or Release is for Atomic, not for Do")
 	}
-	r := request.Batch(b.lines.Bytes())
-	if len(b.deletionFormatLines) > 0 {
+	r := request.Batch(b.encodedWrites.Bytes())
+	if len(b.deleteOrExpiryIndexes) > 0 {
 		r.LineFormat = format.Deletion
 	}
-	results, err := s.send(ctx, r, b.Len(), opts)
+	results, err := s.sendBatch(ctx, r, b.Len(), opts)
 	if err == nil {
-		s.resendPinned(ctx, b, results, opts)
+		s.resendToHomeRegions(ctx, b, results, opts)
 	}
 	return results, err
 }
 
 // resendToHomeRegions retries the writes that were refused because their keys are pinned to another region. It sends
 // each write to that region, if the client has an address there, and updates results.
-func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, opts []Option) {
+func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []Result, opts []Option) {
 	pinned := map[string][]int{} // the indexes of the refused writes, by the region to which their keys are pinned
 	for i, r := range results {
 		if p := (*Problem)(nil); errors.As(r.Err, &p) && errors.Is(p, ErrPinned) {
@@ -114,14 +114,14 @@ func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, 
 	if len(pinned) == 0 {
 		return
 	}
-	lines := slices.Collect(bytes.Lines(b.lines.Bytes()))
+	lines := slices.Collect(bytes.Lines(b.encodedWrites.Bytes()))
 	for home, indexes := range pinned {
 		if !s.client.hasEndpointIn(home) {
 			continue
 		}
-		r := b.subRequest(lines, indexes)
+		r := b.requestForSubset(lines, indexes)
 		r.Region = home
-		there, err := s.send(ctx, r, len(indexes), opts)
+		there, err := s.sendBatch(ctx, r, len(indexes), opts)
 		for n, i := range indexes {
 			if results[i].Err = err; n < len(there) {
 				results[i] = there[n]
@@ -131,27 +131,27 @@ func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, 
 }
 
 // requestForSubset returns a batch request that contains only the writes at the given indexes.
-func (b *Batch) subRequest(lines [][]byte, indexes []int) request.Request {
+func (b *Batch) requestForSubset(lines [][]byte, indexes []int) request.Request {
 	r := request.Batch(nil)
 	for _, i := range indexes { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
-		if _, newer := slices.BinarySearch(b.deletionFormatLines, i); newer {
+		if _, newer := slices.BinarySearch(b.deleteOrExpiryIndexes, i); newer {
 			r.LineFormat = format.Deletion
 		}
 	}
 	return r
 }
 
-// send sends the batch request r, which has count writes, and returns their results.
-func (s *Session) send(ctx context.Context, r request.Request, count int, opts []Option) ([]Result, error) {
-	t := &call{request: r, keys: []string{pinnableKey(r.Path)}}
-	response, err := s.run(ctx, t, opts)
+// sendBatch sends the batch request r, which has count writes, and returns their results.
+func (s *Session) sendBatch(ctx context.Context, r request.Request, count int, opts []Option) ([]Result, error) {
+	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}}
+	response, err := s.runCall(ctx, t, opts)
 	if err != nil {
 		return nil, err
 	}
 	results, err := s.parseResults(response, count)
 	for i := range results {
-		results[i].Err = t.lineError(results[i].Err)
+		results[i].Err = t.wrapBatchLineError(results[i].Err)
 	}
 	return results, err
 }

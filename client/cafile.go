@@ -15,19 +15,19 @@ import (
 // caFileTransport is an http.RoundTripper that reloads Config.CAFile. Each change of the file starts a new connection
 // pool.
 type caFileTransport struct {
-	file     string
-	template *http.Transport
+	file          string
+	baseTransport *http.Transport
 
 	mu        sync.Mutex
 	transport *http.Transport
-	content   string
+	loadedPEM string
 	loadedAt  time.Time
 }
 
 // enableCAFileReload makes the HTTP client trust the certificate authorities in file, and reload the file when it
 // changes. The client's transport must be an *http.Transport.
-func reloadCAFile(httpClient *http.Client, file string) error {
-	a := &caFileTransport{file: file, template: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
+func enableCAFileReload(httpClient *http.Client, file string) error {
+	a := &caFileTransport{file: file, baseTransport: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
 	httpClient.Transport = a
 	return a.load()
 }
@@ -38,21 +38,21 @@ func (a *caFileTransport) load() error {
 	if err != nil {
 		return fmt.Errorf("client: CAFile: %w", err)
 	}
-	if len(content) > 0 && string(content) == a.content {
+	if len(content) > 0 && string(content) == a.loadedPEM {
 		return nil
 	}
-	next, roots := a.template.Clone(), x509.NewCertPool()
+	next, roots := a.baseTransport.Clone(), x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(content) {
 		return fmt.Errorf("client: CAFile: %s has no certificate in PEM", a.file)
 	}
 	next.TLSClientConfig = cmp.Or(next.TLSClientConfig, &tls.Config{})
 	next.TLSClientConfig.RootCAs = roots
 	a.transport.CloseIdleConnections()
-	a.transport, a.content = next, string(content)
+	a.transport, a.loadedPEM = next, string(content)
 	return nil
 }
 
-func (a *caFileTransport) current() *http.Transport {
+func (a *caFileTransport) currentTransport() *http.Transport {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if time.Since(a.loadedAt) >= reloadInterval {
@@ -61,29 +61,29 @@ func (a *caFileTransport) current() *http.Transport {
 	return a.transport
 }
 
-func (a *caFileTransport) CloseIdleConnections() { a.current().CloseIdleConnections() }
+func (a *caFileTransport) CloseIdleConnections() { a.currentTransport().CloseIdleConnections() }
 
 func (a *caFileTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	via := a.current()
+	via := a.currentTransport()
 	resp, err := via.RoundTrip(r)
 	if err == nil && r.Method == http.MethodGet && resp.TLS != nil && len(resp.TLS.VerifiedChains) > 0 {
-		resp.Body = &verifiedBody{resp.Body, a, via, resp.TLS.PeerCertificates}
+		resp.Body = &certCheckingBody{resp.Body, a, via, resp.TLS.PeerCertificates}
 	}
 	return resp, err
 }
 
-// verifiedBody is a response body whose reads fail once the server's certificate authority has been removed from the CA
+// certCheckingBody is a response body whose reads fail once the server's certificate authority has been removed from the CA
 // file. This ends long responses such as a change feed.
-type verifiedBody struct {
+type certCheckingBody struct {
 	io.ReadCloser
-	caTransport *caFileTransport
-	verifiedBy  *http.Transport
-	chain       []*x509.Certificate
+	caTransport           *caFileTransport
+	lastVerifiedTransport *http.Transport
+	chain                 []*x509.Certificate
 }
 
-func (b *verifiedBody) Read(p []byte) (int, error) {
+func (b *certCheckingBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if now := b.caTransport.current(); now != b.verifiedBy {
+	if now := b.caTransport.currentTransport(); now != b.lastVerifiedTransport {
 		options := x509.VerifyOptions{Roots: now.TLSClientConfig.RootCAs, Intermediates: x509.NewCertPool()}
 		for _, c := range b.chain[1:] {
 			options.Intermediates.AddCert(c)
@@ -91,7 +91,7 @@ func (b *verifiedBody) Read(p []byte) (int, error) {
 		if _, err := b.chain[0].Verify(options); err != nil {
 			return 0, err
 		}
-		b.verifiedBy = now
+		b.lastVerifiedTransport = now
 	}
 	return n, err
 }

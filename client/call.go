@@ -18,16 +18,16 @@ import (
 // Regions do not share idempotency keys. So a write is retried in the same region, unless a response has shown that it
 // had no effect. The exception is a batch that claims a unique name, which cannot commit twice (see claims.go).
 type call struct {
-	client         *Client
-	request        request.Request
-	keys           []string    // the record keys of the request, which may be pinned to a region
-	retryAnywhere  bool        // the write may be retried in any region: it commits at most once, or a duplicate is harmless
-	endpoints      []*endpoint // the endpoints to try, in order
-	lastErr        error       // the latest retryable error, except that an ErrBehind is kept
-	namedWrite     *namedWrite // set if the application chose the idempotency key, with the option Once
-	unknownOutcome error       // the error of an attempt that may have taken effect; nil if there was no such attempt
-	region         string      // the only region that may perform the write; "" if any region may, or if the region is unknown
-	pending        bool        // an earlier attempt with the same idempotency key got no response, and may still reach the server
+	client                *Client
+	request               request.Request
+	keys                  []string         // the record keys of the request, which may be pinned to a region
+	canRetryInAnyRegion   bool             // the write may be retried in any region: it commits at most once, or a duplicate is harmless
+	endpoints             []*endpoint      // the endpoints to try, in order
+	lastErr               error            // the latest retryable error, except that an ErrBehind is kept
+	idempotentWrite       *idempotentWrite // set if the application chose the idempotency key, with the option Once
+	unknownOutcomeErr     error            // the error of an attempt that may have taken effect; nil if there was no such attempt
+	requiredRegion        string           // the only region that may perform the write; "" if any region may, or if the region is unknown
+	attemptMayStillArrive bool             // an earlier attempt with the same idempotency key got no response, and may still reach the server
 
 	retryAfter     time.Duration // the shortest Retry-After in the last pass over the endpoints; 0 if any endpoint sent none
 	attemptTimeout time.Duration // the timeout of the next attempt; used only for writes that may be retried in any region
@@ -47,25 +47,25 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			t.retryAfter = response.RetryAfter
 		}
 		at := destination{e, cmp.Or(response.Region, t.request.Region)}
-		t.pending = t.pending || outcome == outcomeUnknown
-		if t.namedWrite != nil && (outcome == outcomeUnknown || err == nil || errors.Is(err, ErrNotAcknowledged)) {
-			t.namedWrite.sentTo, t.namedWrite.pending = at, t.pending
+		t.attemptMayStillArrive = t.attemptMayStillArrive || outcome == outcomeUnknown
+		if t.idempotentWrite != nil && (outcome == outcomeUnknown || err == nil || errors.Is(err, ErrNotAcknowledged)) {
+			t.idempotentWrite.sentTo, t.idempotentWrite.attemptMayStillArrive = at, t.attemptMayStillArrive
 		}
 		switch {
-		case t.retryAnywhere && outcome == outcomeUnknown: // try the next endpoint
-		case t.unknownOutcome != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
-			return response, true, &unknownOutcomeError{hideReason(err)}
-		case !t.retryAnywhere && errors.As(err, new(routerRetryError)): // a router retried the write, and the router's first attempt may have committed
+		case t.canRetryInAnyRegion && outcome == outcomeUnknown: // try the next endpoint
+		case t.unknownOutcomeErr != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
+			return response, true, &unknownOutcomeError{stripProblemType(err)}
+		case !t.canRetryInAnyRegion && errors.As(err, new(routerRetryError)): // a router retried the write, and the router's first attempt may have committed
 			return response, true, &unknownOutcomeError{err}
-		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == outcomeFinal && !t.resolvesOutcome(err):
+		case t.unknownOutcomeErr != nil && !t.canRetryInAnyRegion && outcome == outcomeFinal && !t.resolvesUnknownOutcome(err):
 			return response, true, &unknownOutcomeError{err}
 		case errors.As(err, &problem) && errors.Is(err, ErrPinned):
-			t.client.pins.learn(problem, t.keys...)
-			if last && !t.redirectToHome(e, problem.Home) {
+			t.client.pinnedPrefixes.updateFromProblem(problem, t.keys...)
+			if last && !t.redirectToHomeRegion(e, problem.Home) {
 				return response, true, err
 			}
 		case errors.Is(err, ErrOlderBuild):
-			if older, t.lastErr = older+1, cmp.Or(t.lastErr, err); older == len(t.endpoints) && t.unknownOutcome == nil {
+			if older, t.lastErr = older+1, cmp.Or(t.lastErr, err); older == len(t.endpoints) && t.unknownOutcomeErr == nil {
 				return response, true, err
 			}
 		case t.isErasure() && errors.Is(err, ErrNotFound):
@@ -77,20 +77,20 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case outcome == outcomeUnknown && !t.request.IsRead() && (at.region == "" || e.isMultiRegion()):
 			return response, true, &unknownOutcomeError{err}
 		case outcome == outcomeUnknown && !t.request.IsRead():
-			t.bindTo(at, err)
+			t.restrictRetriesTo(at, err)
 			return response, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // keep ErrBehind, because the application can act on it
 			t.lastErr = err
 		}
 	}
-	if t.unknownOutcome != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: the attempt that got no response may still buy the units
+	if t.unknownOutcomeErr != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: the attempt that got no response may still buy the units
 		return response, false, nil
 	}
 	return response, lacking != nil, lacking
 }
 
-// errKeyReused means that the idempotency key belongs to another request.
-const errKeyReused = request.Reason("idempotency-key-reused")
+// errIdempotencyKeyReused means that the idempotency key belongs to another request.
+const errIdempotencyKeyReused = request.Reason("idempotency-key-reused")
 
 // resolvesUnknownOutcome reports whether err, the result of a retry, is also the result of earlier attempts that got no
 // response. That is so if the region has stored the result under the idempotency key, where a delayed attempt will find
@@ -98,8 +98,8 @@ const errKeyReused = request.Reason("idempotency-key-reused")
 //
 // Regions store the results of committed writes, and of a refused claim or release of a unique name. After any other
 // refusal, a delayed attempt may still succeed.
-func (t *call) resolvesOutcome(err error) bool {
-	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, errKeyReused) {
+func (t *call) resolvesUnknownOutcome(err error) bool {
+	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, errIdempotencyKeyReused) {
 		return true
 	}
 	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
@@ -108,9 +108,9 @@ func (t *call) resolvesOutcome(err error) bool {
 // wrapBatchLineError wraps the error of one write of a retried batch as ErrUnknown, if an earlier attempt may have
 // committed that write. That is possible if an attempt got no response. It is also possible after a 5xx, because the
 // region may have failed before it looked up the idempotency key.
-func (t *call) lineError(err error) error {
+func (t *call) wrapBatchLineError(err error) error {
 	p, refused := errors.AsType[*Problem](err)
-	if !refused || t.resolvesOutcome(err) || !t.pending && (t.unknownOutcome == nil || p.Status < http.StatusInternalServerError) {
+	if !refused || t.resolvesUnknownOutcome(err) || !t.attemptMayStillArrive && (t.unknownOutcomeErr == nil || p.Status < http.StatusInternalServerError) {
 		return err
 	}
 	return &unknownOutcomeError{err}
@@ -118,9 +118,9 @@ func (t *call) lineError(err error) error {
 
 // attempt sends the request to the endpoint e. A read times out after readTimeout, unless no other endpoint is left to
 // try.
-func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Response, outcome, error) {
-	if t.retryAnywhere {
-		return t.attemptAnywhere(ctx, e)
+func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Response, attemptOutcome, error) {
+	if t.canRetryInAnyRegion {
+		return t.attemptInAnyRegion(ctx, e)
 	}
 	if !t.request.IsRead() {
 		return t.attemptWrite(ctx, e)
@@ -142,10 +142,10 @@ const maxRegionsPerAddress = 3
 // A proxy may deliver the write to a different region, which refuses it, so the write is resent. After
 // maxRegionsPerAddress such refusals, a write without a required region is readdressed once, to the region that
 // responded last.
-func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.Response, o outcome, err error) {
-	t.request.Region = t.region
-	chosen := t.region != "" || t.unknownOutcome != nil
-	if t.namedWrite != nil && !chosen && e.targetRegion(true) == "" {
+func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.Response, o attemptOutcome, err error) {
+	t.request.Region = t.requiredRegion
+	chosen := t.requiredRegion != "" || t.unknownOutcomeErr != nil
+	if t.idempotentWrite != nil && !chosen && e.targetRegion(true) == "" {
 		t.client.probe(ctx, e) // learn which region serves the endpoint, so that a retry can go to the same region
 		if ctx.Err() != nil {
 			return response, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
@@ -153,9 +153,9 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 	}
 	for n := range 2 * maxRegionsPerAddress {
 		if !chosen && n%maxRegionsPerAddress == 0 {
-			t.request.Region = e.targetRegion(t.namedWrite != nil)
+			t.request.Region = e.targetRegion(t.idempotentWrite != nil)
 		}
-		if response, o, err = t.client.attempt(ctx, e, t.request); !errors.Is(err, errOtherRegion) {
+		if response, o, err = t.client.attempt(ctx, e, t.request); !errors.Is(err, errWrongRegion) {
 			break
 		}
 	}
@@ -164,18 +164,18 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 
 // restrictRetriesTo records that the write may have taken effect at dest, and directs all retries there, because only
 // that region knows the idempotency key. A write that is safe to retry in any region is not restricted.
-func (t *call) bindTo(dest destination, why error) {
-	t.unknownOutcome = cmp.Or(t.unknownOutcome, why)
-	if !t.retryAnywhere {
-		t.endpoints, t.region = []*endpoint{dest.endpoint}, dest.region
+func (t *call) restrictRetriesTo(dest destination, why error) {
+	t.unknownOutcomeErr = cmp.Or(t.unknownOutcomeErr, why)
+	if !t.canRetryInAnyRegion {
+		t.endpoints, t.requiredRegion = []*endpoint{dest.endpoint}, dest.region
 	}
 }
 
 // redirectToHomeRegion directs retries to the endpoints that may be in home, the region to which the key is pinned. It
 // excludes the endpoint e, which has refused the request. It reports whether any endpoint qualifies.
-func (t *call) redirectToHome(e *endpoint, home string) bool {
+func (t *call) redirectToHomeRegion(e *endpoint, home string) bool {
 	there := slices.DeleteFunc(t.client.orderedEndpoints(), func(o *endpoint) bool {
-		place := o.location()
+		place := o.locationRegion()
 		return o == e || place != home && place != "" // an endpoint of unknown location may be in the home region
 	})
 	if len(there) > 0 {
@@ -187,8 +187,8 @@ func (t *call) redirectToHome(e *endpoint, home string) bool {
 // timeoutError returns the error for a call whose context has ended.
 func (t *call) timeoutError(why error) error {
 	switch {
-	case t.unknownOutcome != nil:
-		return &unknownOutcomeError{t.unknownOutcome}
+	case t.unknownOutcomeErr != nil:
+		return &unknownOutcomeError{t.unknownOutcomeErr}
 	case t.lastErr != nil:
 		return fmt.Errorf("%w: %w", why, t.lastErr)
 	}

@@ -17,30 +17,30 @@ const claimOp, releaseOp = "handle.put", "handle.delete"
 
 // Claim adds a write that assigns a handle (a unique name) to claimant. The batch must then be sent with Atomic. Unlike
 // Session.Claim, the write fails with ErrTaken even if the same claimant already holds the handle.
-func (b *Batch) Claim(name, claimant string) { b.writeHandle(claimOp, name, claimant) }
+func (b *Batch) Claim(name, claimant string) { b.appendClaimOrRelease(claimOp, name, claimant) }
 
 // Release adds a write that frees a handle (a unique name) held by claimant. The batch must then be sent with Atomic.
-func (b *Batch) Release(name, claimant string) { b.writeHandle(releaseOp, name, claimant) }
+func (b *Batch) Release(name, claimant string) { b.appendClaimOrRelease(releaseOp, name, claimant) }
 
-func (b *Batch) writeHandle(op, name, claimant string) {
-	b.recordError(checkNames(claimant))
-	if b.nextOptions.hasRecordOptions() {
+func (b *Batch) appendClaimOrRelease(op, name, claimant string) {
+	b.recordError(checkUTF8(claimant))
+	if b.nextWriteOptions.hasExpiryOrIfExists() {
 		b.recordError(errors.New("the options Until, Forever and IfExists are not for handles"))
 	}
-	b.handles = append(b.handles, handleLine{index: b.Len(), op: op, name: name, claimant: claimant})
+	b.claimsAndReleases = append(b.claimsAndReleases, claimOrRelease{batchIndex: b.Len(), op: op, name: name, claimant: claimant})
 	b.appendLine(batchLine{Op: op, Key: name, Claimant: claimant})
 }
 
 // claimOrRelease is a write in a batch that claims or releases a handle (a unique name).
-type handleLine struct {
-	index              int // the position in the batch, starting at 0
+type claimOrRelease struct {
+	batchIndex         int // the position in the batch, starting at 0
 	op, name, claimant string
 }
 
 // keyAt returns the key of the write at index, or the unique name that the write claims or releases.
 func (b *Batch) keyAt(index int) string {
-	if i := slices.IndexFunc(b.handles, func(h handleLine) bool { return h.index == index }); i >= 0 {
-		return b.handles[i].name
+	if i := slices.IndexFunc(b.claimsAndReleases, func(h claimOrRelease) bool { return h.batchIndex == index }); i >= 0 {
+		return b.claimsAndReleases[i].name
 	}
 	return b.keys[index]
 }
@@ -50,16 +50,16 @@ func (b *Batch) keyAt(index int) string {
 //
 // The client cannot compare non-ASCII names, which have several equivalent spellings. So it omits a claim if the same
 // claimant also releases a name, and either name is non-ASCII.
-func (b *Batch) guardingClaims() []handleLine {
+func (b *Batch) deduplicatingClaims() []claimOrRelease {
 	// The map lines counts the writes of each name. The map releases has an entry for each claimant that releases a
 	// name; the value is true if such a name is non-ASCII.
 	lines, releases := map[string]int{}, map[string]bool{}
-	for _, h := range b.handles {
+	for _, h := range b.claimsAndReleases {
 		if lines[h.name]++; h.op == releaseOp {
 			releases[h.claimant] = releases[h.claimant] || hasNonASCII(h.name)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(b.handles), func(h handleLine) bool {
+	return slices.DeleteFunc(slices.Clone(b.claimsAndReleases), func(h claimOrRelease) bool {
 		beyond, released := releases[h.claimant]
 		return h.op != claimOp || lines[h.name] > 1 || released && (beyond || hasNonASCII(h.name))
 	})
@@ -75,7 +75,7 @@ const initialClaimTimeout = 3 * time.Second
 
 // attemptInAnyRegion makes one attempt of a write that is safe to repeat in any region: a data erasure, or a batch that
 // claims a unique name. It records whether the write may have taken effect.
-func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Response, outcome, error) {
+func (t *call) attemptInAnyRegion(ctx context.Context, e *endpoint) (request.Response, attemptOutcome, error) {
 	t.attemptTimeout = cmp.Or(t.attemptTimeout, initialClaimTimeout)
 	attemptCtx, cancel := context.WithTimeout(ctx, t.attemptTimeout)
 	defer cancel()
@@ -86,11 +86,11 @@ func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Respon
 	if errors.Is(err, ErrNotAcknowledged) && !t.isErasure() { // the claim of a unique name is final only once a quorum has stored it
 		o = outcomeUnknown
 	}
-	if t.unknownOutcome == nil && (o == outcomeUnknown || errors.As(err, new(routerRetryError))) {
-		t.unknownOutcome = hideReason(err)
+	if t.unknownOutcomeErr == nil && (o == outcomeUnknown || errors.As(err, new(routerRetryError))) {
+		t.unknownOutcomeErr = stripProblemType(err)
 	}
-	if t.namedWrite != nil && t.unknownOutcome != nil {
-		t.namedWrite.sentTo = destination{e, response.Region}
+	if t.idempotentWrite != nil && t.unknownOutcomeErr != nil {
+		t.idempotentWrite.sentTo = destination{e, response.Region}
 	}
 	return response, o, err
 }
@@ -102,7 +102,7 @@ func (e routerRetryError) Unwrap() error { return e.error }
 
 // stripProblemType returns an error with the text of err, in which errors.As finds no *Problem. It is for writes with
 // an unknown outcome, because callers take a *Problem to mean that nothing was written.
-func hideReason(err error) error {
+func stripProblemType(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
 	}
@@ -112,10 +112,10 @@ func hideReason(err error) error {
 // resolveRefusedRetry determines the result of an atomic batch whose first attempt got no response and whose retry was
 // refused. If a unique name that the batch claims is already held by the batch's own claimant, the first attempt
 // committed. After any other refusal the outcome is unknown, because the first attempt may still arrive and succeed.
-func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, err error) ([]Result, error) {
-	claim, p := takenClaim(claims, err)
+func (s *Session) resolveRefusedRetry(t *call, claims []claimOrRelease, count int, err error) ([]Result, error) {
+	claim, p := findRejectedClaim(claims, err)
 	if p == nil {
-		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", hideReason(err))}
+		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", stripProblemType(err))}
 	}
 	if p.Claimant != claim.claimant {
 		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", err)}
@@ -129,14 +129,14 @@ func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, e
 
 // findRejectedClaim returns the claim that err rejects because its name is taken, and the server's error response. The
 // response is nil for any other error.
-func takenClaim(claims []handleLine, err error) (handleLine, *Problem) {
+func findRejectedClaim(claims []claimOrRelease, err error) (claimOrRelease, *Problem) {
 	refusal, p := (*LineError)(nil), (*Problem)(nil)
 	if errors.Is(err, ErrTaken) && errors.As(err, &refusal) && errors.As(err, &p) {
 		for _, claim := range claims {
-			if claim.index == refusal.Line-1 {
+			if claim.batchIndex == refusal.Line-1 {
 				return claim, p
 			}
 		}
 	}
-	return handleLine{}, nil
+	return claimOrRelease{}, nil
 }

@@ -42,19 +42,19 @@ func (s *Session) PutProfile(ctx context.Context, key string, value any, opts ..
 
 // Counter returns the value of a counter, which is 0 if it was never written.
 func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
-	return parseCount(s.do(ctx, request.Read("counter", key)))
+	return parseCounterValue(s.do(ctx, request.Read("counter", key)))
 }
 
 // Add changes a counter by the given amount, which may be negative, and returns the new value. An amount of 0 only
 // reads the counter, and cannot be combined with Until, Forever or IfExists.
 func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option) (int64, error) {
-	if by == 0 && !(options{}).with(opts).hasRecordOptions() {
+	if by == 0 && !(options{}).with(opts).hasExpiryOrIfExists() {
 		return s.Counter(ctx, key)
 	}
-	return parseCount(s.do(ctx, request.Add(key, by), opts...))
+	return parseCounterValue(s.do(ctx, request.Add(key, by), opts...))
 }
 
-func parseCount(a request.Response, err error) (int64, error) {
+func parseCounterValue(a request.Response, err error) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
@@ -69,7 +69,7 @@ func (s *Session) Tags(ctx context.Context, key string) ([]string, error) {
 
 // AddTag adds a tag to a set. An addition wins over a concurrent removal.
 func (s *Session) AddTag(ctx context.Context, key, tag string, opts ...Option) error {
-	if err := checkNames(tag); err != nil {
+	if err := checkUTF8(tag); err != nil {
 		return err
 	}
 	return s.write(ctx, request.AddTag(key, tag), opts...)
@@ -77,7 +77,7 @@ func (s *Session) AddTag(ctx context.Context, key, tag string, opts ...Option) e
 
 // RemoveTag removes a tag from a set.
 func (s *Session) RemoveTag(ctx context.Context, key, tag string, opts ...Option) error {
-	if err := checkNames(tag); err != nil {
+	if err := checkUTF8(tag); err != nil {
 		return err
 	}
 	return s.write(ctx, request.RemoveTag(key, tag), opts...)
@@ -91,7 +91,7 @@ func (s *Session) Prefs(ctx context.Context, key string, into any) error {
 // PatchPrefs sets the given fields, and removes those whose value is nil or null. Other fields are unchanged.
 func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, opts ...Option) error {
 	body, err := json.Marshal(fields)
-	if err = cmp.Or(err, checkFields(fields)); err != nil {
+	if err = cmp.Or(err, checkFieldNamesUTF8(fields)); err != nil {
 		return err
 	}
 	return s.write(ctx, request.PatchPrefs(key, body), opts...)
@@ -114,7 +114,7 @@ func (s *Session) HandleNearby(ctx context.Context, name string) (claimant strin
 // ErrTaken, the result is the current holder. After ErrNotAcknowledged or ErrUnknown the outcome is unknown: call Claim
 // again.
 func (s *Session) Claim(ctx context.Context, name, claimant string, opts ...Option) (holder string, err error) {
-	if err := checkNames(claimant); err != nil {
+	if err := checkUTF8(claimant); err != nil {
 		return "", err
 	}
 	a, err := s.do(ctx, request.Claim(name, claimant), opts...)
@@ -127,7 +127,7 @@ func (s *Session) Claim(ctx context.Context, name, claimant string, opts ...Opti
 // Release frees a handle (a unique name). After ErrNotAcknowledged or ErrUnknown the name may still be held: call
 // Release again.
 func (s *Session) Release(ctx context.Context, name, claimant string, opts ...Option) error {
-	if err := checkNames(claimant); err != nil {
+	if err := checkUTF8(claimant); err != nil {
 		return err
 	}
 	_, err := s.do(ctx, request.Release(name, claimant), opts...)
@@ -145,7 +145,7 @@ func (b *Batch) Add(key string, by int64) {
 
 // PutProfile replaces a profile.
 func (b *Batch) PutProfile(key string, value any) {
-	b.appendLine(batchLine{Op: "profile.put", Key: key, Value: b.encode(value)})
+	b.appendLine(batchLine{Op: "profile.put", Key: key, Value: b.encodeValue(value)})
 }
 
 // AddTag adds a tag to a set.
@@ -158,8 +158,8 @@ func (b *Batch) RemoveTag(key, tag string) {
 
 // PatchPrefs sets fields, and removes those that are nil or null.
 func (b *Batch) PatchPrefs(key string, fields any) {
-	b.recordError(checkFields(fields))
-	b.appendLine(batchLine{Op: "prefs.patch", Key: key, Value: b.encode(fields)})
+	b.recordError(checkFieldNamesUTF8(fields))
+	b.appendLine(batchLine{Op: "prefs.patch", Key: key, Value: b.encodeValue(fields)})
 }
 
 // Splice appends a write that applies the edit e to a text record.

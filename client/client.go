@@ -16,11 +16,11 @@ import (
 
 // Client sends requests to the regions. It is safe for concurrent use.
 type Client struct {
-	cfg         Config
-	probeClient *http.Client
-	endpoints   []*endpoint
-	namedWrites namedWrites
-	pins        pinCache
+	cfg              Config
+	probeClient      *http.Client
+	endpoints        []*endpoint
+	idempotentWrites idempotentWriteCache
+	pinnedPrefixes   pinnedPrefixCache
 }
 
 // New returns a client. It connects when it is first used.
@@ -35,7 +35,7 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{cfg: cfg, probeClient: withoutKeepAlives(*cfg.HTTP)}
 	if cfg.CAFile != "" {
-		if err := cmp.Or(reloadCAFile(c.cfg.HTTP, cfg.CAFile), reloadCAFile(c.probeClient, cfg.CAFile)); err != nil {
+		if err := cmp.Or(enableCAFileReload(c.cfg.HTTP, cfg.CAFile), enableCAFileReload(c.probeClient, cfg.CAFile)); err != nil {
 			return nil, err
 		}
 	}
@@ -67,25 +67,25 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 		defer cancel()
 	}
 	r := t.request
-	t.client, t.region = c, r.Region
-	t.endpoints = endpointsIn(cmp.Or(r.Region, c.pins.home(t.keys...)), c.orderedEndpoints())
+	t.client, t.requiredRegion = c, r.Region
+	t.endpoints = endpointsInRegionOrAll(cmp.Or(r.Region, c.pinnedPrefixes.homeRegionOf(t.keys...)), c.orderedEndpoints())
 	switch {
 	case r.IsRead(), t.isErasure(): // no Idempotency-Key: an erasure finishes only after the stored idempotency keys have expired
 	case r.IdempotencyKey == "":
 		t.request.IdempotencyKey = rand.Text()
 	default:
 		name := r.IdempotencyKey + "\n" + r.Region // a batch may be split across regions, and each part is tracked separately
-		t.namedWrite = c.namedWrites.acquire(name)
-		defer c.namedWrites.release(name)
+		t.idempotentWrite = c.idempotentWrites.acquire(name)
+		defer c.idempotentWrites.release(name)
 		select {
-		case t.namedWrite.lock <- struct{}{}:
-			defer func() { <-t.namedWrite.lock }()
+		case t.idempotentWrite.lock <- struct{}{}:
+			defer func() { <-t.idempotentWrite.lock }()
 		case <-ctx.Done():
 			return request.Response{}, &unknownOutcomeError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
 		}
-		if at := t.namedWrite.sentTo; at.endpoint != nil {
-			t.pending = t.namedWrite.pending
-			t.bindTo(at, fmt.Errorf("an earlier call with this name went to %s", at.endpoint.address))
+		if at := t.idempotentWrite.sentTo; at.endpoint != nil {
+			t.attemptMayStillArrive = t.idempotentWrite.attemptMayStillArrive
+			t.restrictRetriesTo(at, fmt.Errorf("an earlier call with this name went to %s", at.endpoint.address))
 		}
 	}
 	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {

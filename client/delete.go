@@ -21,10 +21,10 @@ func (s *Session) Delete(ctx context.Context, class Class, key string, opts ...O
 // Delete deletes a record.
 func (b *Batch) Delete(class Class, key string) {
 	b.recordError(checkDeletableClass(class))
-	b.appendLine(batchLine{Op: string(class) + deleteOp, Key: key})
+	b.appendLine(batchLine{Op: string(class) + deleteOpSuffix, Key: key})
 }
 
-const deleteOp = ".delete"
+const deleteOpSuffix = ".delete"
 
 // Expires returns the expiry of a record, or the zero time if it has none. If a record of class profile or prefs does
 // not exist, the error is ErrNotFound. Use Read to get the expiry together with the content.

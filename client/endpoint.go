@@ -12,12 +12,12 @@ import (
 type endpoint struct {
 	address string
 
-	mu           sync.Mutex
-	region       string        // the region that last responded at this address
-	router       string        // the region of the router that forwarded the last response; "" if there was no router
-	multiRegion  bool          // several regions may respond here, because the address is a router or a proxy
-	probeBackoff time.Duration // the interval between probes; 0 while the endpoint is available
-	nextProbe    time.Time
+	mu                sync.Mutex
+	lastServingRegion string        // the region that last responded at this address
+	routerRegion      string        // the region of the router that forwarded the last response; "" if there was no router
+	multiRegion       bool          // several regions may respond here, because the address is a router or a proxy
+	probeBackoff      time.Duration // the interval between probes; 0 while the endpoint is available
+	nextProbe         time.Time
 }
 
 func newEndpoint(address string) *endpoint {
@@ -48,20 +48,20 @@ func (e *endpoint) isAvailable() bool {
 func (e *endpoint) recordResponder(region, router string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if router != "" || region != "" && e.region != "" && region != e.region {
+	if router != "" || region != "" && e.lastServingRegion != "" && region != e.lastServingRegion {
 		e.multiRegion = true
 	}
 	if region != "" {
-		e.region = region
+		e.lastServingRegion = region
 	}
-	e.router = router
+	e.routerRegion = router
 }
 
-// location returns the region in which the endpoint is located, or "" if that is not known yet.
-func (e *endpoint) location() string {
+// locationRegion returns the region in which the endpoint is located, or "" if that is not known yet.
+func (e *endpoint) locationRegion() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return cmp.Or(e.router, e.region)
+	return cmp.Or(e.routerRegion, e.lastServingRegion)
 }
 
 // isMultiRegion reports whether successive requests to the endpoint may reach different regions.
@@ -80,7 +80,7 @@ func (e *endpoint) targetRegion(named bool) string {
 	if e.multiRegion && !named {
 		return ""
 	}
-	return e.region
+	return e.lastServingRegion
 }
 
 // checkAvailability reports whether the endpoint is available and, if it is not, whether the caller must send a health

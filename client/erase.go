@@ -59,7 +59,7 @@ type Matched struct {
 func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
 	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
 	t.request.Path = request.PreviewPath
-	if err := checkNames(t.keys...); err != nil {
+	if err := checkUTF8(t.keys...); err != nil {
 		return Matched{}, fmt.Errorf("client: %w", err)
 	}
 	response, err := c.do(ctx, t)
@@ -85,13 +85,13 @@ func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id
 	if c.cfg.Ack == All {
 		o.ack = All
 	}
-	if o = o.with(opts); o.idempotencyKey != "" || o.hasRecordOptions() {
+	if o = o.with(opts); o.idempotencyKey != "" || o.hasExpiryOrIfExists() {
 		return "", errors.New("client: the options Once, Until, Forever and IfExists are not for erasures")
 	}
-	if err := checkNames(keys...); err != nil {
+	if err := checkUTF8(keys...); err != nil {
 		return "", fmt.Errorf("client: %w", err)
 	}
-	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: keys, retryAnywhere: true}
+	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: keys, canRetryInAnyRegion: true}
 	if err := o.apply(&t.request); err != nil {
 		return "", err
 	}
@@ -99,7 +99,7 @@ func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id
 	if p := (*Problem)(nil); errors.Is(err, ErrNotAcknowledged) && errors.As(err, &p) {
 		return p.ID, err
 	}
-	if err != nil && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
+	if err != nil && t.unknownOutcomeErr != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
 		return "", &unknownOutcomeError{err}
 	}
 	e, err := parseErasure(response, err)
@@ -146,8 +146,8 @@ func (e Erasure) equal(f Erasure) bool {
 // isErasure reports whether the request starts, previews or queries an erasure.
 func (t *call) isErasure() bool { return request.IsErasurePath(t.request.Path) }
 
-// readErasure parses the HTTP response to an erasure request. It returns the whole body as the Value.
-func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Response, error) {
+// parseErasureResponse parses the HTTP response to an erasure request. It returns the whole body as the Value.
+func (e *endpoint) parseErasureResponse(resp *http.Response, body []byte) (request.Response, error) {
 	response, err := request.Request{}.ParseResponse(resp, body)
 	if errors.Is(err, request.Reason("no-route")) {
 		err = fmt.Errorf("%w: the region at %s knows no erasures", ErrOlderBuild, e.address)

@@ -30,14 +30,14 @@ const (
 
 // feedConn is one connection to GET /changes.
 type feedConn struct {
-	endpoint         *endpoint
-	ctx              context.Context
-	cancel           context.CancelFunc
-	idleTimer        *time.Timer // cancels ctx if the endpoint sends nothing for too long
-	body             io.ReadCloser
-	openedAt         time.Time
-	vector           string // the region's version vector when the feed was opened
-	servesPinnedKeys bool   // some watched keys are pinned to the serving region, so only that region reports their changes
+	endpoint             *endpoint
+	ctx                  context.Context
+	cancel               context.CancelFunc
+	idleTimer            *time.Timer // cancels ctx if the endpoint sends nothing for too long
+	body                 io.ReadCloser
+	openedAt             time.Time
+	initialVersionVector string // the region's version vector when the feed was opened
+	servesPinnedKeys     bool   // some watched keys are pinned to the serving region, so only that region reports their changes
 }
 
 // Read implements io.Reader. The idle timer runs only during Read, so that a slow caller does not trigger it.
@@ -63,7 +63,7 @@ func (f *feedConn) close() {
 func (w *watchState) orderedEndpoints() []*endpoint {
 	var home, others []*endpoint
 	for _, e := range w.session.client.orderedEndpoints() {
-		if slices.Contains(w.homes, e.location()) && e.isAvailable() {
+		if slices.Contains(w.pinnedKeyRegions, e.locationRegion()) && e.isAvailable() {
 			home = append(home, e)
 		} else {
 			others = append(others, e)
@@ -78,9 +78,9 @@ func (w *watchState) orderedEndpoints() []*endpoint {
 func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err error) {
 	endpoints, older, lacking := w.orderedEndpoints(), 0, false
 	for i, e := range endpoints {
-		homes := w.homes
-		switch f, err = w.attempt(ctx, e, i == len(endpoints)-1); {
-		case err == nil && homes == nil && !f.servesPinnedKeys && slices.ContainsFunc(w.homes, w.session.client.hasEndpointIn):
+		homes := w.pinnedKeyRegions
+		switch f, err = w.openFeed(ctx, e, i == len(endpoints)-1); {
+		case err == nil && homes == nil && !f.servesPinnedKeys && slices.ContainsFunc(w.pinnedKeyRegions, w.session.client.hasEndpointIn):
 			f.close()
 			return w.connect(ctx)
 		case err == nil:
@@ -102,7 +102,7 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 
 // openFeed opens a change feed at the endpoint e. It waits for readTimeout, or for Config.RequestTimeout if no other endpoint
 // is left to try.
-func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
+func (w *watchState) openFeed(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout
 	if last {
 		timeout = c.cfg.Timeout
@@ -141,8 +141,8 @@ func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Resp
 	}
 	f.endpoint.setAvailable(true)
 	if homes := resp.Header.Get("X-Pinned-To"); homes != "" {
-		w.homes = strings.Split(homes, ",")
+		w.pinnedKeyRegions = strings.Split(homes, ",")
 	}
-	f.vector, f.servesPinnedKeys = resp.Header.Get("X-Version-Vector"), slices.Contains(w.homes, region)
+	f.initialVersionVector, f.servesPinnedKeys = resp.Header.Get("X-Version-Vector"), slices.Contains(w.pinnedKeyRegions, region)
 	return nil
 }

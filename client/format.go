@@ -12,7 +12,7 @@ import (
 
 // checkFormatSupported asks the endpoint for its data format version, and returns an error if that is too old for the
 // request. The result is not cached, because a server behind a proxy can be downgraded without the client noticing.
-func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (response request.Response, err error) {
+func (c *Client) checkFormatSupported(ctx context.Context, e *endpoint, r request.Request) (response request.Response, err error) {
 	if r.RequiredFormat() == 0 {
 		return response, nil
 	}
@@ -30,13 +30,13 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.RequiredFormat() {
 		return response, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
-			ErrOlderBuild, e.address, featuresOf(r.RequiredFormat()), health.Path, request.FormatHeader, r.RequiredFormat())
+			ErrOlderBuild, e.address, describeFormatFeatures(r.RequiredFormat()), health.Path, request.FormatHeader, r.RequiredFormat())
 	}
 	return response, nil
 }
 
-// featuresOf names the features that version introduced, for error messages.
-func featuresOf(version format.Version) string {
+// describeFormatFeatures names the features that version introduced, for error messages.
+func describeFormatFeatures(version format.Version) string {
 	if version == format.Atomic {
 		return "atomic batches"
 	}

@@ -56,14 +56,14 @@ func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region s
 	if r.Region = region; region != "" {
 		return s.readPage(ctx, r)
 	}
-	r.Region = s.client.firstKnownHome(prefix)
+	r.Region = s.client.firstKnownHomeRegion(prefix)
 	p, err := s.readPage(ctx, r)
 	for pinned, home := range p.Pinned {
 		if strings.HasPrefix(of.Prefix, pinned) {
-			s.client.pins.learn(&Problem{Prefix: pinned, Home: home}, prefix[0].pinnableKey())
+			s.client.pinnedPrefixes.updateFromProblem(&Problem{Prefix: pinned, Home: home}, prefix[0].routingKey())
 		}
 	}
-	if home := s.client.firstKnownHome(prefix); err == nil && home != r.Region {
+	if home := s.client.firstKnownHomeRegion(prefix); err == nil && home != r.Region {
 		r.Region = home
 		return s.readPage(ctx, r)
 	}

@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	maxEditBytes = 256 << 10 // the size limit of an edit request
-	maxPartBytes = 64 << 10  // the size limit of each part of a split edit; older servers accept no more
-	maxTextChars = 1_000_000 // the length limit of a text, in characters
-	errTooLarge  = request.Reason("too-large")
+	maxEditBytes     = 256 << 10 // the size limit of an edit request
+	maxEditPartBytes = 64 << 10  // the size limit of each part of a split edit; older servers accept no more
+	maxTextChars     = 1_000_000 // the length limit of a text, in characters
+	errTooLarge      = request.Reason("too-large")
 )
 
 // spliceInParts sends an edit that is too large for one request in several parts. The end of the inserted text is sent
@@ -31,7 +31,7 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	e.Seen = cmp.Or(e.Seen, read.Version)
 	var late error
 	for i, part := range splitEdit(key, e) {
-		now, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withPartSuffix(i)))
+		now, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withIdempotencyKeySuffix(i)))
 		switch {
 		case errors.Is(err, ErrNotAcknowledged): // this part of the edit was committed, so continue
 			late = err
@@ -44,8 +44,8 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	return now, late
 }
 
-// withPartSuffix returns an option that appends the part number i to the idempotency key, if the edit has one.
-func withPartSuffix(i int) Option {
+// withIdempotencyKeySuffix returns an option that appends the part number i to the idempotency key, if the edit has one.
+func withIdempotencyKeySuffix(i int) Option {
 	return func(o *options) {
 		if o.idempotencyKey != "" {
 			o.idempotencyKey = fmt.Sprintf("%s/%d", o.idempotencyKey, i)
@@ -60,7 +60,7 @@ func splitEdit(key string, e Edit) []Edit {
 	for middle > 0 && !utf8.RuneStart(e.Insert[middle]) {
 		middle--
 	}
-	if middle == 0 || len(request.Splice(key, e).Body) <= maxPartBytes {
+	if middle == 0 || len(request.Splice(key, e).Body) <= maxEditPartBytes {
 		return []Edit{e}
 	}
 	first, second := e, e

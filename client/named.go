@@ -6,25 +6,25 @@ import (
 )
 
 // maxIdempotentWrites limits the number of idempotency keys (see Once) for which a client remembers the region.
-const maxNamedWrites = 10_000
+const maxIdempotentWrites = 10_000
 
 // idempotentWriteCache remembers to which region each recent write with an application-chosen idempotency key (see
 // Once) was sent. Regions do not share these keys, so a retry must go to the same region.
-type namedWrites struct {
-	mu     sync.Mutex
-	writes map[string]*namedWrite
-	idle   list.List // the idempotency keys with no call in progress, least recently used first
+type idempotentWriteCache struct {
+	mu      sync.Mutex
+	writes  map[string]*idempotentWrite
+	idleLRU list.List // the idempotency keys with no call in progress, least recently used first
 }
 
 // idempotentWrite is the state shared by all calls that use the same application-chosen idempotency key (see Once).
-type namedWrite struct {
+type idempotentWrite struct {
 	lock   chan struct{} // serializes calls with the same idempotency key, which could otherwise commit in two regions
 	sentTo destination   // where the write was or may have been committed; zero if it had no effect
 
-	pending bool // an attempt got no response, and may still arrive
+	attemptMayStillArrive bool // an attempt got no response, and may still arrive
 
 	// The cache's mutex guards the following fields.
-	calls       int           // the number of calls that hold or wait for the lock
+	activeCalls int           // the number of calls that hold or wait for the lock
 	idleElement *list.Element // the write's element in the cache's LRU list; nil while a call is active
 }
 
@@ -35,19 +35,19 @@ type destination struct {
 }
 
 // acquire returns the state for the idempotency key name, creating it if necessary. The caller must call release.
-func (n *namedWrites) acquire(name string) *namedWrite {
+func (n *idempotentWriteCache) acquire(name string) *idempotentWrite {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w := n.writes[name]
 	if w == nil {
-		w = &namedWrite{lock: make(chan struct{}, 1)}
+		w = &idempotentWrite{lock: make(chan struct{}, 1)}
 		if n.writes == nil {
-			n.writes = map[string]*namedWrite{}
+			n.writes = map[string]*idempotentWrite{}
 		}
 		n.writes[name] = w
 	}
-	if w.calls++; w.idleElement != nil {
-		n.idle.Remove(w.idleElement)
+	if w.activeCalls++; w.idleElement != nil {
+		n.idleLRU.Remove(w.idleElement)
 		w.idleElement = nil
 	}
 	return w
@@ -55,19 +55,19 @@ func (n *namedWrites) acquire(name string) *namedWrite {
 
 // release undoes one acquire. When no call uses the idempotency key any more, its state stays cached only if the write
 // may have taken effect.
-func (n *namedWrites) release(name string) {
+func (n *idempotentWriteCache) release(name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w := n.writes[name]
-	if w.calls--; w.calls > 0 {
+	if w.activeCalls--; w.activeCalls > 0 {
 		return
 	}
 	if w.sentTo.endpoint == nil {
 		delete(n.writes, name)
 		return
 	}
-	w.idleElement = n.idle.PushBack(name)
-	if n.idle.Len() > maxNamedWrites {
-		delete(n.writes, n.idle.Remove(n.idle.Front()).(string))
+	w.idleElement = n.idleLRU.PushBack(name)
+	if n.idleLRU.Len() > maxIdempotentWrites {
+		delete(n.writes, n.idleLRU.Remove(n.idleLRU.Front()).(string))
 	}
 }

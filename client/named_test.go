@@ -7,7 +7,7 @@ import (
 
 // What is under way is remembered, and what was used last, however many writes come meanwhile.
 func TestNamed_RemembersTheLastOnes(t *testing.T) {
-	var n namedWrites
+	var n idempotentWriteCache
 	made := destination{region: "us", endpoint: newEndpoint("http://us")}
 	use := func(name string) {
 		n.acquire(name).sentTo = made
@@ -15,9 +15,9 @@ func TestNamed_RemembersTheLastOnes(t *testing.T) {
 	}
 	use("repeated")
 	long := n.acquire("long")
-	for i := range 3 * maxNamedWrites {
+	for i := range 3 * maxIdempotentWrites {
 		use(strconv.Itoa(i))
-		if i%(maxNamedWrites/2) == 0 {
+		if i%(maxIdempotentWrites/2) == 0 {
 			use("repeated")
 		}
 	}
@@ -31,7 +31,7 @@ func TestNamed_RemembersTheLastOnes(t *testing.T) {
 	}
 	n.acquire("had no effect")
 	n.release("had no effect")
-	if len(n.writes) != maxNamedWrites || n.idle.Len() != maxNamedWrites {
-		t.Errorf("%d writes are remembered, %d of them without a call, want %d", len(n.writes), n.idle.Len(), maxNamedWrites)
+	if len(n.writes) != maxIdempotentWrites || n.idleLRU.Len() != maxIdempotentWrites {
+		t.Errorf("%d writes are remembered, %d of them without a call, want %d", len(n.writes), n.idleLRU.Len(), maxIdempotentWrites)
 	}
 }

@@ -52,8 +52,8 @@ func (o options) with(opts []Option) options {
 	return o
 }
 
-// hasRecordOptions reports whether Until, Forever or IfExists is set.
-func (o options) hasRecordOptions() bool { return o.expires != "" || o.ifExists }
+// hasExpiryOrIfExists reports whether Until, Forever or IfExists is set.
+func (o options) hasExpiryOrIfExists() bool { return o.expires != "" || o.ifExists }
 
 // apply validates the options and copies them into the write request r.
 func (o options) apply(r *request.Request) error {

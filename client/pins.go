@@ -10,35 +10,35 @@ import (
 
 // pinnedPrefixCache remembers which key prefixes are pinned to (stored only in) which region, as learned from
 // responses.
-type pinCache struct {
-	mu    sync.Mutex
-	homes map[string]string // the region to which each key prefix is pinned
+type pinnedPrefixCache struct {
+	mu             sync.Mutex
+	regionByPrefix map[string]string // the region to which each key prefix is pinned
 }
 
 // updateFromProblem caches that problem.Prefix is pinned to the region problem.Home. Servers report the longest
 // matching prefix, so any longer cached prefix of the given keys is stale and is dropped.
-func (p *pinCache) learn(problem *Problem, keys ...string) {
+func (p *pinnedPrefixCache) updateFromProblem(problem *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.homes == nil {
-		p.homes = map[string]string{}
+	if p.regionByPrefix == nil {
+		p.regionByPrefix = map[string]string{}
 	}
 	for _, key := range keys {
 		for n := len(key); n > len(problem.Prefix) && strings.HasPrefix(key, problem.Prefix); n-- {
-			delete(p.homes, key[:n])
+			delete(p.regionByPrefix, key[:n])
 		}
 	}
-	p.homes[problem.Prefix] = problem.Home
+	p.regionByPrefix[problem.Prefix] = problem.Home
 }
 
 // homeRegionOf returns the region to which one of the keys is pinned, or "" if none is known to be pinned. It uses the
 // first key with a cached prefix, and that key's longest prefix.
-func (p *pinCache) home(keys ...string) string {
+func (p *pinnedPrefixCache) homeRegionOf(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, key := range keys {
 		for n := len(key); n > 0; n-- {
-			if home, ok := p.homes[key[:n]]; ok {
+			if home, ok := p.regionByPrefix[key[:n]]; ok {
 				return home
 			}
 		}
@@ -48,7 +48,7 @@ func (p *pinCache) home(keys ...string) string {
 
 // routingKeyFromPath returns the record key in a request path, for looking up the region to which the key is pinned. It
 // returns "" for a batch, and for a handle (a unique name), which is never pinned.
-func pinnableKey(path string) string {
+func routingKeyFromPath(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
@@ -58,9 +58,9 @@ func pinnableKey(path string) string {
 	return key
 }
 
-// endpointsIn returns the endpoints located in the region home, or all endpoints if none is known to be there.
-func endpointsIn(home string, endpoints []*endpoint) []*endpoint {
-	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.location() != home })
+// endpointsInRegionOrAll returns the endpoints located in the region home, or all endpoints if none is known to be there.
+func endpointsInRegionOrAll(home string, endpoints []*endpoint) []*endpoint {
+	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.locationRegion() != home })
 	if home == "" || len(there) == 0 {
 		return endpoints
 	}
@@ -71,9 +71,9 @@ func endpointsIn(home string, endpoints []*endpoint) []*endpoint {
 // unknown.
 func (c *Client) hasEndpointIn(region string) bool {
 	return slices.ContainsFunc(c.endpoints, func(e *endpoint) bool {
-		if e.location() == "" {
+		if e.locationRegion() == "" {
 			c.probe(context.Background(), e)
 		}
-		return e.location() == region
+		return e.locationRegion() == region
 	})
 }

@@ -33,14 +33,14 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 	}
 	var lines bytes.Buffer
 	for _, ref := range refs {
-		if err := errors.Join(checkNames(ref.Key), json.NewEncoder(&lines).Encode(ref)); err != nil {
+		if err := errors.Join(checkUTF8(ref.Key), json.NewEncoder(&lines).Encode(ref)); err != nil {
 			return nil, err
 		}
 	}
 	r := request.ReadMany(lines.Bytes())
-	r.Region = s.client.firstKnownHome(refs)
+	r.Region = s.client.firstKnownHomeRegion(refs)
 	records, err := s.readRecords(ctx, r, refs)
-	if home := s.client.firstKnownHome(refs); err == nil && home != r.Region {
+	if home := s.client.firstKnownHomeRegion(refs); err == nil && home != r.Region {
 		r.Region = home
 		return s.readRecords(ctx, r, refs)
 	}
@@ -66,7 +66,7 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 			records[i].Err = p
 		}
 		if errors.Is(p, ErrPinned) {
-			s.client.pins.learn(p, ref.pinnableKey())
+			s.client.pinnedPrefixes.updateFromProblem(p, ref.routingKey())
 		}
 	}
 	return records, nil
@@ -74,14 +74,16 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 
 // routingKey returns the key for looking up the region to which the record is pinned. It returns "" for a handle (a
 // unique name), which is never pinned.
-func (r Ref) pinnableKey() string { return pinnableKey(request.Read(string(r.Class), r.Key).Path) }
+func (r Ref) routingKey() string {
+	return routingKeyFromPath(request.Read(string(r.Class), r.Key).Path)
+}
 
 // firstKnownHomeRegion returns the first region to which one of the records is known to be pinned. It skips regions in
 // which the client has no address, and returns "" if it finds none.
-func (c *Client) firstKnownHome(refs []Ref) string {
+func (c *Client) firstKnownHomeRegion(refs []Ref) string {
 	tried := map[string]bool{"": true}
 	for _, ref := range refs {
-		home := c.pins.home(ref.pinnableKey())
+		home := c.pinnedPrefixes.homeRegionOf(ref.routingKey())
 		if !tried[home] && c.hasEndpointIn(home) {
 			return home
 		}

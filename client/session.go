@@ -16,8 +16,8 @@ import (
 type Session struct {
 	client *Client
 
-	mu   sync.Mutex
-	seen crdt.Vector
+	mu            sync.Mutex
+	versionVector crdt.Vector
 }
 
 // Session resumes a session from the string that Session.Seen returned, or starts a new session if seen is empty.
@@ -26,7 +26,7 @@ func (c *Client) Session(seen string) (*Session, error) {
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
-	return &Session{client: c, seen: vector}, nil
+	return &Session{client: c, versionVector: vector}, nil
 }
 
 // Seen returns the session's version vector as a string of about 100 bytes. Store it for the user's next request, in a
@@ -34,24 +34,24 @@ func (c *Client) Session(seen string) (*Session, error) {
 func (s *Session) Seen() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.seen.String()
+	return s.versionVector.String()
 }
 
 // Reset clears the session's version vector, so that later reads may return older data than earlier ones.
 func (s *Session) Reset() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seen = crdt.Vector{}
+	s.versionVector = crdt.Vector{}
 }
 
 // do sends the request with retries, and merges the version vector of the response into the session.
 func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (request.Response, error) {
-	return s.run(ctx, &call{request: r, keys: []string{pinnableKey(r.Path)}}, opts)
+	return s.runCall(ctx, &call{request: r, keys: []string{routingKeyFromPath(r.Path)}}, opts)
 }
 
 // runCall sends the call's request with retries, and merges the version vector of the response into the session. The
 // caller can inspect the call's retry state afterwards.
-func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Response, error) {
+func (s *Session) runCall(ctx context.Context, t *call, opts []Option) (request.Response, error) {
 	r := &t.request
 	if !r.IsRead() {
 		if err := (options{ack: s.client.cfg.Ack}).with(opts).apply(r); err != nil {
@@ -79,8 +79,8 @@ func (s *Session) mergeVector(vector string) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seen = s.seen.Clone()
-	s.seen.Join(shown)
+	s.versionVector = s.versionVector.Clone()
+	s.versionVector.Join(shown)
 }
 
 func (s *Session) read(ctx context.Context, r request.Request, into any) error {

@@ -44,14 +44,14 @@ func parseStock(a request.Response, err error) (Stock, error) {
 }
 
 // AddStock puts units on sale.
-func (b *Batch) AddStock(key string, units int64) { b.writeStock("stock.add", key, units) }
+func (b *Batch) AddStock(key string, units int64) { b.appendStockWrite("stock.add", key, units) }
 
 // TakeStock appends a write that removes the requested number of units from a stock: all of them or none. If the write
 // fails with ErrEscrowUnavailable, Session.Do does not retry it in another region.
-func (b *Batch) TakeStock(key string, units int64) { b.writeStock("stock.take", key, units) }
+func (b *Batch) TakeStock(key string, units int64) { b.appendStockWrite("stock.take", key, units) }
 
-func (b *Batch) writeStock(op, key string, units int64) {
-	if b.nextOptions.hasRecordOptions() {
+func (b *Batch) appendStockWrite(op, key string, units int64) {
+	if b.nextWriteOptions.hasExpiryOrIfExists() {
 		b.recordError(errors.New("the options Until, Forever and IfExists are not for stock"))
 	}
 	b.appendLine(batchLine{Op: op, Key: key, By: &units})

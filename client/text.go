@@ -36,7 +36,7 @@ func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 func (s *Session) Splice(ctx context.Context, key string, e Edit, opts ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
 	if size <= maxEditBytes {
-		if now, err := s.splice(ctx, key, e, opts); size <= maxPartBytes || !errors.Is(err, errTooLarge) || errors.Is(err, ErrUnknown) {
+		if now, err := s.splice(ctx, key, e, opts); size <= maxEditPartBytes || !errors.Is(err, errTooLarge) || errors.Is(err, ErrUnknown) {
 			return now, err
 		}
 	}

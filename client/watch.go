@@ -44,14 +44,14 @@ func (s *Session) Watch(ctx context.Context, prefixes ...string) iter.Seq2[Chang
 func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := &watchState{session: s, prefixes: prefixes, lastEventID: version, yield: yield}
-		if err := w.run(ctx); !errors.Is(err, errStopped) && ctx.Err() == nil {
+		if err := w.run(ctx); !errors.Is(err, errIterationStopped) && ctx.Err() == nil {
 			yield(Change{}, err)
 		}
 	}
 }
 
-// errStopped means that the caller has broken out of its range loop.
-var errStopped = errors.New("the caller has stopped")
+// errIterationStopped means that the caller has broken out of its range loop.
+var errIterationStopped = errors.New("the caller has stopped")
 
 // watchState is the state of one Watch iteration, across any number of connections.
 type watchState struct {
@@ -59,8 +59,8 @@ type watchState struct {
 	prefixes []string
 	yield    func(Change, error) bool
 
-	lastEventID string   // the id of the last event; "" if there is none
-	homes       []string // the regions to which some of the watched keys are pinned
+	lastEventID      string   // the id of the last event; "" if there is none
+	pinnedKeyRegions []string // the regions to which some of the watched keys are pinned
 }
 
 // run follows the feed, reconnecting with backoff, until ctx ends or an error is permanent.
@@ -73,7 +73,7 @@ func (w *watchState) run(ctx context.Context) error {
 			return err
 		case err == nil:
 			begun := time.Now()
-			if err := w.follow(f); err != nil {
+			if err := w.followFeed(f); err != nil {
 				return err
 			}
 			if served = true; time.Since(begun) > maxBackoff {
@@ -87,10 +87,10 @@ func (w *watchState) run(ctx context.Context) error {
 }
 
 // followFeed yields the changes from the feed connection until it ends, and then closes it.
-func (w *watchState) follow(f *feedConn) error {
+func (w *watchState) followFeed(f *feedConn) error {
 	defer f.close()
-	if w.lastEventID != "" && f.servesPinnedKeys && !w.emit(Change{Start: true, Version: w.lastEventID}, f.vector) {
-		return errStopped
+	if w.lastEventID != "" && f.servesPinnedKeys && !w.emit(Change{Start: true, Version: w.lastEventID}, f.initialVersionVector) {
+		return errIterationStopped
 	}
 	for e, err := range request.Events(f) {
 		if err != nil || f.ctx.Err() != nil {
@@ -103,7 +103,7 @@ func (w *watchState) follow(f *feedConn) error {
 			}
 		}
 		if (change.Start || change.Key != "") && !w.emit(change, e.ID) {
-			return errStopped
+			return errIterationStopped
 		}
 		if e.ID != "" {
 			w.lastEventID = e.ID
