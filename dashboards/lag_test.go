@@ -40,7 +40,7 @@ func TestLag_RemainsSmallInACutWithRelay(t *testing.T) {
 	if most >= limit {
 		t.Errorf("want less than %.0f s", limit)
 	}
-	if l := way(shown[len(shown)-1], "us", "eu"); !l.Relayed || l.Via != "ap" || l.NoContact {
+	if l := way(shown[len(shown)-1], "us", "eu"); !l.Relayed || l.ViaRegion != "ap" || l.SourceUnreachable {
 		t.Errorf("the link is %+v, want it relayed by ap", l)
 	}
 	if alerts := s.samples(t, `ALERTS{alertname="PangeaBehind"}`); len(alerts) > 0 {
@@ -55,7 +55,7 @@ func TestLag_FiresTheAlertInACutWithoutRelay(t *testing.T) {
 	s := watch(t, w)
 	shown := w.cutUnderLoad(t, func() { s.lasts(t, `ALERTS{alertname="PangeaBehind",alertstate="firing",region="eu",origin="us"}`) })
 	s.agrees(t, shown)
-	if l := way(shown[len(shown)-1], "us", "eu"); l.Relayed || l.NoContact || *l.LagSeconds < 60 || l.Writes == 0 {
+	if l := way(shown[len(shown)-1], "us", "eu"); l.Relayed || l.SourceUnreachable || *l.LagSeconds < 60 || l.UnappliedWrites == 0 {
 		t.Errorf("the link is %+v, want writes that are missing for over a minute", l)
 	}
 }

@@ -15,24 +15,24 @@ import (
 )
 
 // RegionReply is a region's response, successful or not, to a request that the console made on behalf of the browser.
-type Reply struct {
-	Region  string          `json:"region"`
-	Status  int             `json:"status"`
-	Seconds float64         `json:"seconds"`           // the duration of the request
-	Body    json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
-	Expires string          `json:"expires,omitempty"` // the record's expiry, from the header X-Expires
+type RegionReply struct {
+	Region          string          `json:"region"`
+	Status          int             `json:"status"`
+	DurationSeconds float64         `json:"seconds"`           // the duration of the request
+	Body            json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
+	Expires         string          `json:"expires,omitempty"` // the record's expiry, from the header X-Expires
 }
 
 const (
-	maxRegionRequests = 16      // the maximum number of browser requests that wait for regions at once
-	maxReplyBytes     = 4 << 20 // the size limit of a region's response
-	replyTimeout      = 10 * time.Second
-	readTimeout       = 3 * time.Second // short, so that a hung region does not delay the results of the others
+	maxConcurrentRegionRequests = 16      // the maximum number of browser requests that wait for regions at once
+	maxReplyBytes               = 4 << 20 // the size limit of a region's response
+	replyTimeout                = 10 * time.Second
+	readTimeout                 = 3 * time.Second // short, so that a hung region does not delay the results of the others
 )
 
 // callRegion sends the request directly to a region. It bypasses the simulated network, so it works during an injected
 // partition.
-func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.Request) Reply {
+func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.Request) RegionReply {
 	timeout := replyTimeout
 	if r.IsRead() {
 		timeout = readTimeout
@@ -51,12 +51,12 @@ func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.
 	case !json.Valid(body):
 		return errorReply(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
 	}
-	return Reply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
+	return RegionReply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
 }
 
-func errorReply(region string, status int, format string, args ...any) Reply {
+func errorReply(region string, status int, format string, args ...any) RegionReply {
 	detail, _ := json.Marshal(map[string]string{"detail": fmt.Sprintf(format, args...)}) // strings always encode
-	return Reply{Region: region, Status: status, Body: detail}
+	return RegionReply{Region: region, Status: status, Body: detail}
 }
 
 // forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
@@ -72,22 +72,22 @@ func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 
 // withAccessCheckAndLimit adds the checks of withAccessCheck to a handler, and responds with 503 while too many
 // requests are in progress.
-func (c *Console) guardAndLimit(next http.HandlerFunc) http.Handler {
-	return c.guard(func(w http.ResponseWriter, r *http.Request) {
+func (c *Console) withAccessCheckAndLimit(next http.HandlerFunc) http.Handler {
+	return c.withAccessCheck(func(w http.ResponseWriter, r *http.Request) {
 		select {
 		case c.requestSlots <- struct{}{}:
 			defer func() { <-c.requestSlots }()
 			next(w, r)
 		default:
-			problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d requests of pages wait for regions: repeat this one later.", maxRegionRequests))
+			problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d requests of pages wait for regions: repeat this one later.", maxConcurrentRegionRequests))
 		}
 	})
 }
 
-// limitedTransport makes reading a response body fail after maxReplyBytes.
-type limitedTransport struct{ http.RoundTripper }
+// sizeLimitedTransport makes reading a response body fail after maxReplyBytes.
+type sizeLimitedTransport struct{ http.RoundTripper }
 
-func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (l sizeLimitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {
 		resp.Body = http.MaxBytesReader(nil, resp.Body, maxReplyBytes)

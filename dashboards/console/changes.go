@@ -7,8 +7,8 @@ import (
 
 // The values of Event.Kind.
 const (
-	EventCut            = "cut"    // a link no longer carries data
-	EventHealed         = "healed" // a link carries data again
+	EventLinkCut        = "cut"    // a link no longer carries data
+	EventLinkHealed     = "healed" // a link carries data again
 	EventLatencyChanged = "slowed" // a link's round-trip time has changed
 	EventDown           = "gone"   // a region or a router stopped responding or serving
 	EventUp             = "back"   // a region or a router responds or serves again
@@ -20,10 +20,10 @@ const (
 // changeDetector produces events, such as "link cut", by comparing each snapshot of the cluster with the last known
 // state. A value that a snapshot lacks produces no event, and is compared when it is available again.
 type changeDetector struct {
-	regions []Region
-	routers []Router
-	links   []Link
-	verdict string // the last conclusive result of comparing the regions' data
+	regions                []Region
+	routers                []Router
+	links                  []Link
+	lastConvergenceVerdict string // the last conclusive result of comparing the regions' data
 }
 
 // detect returns an event for each difference between the last known state and the given snapshot, and remembers the
@@ -34,26 +34,26 @@ func (l *changeDetector) detect(now *Snapshot) []Event {
 		events = append(events, Event{At: now.At, Kind: kind, Text: fmt.Sprintf(format, args...)})
 	}
 	if now.LinksError == "" {
-		linkChanges(l.links, now.Links, emit)
+		emitLinkChanges(l.links, now.Links, emit)
 		l.links = now.Links
 	}
 	for i, was := range l.regions {
-		regionChange(was, now.Regions[i], emit)
+		emitRegionChange(was, now.Regions[i], emit)
 	}
 	for i, was := range l.routers {
-		routerChange(was, now.Routers[i], emit)
+		emitRouterChange(was, now.Routers[i], emit)
 	}
 	l.regions, l.routers = now.Regions, now.Routers
 	if is := now.Convergence.Verdict; is == VerdictEqual || is == VerdictBehind || is == VerdictDiverged {
-		verdictChange(l.verdict, now.Convergence, emit)
-		l.verdict = is
+		emitConvergenceChange(l.lastConvergenceVerdict, now.Convergence, emit)
+		l.lastConvergenceVerdict = is
 	}
 	return events
 }
 
-// linkChanges emits an event for each changed link, or one for a pair of regions if both directions changed in the same
+// emitLinkChanges emits an event for each changed link, or one for a pair of regions if both directions changed in the same
 // way.
-func linkChanges(before, after []Link, emit func(kind, format string, args ...any)) {
+func emitLinkChanges(before, after []Link, emit func(kind, format string, args ...any)) {
 	for i, was := range before {
 		l := after[i]
 		back := slices.IndexFunc(after, func(m Link) bool { return m.From == l.To && m.To == l.From })
@@ -61,14 +61,14 @@ func linkChanges(before, after []Link, emit func(kind, format string, args ...an
 		switch {
 		case both && back < i:
 		case was.State == l.State:
-		case l.State == Healthy && both:
-			emit(EventHealed, "%s and %s reach each other", l.From, l.To)
-		case l.State == Healthy:
-			emit(EventHealed, "%s's data reaches %s", l.From, l.To)
+		case l.State == LinkHealthy && both:
+			emit(EventLinkHealed, "%s and %s reach each other", l.From, l.To)
+		case l.State == LinkHealthy:
+			emit(EventLinkHealed, "%s's data reaches %s", l.From, l.To)
 		case both:
-			emit(EventCut, "%s and %s cannot reach each other (%s)", l.From, l.To, l.State)
+			emit(EventLinkCut, "%s and %s cannot reach each other (%s)", l.From, l.To, l.State)
 		default:
-			emit(EventCut, "%s's data does not reach %s (%s)", l.From, l.To, l.State)
+			emit(EventLinkCut, "%s's data does not reach %s (%s)", l.From, l.To, l.State)
 		}
 		if was.RTT != nil && l.RTT != nil && *was.RTT != *l.RTT && i < back {
 			emit(EventLatencyChanged, "the round trip between %s and %s is %.0f ms, before %.0f ms", l.From, l.To, 1000**l.RTT, 1000**was.RTT)
@@ -76,7 +76,7 @@ func linkChanges(before, after []Link, emit func(kind, format string, args ...an
 	}
 }
 
-func verdictChange(was string, now Convergence, emit func(kind, format string, args ...any)) {
+func emitConvergenceChange(was string, now Convergence, emit func(kind, format string, args ...any)) {
 	switch is := now.Verdict; {
 	case is == VerdictEqual && (was == VerdictBehind || was == VerdictDiverged):
 		emit(EventConverged, "all regions hold the same data again")
@@ -85,7 +85,7 @@ func verdictChange(was string, now Convergence, emit func(kind, format string, a
 	}
 }
 
-func regionChange(was, is Region, emit func(kind, format string, args ...any)) {
+func emitRegionChange(was, is Region, emit func(kind, format string, args ...any)) {
 	serves := func(r Region) bool { return r.Error == "" && r.Ready }
 	switch {
 	case is.Error != "" && was.Error == "":
@@ -93,19 +93,19 @@ func regionChange(was, is Region, emit func(kind, format string, args ...any)) {
 	case serves(is) && !serves(was):
 		emit(EventUp, "%s serves", is.Name)
 	case serves(was) && !serves(is):
-		emit(EventDown, "%s does not serve: %s", is.Name, is.Reason)
+		emit(EventDown, "%s does not serve: %s", is.Name, is.NotReadyReason)
 	case is.Error == "" && was.Error != "":
-		emit(EventUp, "%s responds, but does not serve yet: %s", is.Name, is.Reason)
+		emit(EventUp, "%s responds, but does not serve yet: %s", is.Name, is.NotReadyReason)
 	}
 }
 
-func routerChange(was, is Router, emit func(kind, format string, args ...any)) {
+func emitRouterChange(was, is Router, emit func(kind, format string, args ...any)) {
 	switch {
 	case is.Error != "" && was.Error == "":
 		emit(EventDown, "the router of %s is unreachable: %s", is.Region, is.Error)
 	case is.Error == "" && was.Error != "":
-		emit(EventUp, "the router of %s responds, and sends its clients to %s", is.Region, is.Current)
-	case is.Current != was.Current && is.Error == "":
-		emit(EventRerouted, "clients near %s go to %s, before to %s", is.Region, is.Current, was.Current)
+		emit(EventUp, "the router of %s responds, and sends its clients to %s", is.Region, is.CurrentRegion)
+	case is.CurrentRegion != was.CurrentRegion && is.Error == "":
+		emit(EventRerouted, "clients near %s go to %s, before to %s", is.Region, is.CurrentRegion, was.CurrentRegion)
 	}
 }

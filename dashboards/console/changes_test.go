@@ -14,9 +14,9 @@ func TestChanges_ReportEachChangeOnce(t *testing.T) {
 	world := func(change func(*Snapshot)) *Snapshot {
 		s := &Snapshot{
 			Regions: []Region{{Name: "us", Ready: true}, {Name: "eu", Ready: true}},
-			Routers: []Router{{Region: "us", Current: "us"}, {Region: "eu", Current: "eu"}},
+			Routers: []Router{{Region: "us", CurrentRegion: "us"}, {Region: "eu", CurrentRegion: "eu"}},
 			Links: []Link{
-				{From: "us", To: "eu", State: Healthy, RTT: new(.08)}, {From: "eu", To: "us", State: Healthy, RTT: new(.08)},
+				{From: "us", To: "eu", State: LinkHealthy, RTT: new(.08)}, {From: "eu", To: "us", State: LinkHealthy, RTT: new(.08)},
 			},
 			Convergence: Convergence{Verdict: VerdictEqual},
 		}
@@ -39,10 +39,10 @@ func TestChanges_ReportEachChangeOnce(t *testing.T) {
 		{whole, func(s *Snapshot) { s.Links[0].RTT, s.Links[1].RTT = new(.5), new(.5) }, "slowed: the round trip between us and eu is 500 ms, before 80 ms"},
 		{whole, func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, "gone: eu is unreachable: refused"},
 		{func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, whole, "back: eu serves"},
-		{whole, func(s *Snapshot) { s.Routers[1].Current = "us" }, "moved: clients near eu go to us, before to eu"},
+		{whole, func(s *Snapshot) { s.Routers[1].CurrentRegion = "us" }, "moved: clients near eu go to us, before to eu"},
 		{cut, func(s *Snapshot) { s.LinksError = "toxiproxy is gone" }, ""},
 		{whole, func(s *Snapshot) {
-			s.Convergence = Convergence{Verdict: VerdictDiverged, Differences: []Difference{{Class: "tags", Key: "a"}}}
+			s.Convergence = Convergence{Verdict: VerdictDiverged, Differences: []DivergedRecord{{Class: "tags", Key: "a"}}}
 		}, `wrong: regions differ in tags "a": run pangea verify`},
 		{func(s *Snapshot) { s.Convergence.Verdict = VerdictBehind }, whole, "agreed: all regions hold the same data again"},
 	}
@@ -75,11 +75,11 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 		now  Snapshot
 		want string
 	}{
-		{Snapshot{Links: links(Healthy), Convergence: Convergence{Verdict: VerdictBehind}}, ""},
-		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Convergence: Convergence{Verdict: VerdictPartial}}, ""},
+		{Snapshot{Links: links(LinkHealthy), Convergence: Convergence{Verdict: VerdictBehind}}, ""},
+		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Convergence: Convergence{Verdict: VerdictRespondersEqual}}, ""},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictUnknown}}, "cut: us and eu cannot reach each other (refused)"},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, "agreed: all regions hold the same data again"},
-		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictPartial}}, ""},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictRespondersEqual}}, ""},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, ""},
 	}
 	var known changeDetector
@@ -93,7 +93,7 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 // TestHeads_CountWritesOfEntries: exact where the log was seen, in proportion between.
 func TestHeads_CountWritesOfEntries(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	var h headHistory
+	var h logHeadHistory
 	for _, end := range []logHead{{10, 100}, {10, 100}, {20, 500}} {
 		h.add(us, end)
 	}
@@ -111,17 +111,17 @@ func TestHeads_CountWritesOfEntries(t *testing.T) {
 func TestLink_IsAsBadAsItsWorstWire(t *testing.T) {
 	const ms = time.Millisecond
 	wires := []ProxyLink{
-		{From: "us", To: "eu", RTT: 80 * ms, State: Healthy},
+		{From: "us", To: "eu", RTT: 80 * ms, State: LinkHealthy},
 		{From: "us", To: "eu", RTT: 90 * ms, State: "refused"},
 		{From: "eu", To: "us", RTT: 80 * ms, State: "blackholed"},
-		{From: "eu", To: "us", RTT: 80 * ms, State: Healthy},
-		{From: "ap", To: "us", RTT: 150 * ms, State: Healthy},
-		{From: "ap", To: "us", RTT: 150 * ms, State: Healthy},
+		{From: "eu", To: "us", RTT: 80 * ms, State: LinkHealthy},
+		{From: "ap", To: "us", RTT: 150 * ms, State: LinkHealthy},
+		{From: "ap", To: "us", RTT: 150 * ms, State: LinkHealthy},
 	}
 	for _, want := range []Link{
 		{From: "us", To: "eu", State: "refused", RTT: new(.09), Jitter: new(0.)},
 		{From: "eu", To: "us", State: "blackholed", RTT: new(.08), Jitter: new(0.)},
-		{From: "ap", To: "us", State: Healthy, RTT: new(.15), Jitter: new(0.)},
+		{From: "ap", To: "us", State: LinkHealthy, RTT: new(.15), Jitter: new(0.)},
 		{From: "us", To: "ap", State: "unknown"},
 	} {
 		got := Link{From: want.From, To: want.To, State: "unknown"}

@@ -15,32 +15,32 @@ import (
 //
 // So hash buckets without recently written keys are compared by digest. The other buckets are compared key by key,
 // skipping the recently written keys.
-type comparison struct {
-	sources             []*regionPoller // the regions that responded
-	round               int             // counts comparisons, so that each one examines a different recently written hash bucket
-	previousDifferences []Difference    // the differences that the previous comparison found
+type digestComparison struct {
+	pollers             []*regionPoller  // the regions that responded
+	round               int              // counts comparisons, so that each one examines a different recently written hash bucket
+	previousDifferences []DivergedRecord // the differences that the previous comparison found
 }
 
 const (
-	maxBucketsByKey = 4  // the limit of hash buckets compared key by key, per record class; each costs a full scan
-	maxDifferences  = 20 // the maximum number of differing records that are reported
+	maxBucketsComparedByKey = 4  // the limit of hash buckets compared key by key, per record class; each costs a full scan
+	maxDifferences          = 20 // the maximum number of differing records that are reported
 )
 
 // compareAllClasses compares the records of every class (data type) across regions. It stores the differences, the
 // compared fraction and the skipped classes in the given Convergence.
-func (c comparison) compareAll(ctx context.Context, a *Convergence) {
+func (c digestComparison) compareAllClasses(ctx context.Context, a *Convergence) {
 	var rows, compared float64
 	for _, class := range region.Classes() {
 		name, share := class.String(), 1.0
 		if !allEqual(a.Digests, func(d region.Digest) string { return d.Classes[name].Digest }) {
-			var found []Difference
+			var found []DivergedRecord
 			share, found = c.compareClass(ctx, class)
 			switch {
 			case share > 0:
 			case allEqual(a.Digests, func(d region.Digest) string { return d.Vector }): // the vectors are equal, so no recent write explains the difference
-				found = []Difference{{Class: name}}
+				found = []DivergedRecord{{Class: name}}
 			default:
-				a.Skipped = append(a.Skipped, name)
+				a.SkippedClasses = append(a.SkippedClasses, name)
 			}
 			a.Differences = append(a.Differences, found...)
 		}
@@ -51,21 +51,21 @@ func (c comparison) compareAll(ctx context.Context, a *Convergence) {
 		rows, compared = rows+most, compared+share*most
 	}
 	a.Differences = a.Differences[:min(len(a.Differences), maxDifferences)]
-	if a.Compared = 1; rows > 0 {
-		a.Compared = compared / rows
+	if a.ComparedFraction = 1; rows > 0 {
+		a.ComparedFraction = compared / rows
 	}
 }
 
 // compareClass compares the records of one class (data type) across regions. It returns the fraction of the hash
 // buckets that could be compared, and the differing records.
-func (c comparison) compareClass(ctx context.Context, class region.Class) (share float64, found []Difference) {
+func (c digestComparison) compareClass(ctx context.Context, class region.Class) (share float64, found []DivergedRecord) {
 	differing, busy, ok := c.compareBuckets(ctx, class)
 	if !ok {
 		return 0, nil
 	}
-	closer := slices.Concat(differing, c.chooseBusyBuckets(class, busy))
+	closer := slices.Concat(differing, c.sampleRecentlyWrittenBuckets(class, busy))
 	skipped := len(busy)
-	for _, bucket := range closer[:min(len(closer), maxBucketsByKey)] {
+	for _, bucket := range closer[:min(len(closer), maxBucketsComparedByKey)] {
 		keys, ok := c.compareKeys(ctx, class, bucket)
 		if ok && slices.Contains(busy, bucket) {
 			skipped--
@@ -73,16 +73,16 @@ func (c comparison) compareClass(ctx context.Context, class region.Class) (share
 		found = append(found, keys...)
 	}
 	if len(differing) > 0 && len(found) == 0 {
-		found = []Difference{{Class: class.String()}}
+		found = []DivergedRecord{{Class: class.String()}}
 	}
 	return 1 - float64(skipped)/region.DigestBuckets, found
 }
 
 // compareBuckets returns the hash buckets whose digests differ between regions, in two lists. The list busy has the
 // buckets with recent writes, which may explain the difference. The list differing has the others.
-func (c comparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
+func (c digestComparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
-	digests, written, ok := c.digestsAndWrites(ctx, class, "?class="+name)
+	digests, written, ok := c.fetchDigestsAndRecentWrites(ctx, class, "?class="+name)
 	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].BucketHashes) != region.DigestBuckets }) {
 		return nil, nil, false
 	}
@@ -105,9 +105,9 @@ func (c comparison) compareBuckets(ctx context.Context, class region.Class) (dif
 // sampleRecentlyWrittenBuckets selects which recently written hash buckets to compare key by key: those that differed
 // in the previous comparison, and one more in rotation. Otherwise the keys that share a bucket with a constantly
 // written key would never be compared.
-func (c comparison) chooseBusyBuckets(class region.Class, busy []int) (chosen []int) {
+func (c digestComparison) sampleRecentlyWrittenBuckets(class region.Class, busy []int) (chosen []int) {
 	for i, b := range busy {
-		suspect := slices.ContainsFunc(c.previousDifferences, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
+		suspect := slices.ContainsFunc(c.previousDifferences, func(d DivergedRecord) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
 		if suspect || i == c.round%len(busy) {
 			chosen = append(chosen, b)
 		}
@@ -116,9 +116,9 @@ func (c comparison) chooseBusyBuckets(class region.Class, busy []int) (chosen []
 }
 
 // compareKeys returns the records in one hash bucket that differ between regions, ignoring recently written records.
-func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
+func (c digestComparison) compareKeys(ctx context.Context, class region.Class, bucket int) (found []DivergedRecord, ok bool) {
 	name := class.String()
-	digests, written, ok := c.digestsAndWrites(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
+	digests, written, ok := c.fetchDigestsAndRecentWrites(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
 	if !ok {
 		return nil, false
 	}
@@ -128,7 +128,7 @@ func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket 
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if !written[key] && !allEqual(digests, func(d region.Digest) string { return d.Classes[name].KeyHashes[key] }) {
-			found = append(found, Difference{name, key})
+			found = append(found, DivergedRecord{name, key})
 		}
 	}
 	return found, true
@@ -136,15 +136,15 @@ func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket 
 
 // fetchDigestsAndRecentWrites fetches a data digest from all regions concurrently. It also returns the keys of the
 // class with writes that only some of the digests include.
-func (c comparison) digestsAndWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
-	results := forEachRegion(c.sources, func(s *regionPoller) *region.Digest { return s.digest(ctx, query) })
+func (c digestComparison) fetchDigestsAndRecentWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
+	results := forEachRegion(c.pollers, func(s *regionPoller) *region.Digest { return s.fetchDigest(ctx, query) })
 	if slices.Contains(results, nil) {
 		return nil, nil, false
 	}
 	for _, d := range results {
 		digests = append(digests, *d)
 	}
-	written, err := recentlyWrittenKeys(ctx, c.sources, digests, class)
+	written, err := recentlyWrittenKeys(ctx, c.pollers, digests, class)
 	return digests, written, err == nil
 }
 

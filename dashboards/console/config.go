@@ -19,27 +19,27 @@ type Config struct {
 	Region string       // the region in which the console runs, if any; records pinned to other regions are not shown
 	Log    *slog.Logger // defaults to slog.Default()
 
-	Interval          time.Duration // the time between snapshots; defaults to 1 s
-	Window            time.Duration // the period over which quantiles and rates are computed; defaults to 5 s
+	SnapshotInterval  time.Duration // the time between snapshots; defaults to 1 s
+	MetricsWindow     time.Duration // the period over which quantiles and rates are computed; defaults to 5 s
 	DigestInterval    time.Duration // the minimum time between comparisons of all rows; defaults to 3 s
 	MaxDigestInterval time.Duration // the maximum time between comparisons, however slow they are; defaults to 5 min
 
 	// FetchProxyLinks asks toxiproxy for the state of the simulated network links. If it is nil, the console shows only
 	// whether regions are connected to each other.
-	Links func(context.Context) ([]ProxyLink, error)
+	FetchProxyLinks func(context.Context) ([]ProxyLink, error)
 
-	// Chaos is the path of the fault injection program that the page's buttons run. If it is empty, there are no such
+	// ChaosProgram is the path of the fault injection program that the page's buttons run. If it is empty, there are no such
 	// buttons.
-	Chaos        string
-	Root         string        // the directory with the topology.yaml of the stack into which faults are injected
+	ChaosProgram string
+	StackDir     string        // the directory with the topology.yaml of the stack into which faults are injected
 	FaultTimeout time.Duration // the time limit for injecting a fault; defaults to 10 min, because a restarted region may have to catch up
-	Listener     net.Addr      // the address on which the console is served; required for fault injection and load generation
+	ListenAddr   net.Addr      // the address on which the console is served; required for fault injection and load generation
 
 	// GenerateLoad sends test traffic to the local cluster until its context ends. If it is nil, the page cannot start
 	// load.
-	Load func(context.Context) error
+	GenerateLoad func(context.Context) error
 	// PinnedPrefixes returns the key prefixes that are pinned to a region. Defaults to the prefixes in the topology.
-	Pins func() region.Pins
+	PinnedPrefixes func() region.Pins
 }
 
 // ProxyLink is the state of one toxiproxy link that carries data from the region From to the region To.
@@ -49,14 +49,14 @@ type ProxyLink struct {
 	State       string // LinkHealthy, or the kind of failure
 }
 
-// Healthy is the State of a ProxyLink that carries data.
-const Healthy = "healthy"
+// LinkHealthy is the State of a ProxyLink that carries data.
+const LinkHealthy = "healthy"
 
 func (c Config) withDefaults() Config {
 	c.Title = cmp.Or(c.Title, "all regions")
 	c.Log = cmp.Or(c.Log, slog.Default())
-	c.Interval = cmp.Or(c.Interval, time.Second)
-	c.Window = cmp.Or(c.Window, 5*time.Second)
+	c.SnapshotInterval = cmp.Or(c.SnapshotInterval, time.Second)
+	c.MetricsWindow = cmp.Or(c.MetricsWindow, 5*time.Second)
 	c.DigestInterval = cmp.Or(c.DigestInterval, 3*time.Second)
 	c.MaxDigestInterval = cmp.Or(c.MaxDigestInterval, 5*time.Minute)
 	c.FaultTimeout = cmp.Or(c.FaultTimeout, 10*time.Minute)

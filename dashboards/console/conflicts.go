@@ -18,17 +18,17 @@ import (
 
 // Limits on the conflicts (lost writes) that the console reads and shows.
 const (
-	maxConflicts         = 8   // the maximum number of conflicts shown per snapshot or per record
-	maxValueBytes        = 200 // longer values are truncated for display
-	maxFields            = 8   // the maximum number of differing fields shown per conflict
+	maxConflictsShown    = 8   // the maximum number of conflicts shown per snapshot or per record
+	maxValueBytesShown   = 200 // longer values are truncated for display
+	maxFieldDiffsShown   = 8   // the maximum number of differing fields shown per conflict
 	conflictPageSize     = 25  // the number of conflicts that one request reads
 	maxConflictsSearched = 500 // how many of a region's newest conflicts are searched for one record
 )
 
-func displayConflict(in string, c region.Conflict) Conflict {
+func conflictForDisplay(in string, c region.Conflict) Conflict {
 	return Conflict{
 		ID: c.ID.String(), Region: in, At: c.At, Class: c.Class, Key: c.Key, Field: c.Field, Reason: c.Reason,
-		Lost: ConflictSide{c.Loser.Origin, truncate(string(c.Loser.Value))}, Won: ConflictSide{c.Winner.Origin, truncate(string(c.Winner.Value))},
+		Loser: ConflictSide{c.Loser.Origin, truncate(string(c.Loser.Value))}, Winner: ConflictSide{c.Winner.Origin, truncate(string(c.Winner.Value))},
 		Fields: differingFields(c.Loser.Value, c.Winner.Value),
 	}
 }
@@ -42,7 +42,7 @@ func differingFields(lostValue, wonValue json.RawMessage) (fields []FieldDiff) {
 	all := maps.Clone(lost)
 	maps.Copy(all, won)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if !bytes.Equal(lost[name], won[name]) && len(fields) < maxFields {
+		if !bytes.Equal(lost[name], won[name]) && len(fields) < maxFieldDiffsShown {
 			fields = append(fields, FieldDiff{truncate(name), truncate(string(lost[name])), truncate(string(won[name]))})
 		}
 	}
@@ -50,10 +50,10 @@ func differingFields(lostValue, wonValue json.RawMessage) (fields []FieldDiff) {
 }
 
 func truncate(text string) string {
-	if len(text) <= maxValueBytes {
+	if len(text) <= maxValueBytesShown {
 		return text
 	}
-	end := maxValueBytes
+	end := maxValueBytesShown
 	for !utf8.RuneStart(text[end]) {
 		end--
 	}
@@ -64,7 +64,7 @@ func truncate(text string) string {
 // nil.
 func newestConflicts(all []Conflict) []Conflict {
 	slices.SortStableFunc(all, func(a, b Conflict) int { return b.At.Compare(a.At) })
-	return append([]Conflict{}, all[:min(len(all), maxConflicts)]...)
+	return append([]Conflict{}, all[:min(len(all), maxConflictsShown)]...)
 }
 
 // serveConflicts responds with the writes to one record that were overwritten by concurrent writes.
@@ -76,19 +76,19 @@ func (c *Console) serveConflicts(w http.ResponseWriter, r *http.Request) {
 	key := r.URL.Query().Get("key")
 	ctx, cancel := context.WithTimeout(r.Context(), replyTimeout)
 	defer cancel()
-	writeJSON(w, newestConflicts(slices.Concat(forEachRegion(c.top.Regions, func(in topology.Region) []Conflict { return c.findConflicts(ctx, in, class.String(), key) })...)))
+	writeJSON(w, newestConflicts(slices.Concat(forEachRegion(c.topology.Regions, func(in topology.Region) []Conflict { return c.findConflicts(ctx, in, class.String(), key) })...)))
 }
 
 // findConflicts searches a region's newest conflicts for those of one record. If a request fails, it returns what it
 // has found so far.
 func (c *Console) findConflicts(ctx context.Context, in topology.Region, class, key string) (found []Conflict) {
 	before := ""
-	for searched := 0; searched < maxConflictsSearched && len(found) < maxConflicts; searched += conflictPageSize {
+	for searched := 0; searched < maxConflictsSearched && len(found) < maxConflictsShown; searched += conflictPageSize {
 		var page struct{ Conflicts []region.Conflict }
 		err := request.GetJSON(ctx, c.client, "http://"+in.HTTP, fmt.Sprintf("/conflicts?limit=%d%s", conflictPageSize, before), &page)
 		for _, conflict := range page.Conflicts {
 			if conflict.Class == class && conflict.Key == key {
-				found = append(found, displayConflict(in.Name, conflict))
+				found = append(found, conflictForDisplay(in.Name, conflict))
 			}
 			before = "&before=" + conflict.ID.String()
 		}
@@ -100,13 +100,13 @@ func (c *Console) findConflicts(ctx context.Context, in topology.Region, class, 
 }
 
 // serveRestoreLostWrite reapplies a write that lost a conflict, in the region that originally accepted the write.
-func (c *Console) serveRestore(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveRestoreLostWrite(w http.ResponseWriter, r *http.Request) {
 	id, err := region.ParseConflictID(r.PathValue("id"))
 	if err != nil {
 		problem.Write(w, http.StatusBadRequest, "malformed", "Name a lost write by its id, such as us-17.")
 		return
 	}
-	in, err := c.top.Region(id.Region)
+	in, err := c.topology.Region(id.Region)
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return

@@ -17,8 +17,8 @@ import (
 // Console serves the web console and its data.
 type Console struct {
 	cfg          Config
-	top          *topology.Topology
-	hub          *hub
+	topology     *topology.Topology
+	hub          *broadcastHub
 	routes       http.Handler
 	faultSlots   chan struct{} // a semaphore for fault commands in progress
 	requestSlots chan struct{} // a semaphore that limits the browser requests waiting for regions
@@ -29,16 +29,16 @@ type Console struct {
 // New validates cfg and returns a console for the regions of the topology.
 func New(cfg Config, top *topology.Topology) (*Console, error) {
 	cfg = cfg.withDefaults()
-	if (cfg.Chaos != "" || cfg.Load != nil) && !loopback.IsAddress(cfg.Listener) {
-		return nil, fmt.Errorf("console: faults are for a stack on this machine, and %v can be reached from elsewhere: serve on 127.0.0.1, or without them", cfg.Listener)
+	if (cfg.ChaosProgram != "" || cfg.GenerateLoad != nil) && !loopback.IsAddress(cfg.ListenAddr) {
+		return nil, fmt.Errorf("console: faults are for a stack on this machine, and %v can be reached from elsewhere: serve on 127.0.0.1, or without them", cfg.ListenAddr)
 	}
-	if cfg.Pins == nil {
-		cfg.Pins = func() region.Pins { return top.Pins }
+	if cfg.PinnedPrefixes == nil {
+		cfg.PinnedPrefixes = func() region.Pins { return top.Pins }
 	}
-	c := &Console{cfg: cfg, top: top, hub: newHub(), faultSlots: make(chan struct{}, maxFaults), requestSlots: make(chan struct{}, maxRegionRequests)}
-	c.client = &http.Client{Transport: limitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
-	c.load = &loadRunner{generate: cfg.Load}
-	c.routes = c.mux()
+	c := &Console{cfg: cfg, topology: top, hub: newBroadcastHub(), faultSlots: make(chan struct{}, maxConcurrentFaults), requestSlots: make(chan struct{}, maxConcurrentRegionRequests)}
+	c.client = &http.Client{Transport: sizeLimitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
+	c.load = &loadRunner{generate: cfg.GenerateLoad}
+	c.routes = c.newMux()
 	return c, nil
 }
 
@@ -47,12 +47,12 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 func (c *Console) Run(ctx context.Context) error {
 	defer c.load.close()
 	defer c.hub.close()
-	g := newGatherer(c.cfg, c.top)
+	g := newSnapshotGatherer(c.cfg, c.topology)
 	defer g.close()
-	_ = poll.Until(ctx, c.cfg.Interval, func() (bool, error) { // the only possible error is the end of ctx
+	_ = poll.Until(ctx, c.cfg.SnapshotInterval, func() (bool, error) { // the only possible error is the end of ctx
 		for !c.hub.hasWatchers() {
 			select {
-			case <-c.hub.wake:
+			case <-c.hub.watcherJoined:
 			case <-ctx.Done():
 				return false, ctx.Err()
 			}
@@ -70,19 +70,19 @@ func (c *Console) publish(s *Snapshot) {
 		c.cfg.Log.Error("encode snapshot of the console", "err", err)
 		return
 	}
-	c.hub.publish(message{id: s.At.UnixMilli(), data: data})
+	c.hub.publish(encodedSnapshot{id: s.At.UnixMilli(), data: data})
 }
 
-func (c *Console) describeWorld(role trust.Role) World {
-	w := World{Title: c.cfg.Title, Regions: c.top.RegionNames(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
-	w.Role, w.Pins = role.String(), map[string]string{}
-	maps.Copy(w.Pins, c.cfg.Pins())
-	if c.top.Relay.Enabled {
-		w.Relay = c.top.Relay.AfterUnreachableFor.Seconds()
+func (c *Console) describeCluster(role trust.Role) ClusterInfo {
+	w := ClusterInfo{Title: c.cfg.Title, Regions: c.topology.RegionNames(), RegionPairs: []RegionPair{}, CanInjectFaults: c.cfg.ChaosProgram != "", CanGenerateLoad: c.cfg.GenerateLoad != nil}
+	w.ViewerRole, w.RegionByPinnedPrefix = role.String(), map[string]string{}
+	maps.Copy(w.RegionByPinnedPrefix, c.cfg.PinnedPrefixes())
+	if c.topology.Relay.Enabled {
+		w.RelayAfterSeconds = c.topology.Relay.AfterUnreachableFor.Seconds()
 	}
 	for i, a := range w.Regions {
 		for _, b := range w.Regions[i+1:] {
-			w.Pairs = append(w.Pairs, Pair{A: a, B: b, RTT: c.top.RoundTripTime(a, b).Seconds()})
+			w.RegionPairs = append(w.RegionPairs, RegionPair{RegionA: a, RegionB: b, RTT: c.topology.RoundTripTime(a, b).Seconds()})
 		}
 	}
 	return w

@@ -23,8 +23,8 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 func serve(t *testing.T, w *regiontest.World) string {
 	t.Helper()
 	c, err := console.New(console.Config{
-		Title: "router us", Region: "us", Interval: 250 * time.Millisecond, Window: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
-		MaxDigestInterval: time.Second, Links: wires(w.Links),
+		Title: "router us", Region: "us", SnapshotInterval: 250 * time.Millisecond, MetricsWindow: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
+		MaxDigestInterval: time.Second, FetchProxyLinks: wires(w.Links),
 	}, w.Topology)
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +163,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
 	page.until("all regions agree", func(s console.Snapshot) bool {
-		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").Up
+		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").StreamConnected
 	})
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
@@ -174,23 +174,23 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	w.OK(t, "eu", "PUT", "/profile/p", `"from eu"`)
 	page.until("the cut, and what it holds up", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.State == string(links.Refused) && l.Entries >= 2 && l.Writes == 51 && *l.LagSeconds > 1 &&
-			link(s, "eu", "us").Writes == 1 && link(s, "us", "ap").State == console.Healthy
+		return l.State == string(links.Refused) && l.UnappliedEntries >= 2 && l.UnappliedWrites == 51 && *l.LagSeconds > 1 &&
+			link(s, "eu", "us").UnappliedWrites == 1 && link(s, "us", "ap").State == console.LinkHealthy
 	})
 	page.until("vectors differ", func(s console.Snapshot) bool { return s.Convergence.Verdict == console.VerdictBehind })
-	if !page.hasEventsBothWays(console.EventCut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
+	if !page.hasEventsBothWays(console.EventLinkCut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
 		t.Errorf("the cut is not reported: %+v", page.events)
 	}
 
 	w.Heal(t, "us", "eu")
 	page.until("all agree again", func(s console.Snapshot) bool {
-		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").Entries == 0 && *link(s, "us", "eu").LagSeconds == 0
+		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").UnappliedEntries == 0 && *link(s, "us", "eu").LagSeconds == 0
 	})
-	if !page.hasEventsBothWays(console.EventHealed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.hasEvent(console.EventConverged, "") {
+	if !page.hasEventsBothWays(console.EventLinkHealed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.hasEvent(console.EventConverged, "") {
 		t.Errorf("the heal is not reported: %+v", page.events)
 	}
 	page.until("the lost write is shown", func(console.Snapshot) bool { return len(page.lost) > 0 })
-	if len(page.lost) != 1 || page.lost[0].Key != "p" || page.lost[0].Lost.Value == page.lost[0].Won.Value {
+	if len(page.lost) != 1 || page.lost[0].Key != "p" || page.lost[0].Loser.Value == page.lost[0].Winner.Value {
 		t.Errorf("lost writes: %+v, want one of p with both values", page.lost)
 	}
 }
@@ -209,14 +209,14 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("eu is unreachable, and lacks what us has written", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.LagSeconds == nil && l.Entries == 1
+		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.LagSeconds == nil && l.UnappliedEntries == 1
 	})
 	page.until("the other two are compared", func(s console.Snapshot) bool {
-		return s.Convergence.Verdict == console.VerdictPartial && len(s.Convergence.Digests) == 2
+		return s.Convergence.Verdict == console.VerdictRespondersEqual && len(s.Convergence.Digests) == 2
 	})
 	w.Start(t, "eu")
 	page.until("eu serves and lacks nothing", func(s console.Snapshot) bool {
-		return s.Regions[1].Ready && link(s, "us", "eu").Entries == 0
+		return s.Regions[1].Ready && link(s, "us", "eu").UnappliedEntries == 0
 	})
 	if !page.hasEvent(console.EventDown, "eu is unreachable") || !page.hasEvent(console.EventUp, "eu") {
 		t.Errorf("eu's absence is not reported: %+v", page.events)
@@ -254,7 +254,7 @@ func TestConsole_ReportsALostWriteOnce(t *testing.T) {
 	w.OK(t, "eu", "PUT", "/profile/p", `"`+strings.Repeat("ü", 1000)+`"`)
 	w.Heal(t, "us", "eu")
 	page.until("a write is lost", func(console.Snapshot) bool { return len(page.lost) > 0 })
-	if sizes := len(page.lost[0].Lost.Value) + len(page.lost[0].Won.Value); sizes > 300 {
+	if sizes := len(page.lost[0].Loser.Value) + len(page.lost[0].Winner.Value); sizes > 300 {
 		t.Errorf("the values have %d bytes, want the beginning of the long one", sizes)
 	}
 	loser := page.lost[0].Region
@@ -263,7 +263,7 @@ func TestConsole_ReportsALostWriteOnce(t *testing.T) {
 	page.until("it is unreachable", func(s console.Snapshot) bool { return !serves(s) })
 	w.Start(t, loser)
 	page.until("it serves", func(s console.Snapshot) bool {
-		return serves(s) && s.Regions[0].Conflicts != nil && s.Regions[1].Conflicts != nil
+		return serves(s) && s.Regions[0].ConflictsPerSecond != nil && s.Regions[1].ConflictsPerSecond != nil
 	})
 	if len(page.lost) != 1 {
 		t.Errorf("lost writes: %+v, want one", page.lost)
@@ -275,11 +275,11 @@ func TestConsole_SendsWhatAWatcherMissed(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	url := serve(t, w)
 	first := watch(t, url)
-	var world console.World
+	var world console.ClusterInfo
 	if err := json.Unmarshal([]byte(first.next("world")), &world); err != nil {
 		t.Fatal(err)
 	}
-	if world.Title != "router us" || len(world.Regions) != 2 || len(world.Pairs) != 1 || world.Faults {
+	if world.Title != "router us" || len(world.Regions) != 2 || len(world.RegionPairs) != 1 || world.CanInjectFaults {
 		t.Errorf("the world is %+v, want us and eu, their pair, and no faults", world)
 	}
 	a, b := first.snapshot(), first.snapshot()
@@ -302,12 +302,12 @@ func milliseconds(at time.Time) string {
 func TestNew_FaultsNeedALoopbackListener(t *testing.T) {
 	top := aWorld()
 	for address, ok := range map[string]bool{"127.0.0.1": true, "::1": true, "0.0.0.0": false, "::": false, "192.0.2.1": false} {
-		_, err := console.New(console.Config{Chaos: "chaos", Listener: &net.TCPAddr{IP: net.ParseIP(address)}}, top)
+		_, err := console.New(console.Config{ChaosProgram: "chaos", ListenAddr: &net.TCPAddr{IP: net.ParseIP(address)}}, top)
 		if (err == nil) != ok {
 			t.Errorf("on %s: %v, want an error: %t", address, err, !ok)
 		}
 	}
-	if _, err := console.New(console.Config{Chaos: "chaos"}, top); err == nil {
+	if _, err := console.New(console.Config{ChaosProgram: "chaos"}, top); err == nil {
 		t.Error("without an address: got no error")
 	}
 }

@@ -17,18 +17,18 @@ type Convergence struct {
 	Digests []region.Digest `json:"digests"` // the digests of the regions that responded; only these regions are compared
 	// ComparedFraction is the fraction of all keys that were compared, from 0 to 1. Keys are skipped if they share a
 	// hash bucket with a key that was being written.
-	Compared    float64      `json:"compared"`
-	Differences []Difference `json:"differences"`
-	Skipped     []string     `json:"skipped,omitempty"` // the record classes (data types) that could not be compared
+	ComparedFraction float64          `json:"compared"`
+	Differences      []DivergedRecord `json:"differences"`
+	SkippedClasses   []string         `json:"skipped,omitempty"` // the record classes (data types) that could not be compared
 }
 
-// Difference is a record that regions hold differently, although each has applied all writes to it.
-type Difference struct {
+// DivergedRecord is a record that regions hold differently, although each has applied all writes to it.
+type DivergedRecord struct {
 	Class string `json:"class"`
 	Key   string `json:"key,omitempty"` // empty if the differing key could not be identified
 }
 
-func (d Difference) String() string {
+func (d DivergedRecord) String() string {
 	if d.Key == "" {
 		return d.Class
 	}
@@ -37,11 +37,11 @@ func (d Difference) String() string {
 
 // The possible results of comparing the regions' data.
 const (
-	VerdictUnknown  = "unknown" // fewer than two regions responded
-	VerdictEqual    = "equal"   // all regions responded, and hold the same data apart from writes in transit
-	VerdictPartial  = "partly"  // the regions that responded hold the same data, but not all responded
-	VerdictBehind   = "behind"  // no difference was found, but a region is lagging or a class could not be compared
-	VerdictDiverged = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
+	VerdictUnknown         = "unknown" // fewer than two regions responded
+	VerdictEqual           = "equal"   // all regions responded, and hold the same data apart from writes in transit
+	VerdictRespondersEqual = "partly"  // the regions that responded hold the same data, but not all responded
+	VerdictBehind          = "behind"  // no difference was found, but a region is lagging or a class could not be compared
+	VerdictDiverged        = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
 )
 
 // verdict summarizes the comparison. regions is the total number of regions, and late reports whether any of them is
@@ -52,24 +52,24 @@ func (a Convergence) verdict(regions int, late bool) string {
 		return VerdictUnknown
 	case len(a.Differences) > 0:
 		return VerdictDiverged
-	case late || a.Compared == 0 || len(a.Skipped) > 0:
+	case late || a.ComparedFraction == 0 || len(a.SkippedClasses) > 0:
 		return VerdictBehind
 	case len(a.Digests) < regions:
-		return VerdictPartial
+		return VerdictRespondersEqual
 	}
 	return VerdictEqual
 }
 
-// comparer compares the regions' digests in the background, one comparison at a time.
-type comparer struct {
+// convergenceChecker compares the regions' digests in the background, one comparison at a time.
+type convergenceChecker struct {
 	minInterval, maxInterval time.Duration
-	sources                  []*regionPoller
+	pollers                  []*regionPoller
 
-	running sync.WaitGroup
-	done    chan comparisonResult // nil unless a comparison is running
-	nextRun time.Time             // when the next comparison may start
-	round   int
-	latest  Convergence
+	running       sync.WaitGroup
+	pendingResult chan comparisonResult // nil unless a comparison is running
+	nextRun       time.Time             // when the next comparison may start
+	round         int
+	latest        Convergence
 }
 
 type comparisonResult struct {
@@ -83,52 +83,52 @@ const digestTimeout = time.Minute
 
 // poll returns the result of the latest comparison of the regions' data. If the next comparison is due, poll starts it
 // in the background for the regions that are responding.
-func (c *comparer) poll(ctx context.Context, responding []bool, late bool) Convergence {
+func (c *convergenceChecker) poll(ctx context.Context, responding []bool, late bool) Convergence {
 	select {
-	case last := <-c.done:
-		c.latest, c.done = last.convergence, nil
+	case last := <-c.pendingResult:
+		c.latest, c.pendingResult = last.convergence, nil
 		c.nextRun = last.convergence.At.Add(max(c.minInterval, min(10*last.took, c.maxInterval))) // back off after a slow comparison, because each one scans all rows
 	default:
 	}
-	if c.done == nil && !time.Now().Before(c.nextRun) {
-		c.done = make(chan comparisonResult, 1)
+	if c.pendingResult == nil && !time.Now().Before(c.nextRun) {
+		c.pendingResult = make(chan comparisonResult, 1)
 		c.round++
-		run := comparison{round: c.round, previousDifferences: c.latest.Differences}
-		c.running.Go(func() { c.done <- c.compare(ctx, run, responding, late) })
+		run := digestComparison{round: c.round, previousDifferences: c.latest.Differences}
+		c.running.Go(func() { c.pendingResult <- c.compare(ctx, run, responding, late) })
 	}
 	return c.latest
 }
 
 // compare fetches each region's data digests, and searches for the differing records wherever the digests disagree.
-func (c *comparer) compare(ctx context.Context, run comparison, responding []bool, late bool) comparisonResult {
-	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // empty slices, so that they encode as [] and not as null
+func (c *convergenceChecker) compare(ctx context.Context, run digestComparison, responding []bool, late bool) comparisonResult {
+	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []DivergedRecord{}} // empty slices, so that they encode as [] and not as null
 	digests, took := c.fetchDigests(ctx, responding)
 	for i, d := range digests {
 		if d != nil {
-			a.Digests, run.sources = append(a.Digests, *d), append(run.sources, c.sources[i])
+			a.Digests, run.pollers = append(a.Digests, *d), append(run.pollers, c.pollers[i])
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	if begun := time.Now(); len(a.Digests) > 1 {
-		run.compareAll(ctx, &a)
+		run.compareAllClasses(ctx, &a)
 		took += time.Since(begun)
 	}
-	a.Verdict = a.verdict(len(c.sources), late)
+	a.Verdict = a.verdict(len(c.pollers), late)
 	return comparisonResult{a, took}
 }
 
 // fetchDigests fetches the digest of each responding region, and returns the duration of the slowest successful
 // request. Failed requests are not timed, so that a timeout does not postpone the next comparison.
-func (c *comparer) fetchDigests(ctx context.Context, responding []bool) ([]*region.Digest, time.Duration) {
+func (c *convergenceChecker) fetchDigests(ctx context.Context, responding []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
-	at, digests, took := time.Now(), make([]*region.Digest, len(c.sources)), make([]time.Duration, len(c.sources))
+	at, digests, took := time.Now(), make([]*region.Digest, len(c.pollers)), make([]time.Duration, len(c.pollers))
 	var wg sync.WaitGroup
-	for i, s := range c.sources {
+	for i, s := range c.pollers {
 		if responding[i] {
 			wg.Go(func() {
-				if digests[i] = s.digest(ctx, ""); digests[i] != nil {
+				if digests[i] = s.fetchDigest(ctx, ""); digests[i] != nil {
 					took[i] = time.Since(at)
 				}
 			})

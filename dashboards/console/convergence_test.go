@@ -38,11 +38,11 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 		if len(a.Differences) > 0 {
 			t.Fatalf("they differ in %v", a.Differences)
 		}
-		return a.Compared > 0.99 && a.Digests[0].Vector != a.Digests[1].Vector
+		return a.ComparedFraction > 0.99 && a.Digests[0].Vector != a.Digests[1].Vector
 	})
 
 	w.Exec(t, "eu", w.Database("eu"), "update profile set value = '2' where key <> 'gone'")
-	want := []console.Difference{{Class: "profile", Key: calm}, {Class: "profile", Key: neighbour}}
+	want := []console.DivergedRecord{{Class: "profile", Key: calm}, {Class: "profile", Key: neighbour}}
 	page.until("both rows are named", func(s console.Snapshot) bool {
 		return s.Convergence.Verdict == console.VerdictDiverged && slices.Equal(s.Convergence.Differences, want)
 	})
@@ -52,7 +52,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 
 	w.Exec(t, "us", w.Database("us"), "delete from entry")
 	page.until("without the log that is not known", func(s console.Snapshot) bool {
-		return s.Convergence.Verdict == console.VerdictBehind && slices.Contains(s.Convergence.Skipped, "profile")
+		return s.Convergence.Verdict == console.VerdictBehind && slices.Contains(s.Convergence.SkippedClasses, "profile")
 	})
 }
 
@@ -79,7 +79,7 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 		if len(a.Differences) > 0 {
 			t.Fatalf("they differ in %v", a.Differences)
 		}
-		if a.Compared > 0 && len(a.Digests) > 1 && a.Digests[0].Vector != a.Digests[1].Vector {
+		if a.ComparedFraction > 0 && len(a.Digests) > 1 && a.Digests[0].Vector != a.Digests[1].Vector {
 			apart++
 		}
 		return len(ended) > 0 && a.Verdict == console.VerdictEqual
@@ -98,14 +98,14 @@ func TestLinks_SayWhoRelays(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("ap has passed the write on", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.Via == "ap" && l.Relayed && !l.NoContact && l.Writes == 0 && is(l.LagSeconds, 0) && s.Convergence.Verdict == console.VerdictEqual
+		return l.ViaRegion == "ap" && l.Relayed && !l.SourceUnreachable && l.UnappliedWrites == 0 && is(l.LagSeconds, 0) && s.Convergence.Verdict == console.VerdictEqual
 	})
 	w.Stop(t, "us")
 	page.until("no region reaches us", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.NoContact && !l.Relayed && *l.LagSeconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
+		return l.SourceUnreachable && !l.Relayed && *l.LagSeconds > 0 && link(s, "us", "ap").State == console.LinkRegionDown && link(s, "ap", "us").State == console.LinkRegionDown
 	})
-	if page.hasEvent(console.EventCut, "ap") {
+	if page.hasEvent(console.EventLinkCut, "ap") {
 		t.Errorf("a region that stops is reported as a cut: %+v", page.events)
 	}
 }

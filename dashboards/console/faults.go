@@ -25,26 +25,26 @@ type faultRequest struct {
 }
 
 // allowedChaosVerbs are the fault injection subcommands that the browser may run. None of them deletes data.
-var allowedVerbs = []string{"partition", "heal", "latency", "kill", "start"}
+var allowedChaosVerbs = []string{"partition", "heal", "latency", "kill", "start"}
 
 const (
-	maxFaults     = 4       // the number of fault commands that may run at once
-	maxFaultBytes = 1 << 10 // the size limit of a fault request
-	maxFaultArgs  = 3
-	killAfter     = 10 * time.Second // the time between SIGINT and SIGKILL for a fault command that timed out
-	usageExitCode = 2                // the exit code of the chaos command for invalid arguments
+	maxConcurrentFaults  = 4       // the number of fault commands that may run at once
+	maxFaultRequestBytes = 1 << 10 // the size limit of a fault request
+	maxFaultArgs         = 3
+	sigkillDelay         = 10 * time.Second // the time between SIGINT and SIGKILL for a fault command that timed out
+	usageExitCode        = 2                // the exit code of the chaos command for invalid arguments
 )
 
 // withAccessCheck wraps a handler so that it refuses cross-origin requests and, on a loopback listener, requests for
 // other host names. It also checks the caller's role against the decoded path. Regions cannot make that check, because
 // the console contacts them with operator credentials.
-func (c *Console) guard(next http.HandlerFunc) http.Handler {
+func (c *Console) withAccessCheck(next http.HandlerFunc) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	origin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		problem.Write(w, http.StatusForbidden, "cross-origin", "The request comes from another site's page. Use the console's own page.")
 	}))
 	return origin.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if loopback.IsAddress(c.cfg.Listener) && !loopback.IsHost(r.Host) {
+		if loopback.IsAddress(c.cfg.ListenAddr) && !loopback.IsHost(r.Host) {
 			problem.Write(w, http.StatusForbidden, "foreign-host", "This console is for this machine: use it at http://localhost or http://127.0.0.1.")
 			return
 		}
@@ -59,7 +59,7 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 // serveFault runs a chaos command, and responds with the last line of its output.
 func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
 	var asked faultRequest
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxFaultBytes)).Decode(&asked); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxFaultRequestBytes)).Decode(&asked); err != nil {
 		problem.Write(w, http.StatusBadRequest, "malformed", `Send JSON such as {"verb":"partition","words":["us","eu"]}.`)
 		return
 	}
@@ -71,10 +71,10 @@ func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
 	case c.faultSlots <- struct{}{}:
 		defer func() { <-c.faultSlots }()
 	default:
-		problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d faults are being done: wait for one of them.", maxFaults))
+		problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d faults are being done: wait for one of them.", maxConcurrentFaults))
 		return
 	}
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.cfg.FaultTimeout + killAfter + sendTimeout)) // not every ResponseWriter supports deadlines
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.cfg.FaultTimeout + sigkillDelay + sendTimeout)) // not every ResponseWriter supports deadlines
 	said, status := c.runChaos(r.Context(), asked)
 	if status != http.StatusOK {
 		problem.Write(w, status, "not-done", said)
@@ -86,8 +86,8 @@ func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
 // validate returns a message if the request is malformed, and otherwise "". The chaos command validates the arguments'
 // meaning.
 func (r faultRequest) validate() string {
-	if !slices.Contains(allowedVerbs, r.Verb) {
-		return fmt.Sprintf("Unknown verb %.20q: the console's verbs are %s.", r.Verb, strings.Join(allowedVerbs, ", "))
+	if !slices.Contains(allowedChaosVerbs, r.Verb) {
+		return fmt.Sprintf("Unknown verb %.20q: the console's verbs are %s.", r.Verb, strings.Join(allowedChaosVerbs, ", "))
 	}
 	if len(r.Args) > maxFaultArgs || slices.ContainsFunc(r.Args, func(w string) bool { return strings.HasPrefix(w, "-") }) {
 		return fmt.Sprintf("Name at most %d regions or durations, and no flags.", maxFaultArgs)
@@ -101,9 +101,9 @@ func (c *Console) runChaos(ctx context.Context, r faultRequest) (said string, st
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.cfg.FaultTimeout)
 	defer cancel()
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, c.cfg.Chaos, append([]string{"-root", c.cfg.Root, r.Verb, "--"}, r.Args...)...)
+	cmd := exec.CommandContext(ctx, c.cfg.ChaosProgram, append([]string{"-root", c.cfg.StackDir, r.Verb, "--"}, r.Args...)...)
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGINT) }, killAfter
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGINT) }, sigkillDelay
 	err := cmd.Run()
 	exit := (*exec.ExitError)(nil)
 	switch {
@@ -117,7 +117,7 @@ func (c *Console) runChaos(ctx context.Context, r faultRequest) (said string, st
 	case errors.As(err, &exit):
 		return lastLine(stderr.String()), http.StatusBadGateway
 	}
-	return fmt.Sprintf("%s does not run: %v. Run `go tool task build`.", c.cfg.Chaos, err), http.StatusBadGateway
+	return fmt.Sprintf("%s does not run: %v. Run `go tool task build`.", c.cfg.ChaosProgram, err), http.StatusBadGateway
 }
 
 func lastLine(text string) string {

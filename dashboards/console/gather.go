@@ -12,31 +12,31 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// gatherer builds snapshots by polling regions, routers and toxiproxy. It is not safe for concurrent use.
-type gatherer struct {
-	cfg      Config
-	top      *topology.Topology
-	client   *http.Client
-	sources  []*regionPoller // one poller per region, in the order of the topology
-	heads    []headHistory   // for each region, the end positions of its log at recent polls
-	growth   []logGrowth     // the recent growth of each region's current log
-	comparer *comparer
-	detector changeDetector
+// snapshotGatherer builds snapshots by polling regions, routers and toxiproxy. It is not safe for concurrent use.
+type snapshotGatherer struct {
+	cfg                Config
+	topology           *topology.Topology
+	client             *http.Client
+	pollers            []*regionPoller  // one poller per region, in the order of the topology
+	logHeadHistories   []logHeadHistory // for each region, the end positions of its log at recent polls
+	logGrowths         []logGrowth      // the recent growth of each region's current log
+	convergenceChecker *convergenceChecker
+	detector           changeDetector
 }
 
-func newGatherer(cfg Config, top *topology.Topology) *gatherer {
-	g := &gatherer{cfg: cfg, top: top, heads: make([]headHistory, len(top.Regions)), growth: make([]logGrowth, len(top.Regions))}
+func newSnapshotGatherer(cfg Config, top *topology.Topology) *snapshotGatherer {
+	g := &snapshotGatherer{cfg: cfg, topology: top, logHeadHistories: make([]logHeadHistory, len(top.Regions)), logGrowths: make([]logGrowth, len(top.Regions))}
 	g.client = &http.Client{Transport: &http.Transport{DialContext: cfg.dialer(top), MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}}
 	for _, r := range top.Regions {
-		g.sources = append(g.sources, &regionPoller{region: r, client: g.client, window: cfg.Window, lastConflictCount: -1})
+		g.pollers = append(g.pollers, &regionPoller{region: r, client: g.client, metricsWindow: cfg.MetricsWindow, lastConflictCount: -1})
 	}
-	g.comparer = &comparer{minInterval: cfg.DigestInterval, maxInterval: cfg.MaxDigestInterval, sources: g.sources, latest: Convergence{Verdict: VerdictUnknown, Digests: []region.Digest{}, Differences: []Difference{}}}
+	g.convergenceChecker = &convergenceChecker{minInterval: cfg.DigestInterval, maxInterval: cfg.MaxDigestInterval, pollers: g.pollers, latest: Convergence{Verdict: VerdictUnknown, Digests: []region.Digest{}, Differences: []DivergedRecord{}}}
 	return g
 }
 
 // close waits for a running comparison, whose context must have been canceled, and closes idle connections.
-func (g *gatherer) close() {
-	g.comparer.running.Wait()
+func (g *snapshotGatherer) close() {
+	g.convergenceChecker.running.Wait()
 	g.client.CloseIdleConnections()
 }
 
@@ -44,35 +44,35 @@ func (g *gatherer) close() {
 const gatherTimeout = time.Second
 
 // gather polls all regions, routers and toxiproxy concurrently, and returns a snapshot.
-func (g *gatherer) gather(ctx context.Context) *Snapshot {
+func (g *snapshotGatherer) gather(ctx context.Context) *Snapshot {
 	asked, cancel := context.WithTimeout(ctx, gatherTimeout)
 	defer cancel()
 	s := &Snapshot{At: time.Now()}
 	var wires []ProxyLink
 	var wg sync.WaitGroup
 	wg.Go(func() { wires, s.LinksError = g.fetchProxyLinks(asked) })
-	results := forEachRegion(g.sources, func(from *regionPoller) pollResult { return from.poll(asked) })
+	results := forEachRegion(g.pollers, func(from *regionPoller) pollResult { return from.poll(asked) })
 	wg.Wait()
 	responding := make([]bool, len(results))
 	for i, a := range results {
-		s.Regions = append(s.Regions, g.sources[i].summarize(a))
+		s.Regions = append(s.Regions, g.pollers[i].summarize(a))
 		s.Routers = append(s.Routers, a.router)
 		s.Conflicts = append(s.Conflicts, a.conflicts...)
 		responding[i] = a.err == nil
 	}
 	s.Conflicts = newestConflicts(s.Conflicts)
 	s.Links = g.buildLinks(s.At, results, wires)
-	s.Convergence = g.comparer.poll(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
+	s.Convergence = g.convergenceChecker.poll(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
 	s.Events = g.detector.detect(s)
-	s.Links = markDown(s.Links, s.Regions) // after detecting events, so that a dead region is not reported as a cut link
+	s.Links = markLinksOfDownRegions(s.Links, s.Regions) // after detecting events, so that a dead region is not reported as a cut link
 	return s
 }
 
-func (g *gatherer) fetchProxyLinks(ctx context.Context) ([]ProxyLink, string) {
-	if g.cfg.Links == nil {
+func (g *snapshotGatherer) fetchProxyLinks(ctx context.Context) ([]ProxyLink, string) {
+	if g.cfg.FetchProxyLinks == nil {
 		return nil, ""
 	}
-	wires, err := g.cfg.Links(ctx)
+	wires, err := g.cfg.FetchProxyLinks(ctx)
 	if err != nil {
 		return nil, err.Error()
 	}
@@ -85,41 +85,41 @@ func (s *regionPoller) summarize(a pollResult) Region {
 		r.Error = shortReason(a.err)
 		return r
 	}
-	r.Ready, r.Reason, r.Isolated, r.Recovery = a.status.Ready, a.status.NotReadyReason, a.status.Isolated, a.status.Recovery
-	r.Vector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
+	r.Ready, r.NotReadyReason, r.Isolated, r.Recovery = a.status.Ready, a.status.NotReadyReason, a.status.Isolated, a.status.Recovery
+	r.VersionVector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
 	for _, p := range a.status.Peers {
 		behind := a.status.Head.Seq - min(p.AppliedSeq, a.status.Head.Seq)
-		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, Entries: behind, HeldBytes: p.RetainedLogBytes})
+		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, UnappliedEntries: behind, RetainedLogBytes: p.RetainedLogBytes})
 	}
 	if a.hasMetrics {
-		s.samples.setTraffic(&r)
+		s.samples.fillTrafficStats(&r)
 	}
 	return r
 }
 
 // buildLinks returns the state and lag of every directed link, by comparing the head of each log with what the other
 // regions have applied.
-func (g *gatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyLink) []Link {
+func (g *snapshotGatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyLink) []Link {
 	ends := crdt.Vector{}
 	for i, a := range results {
 		if a.err == nil {
 			o := crdt.Origin{Region: a.status.Region, Epoch: a.status.Epoch}
 			ends.Join(a.vector)
 			ends[o] = max(ends[o], a.status.Head.Seq)
-			g.growth[i].add(at, a.status.Head.Seq)
-			g.heads[i].add(o, logHead{a.status.Head.Seq, a.status.Head.Ordinal})
+			g.logGrowths[i].observeHead(at, a.status.Head.Seq)
+			g.logHeadHistories[i].add(o, logHead{a.status.Head.Seq, a.status.Head.Ordinal})
 		}
 	}
 	all := []Link{}
-	for i, from := range g.top.RegionNames() {
-		for j, to := range g.top.RegionNames() {
+	for i, from := range g.topology.RegionNames() {
+		for j, to := range g.topology.RegionNames() {
 			if i != j {
 				l := Link{From: from, To: to, State: "unknown"}
 				l.setNetworkState(wires)
-				l.setBacklog(ends, &g.heads[i], results[i], results[j])
+				l.setBacklog(ends, &g.logHeadHistories[i], results[i], results[j])
 				if results[j].err == nil {
-					l.setLag(results[j].status, g.top.Relay)
-					*l.LagSeconds = max(*l.LagSeconds, g.growth[i].estimateAge(l.Entries))
+					l.setLag(results[j].status, g.topology.Relay)
+					*l.LagSeconds = max(*l.LagSeconds, g.logGrowths[i].estimateBacklogSeconds(l.UnappliedEntries))
 				}
 				all = append(all, l)
 			}
@@ -136,7 +136,7 @@ func (l *Link) setNetworkState(wires []ProxyLink) {
 		if w.From != l.From || w.To != l.To {
 			continue
 		}
-		if l.RTT == nil || w.State != Healthy {
+		if l.RTT == nil || w.State != LinkHealthy {
 			l.State = w.State
 		}
 		rtt, jitter = max(rtt, w.RTT), max(jitter, w.Jitter)
@@ -146,19 +146,19 @@ func (l *Link) setNetworkState(wires []ProxyLink) {
 
 // setBacklog sets the numbers of log entries and writes that the receiving region has not applied. If the receiver did
 // not respond to the console, the numbers come from the sending region's status.
-func (l *Link) setBacklog(ends crdt.Vector, written *headHistory, from, to pollResult) {
+func (l *Link) setBacklog(ends crdt.Vector, written *logHeadHistory, from, to pollResult) {
 	switch {
 	case to.err == nil:
 		for _, up := range to.status.Links {
-			l.Up = l.Up || up.Region == l.From && up.Up
+			l.StreamConnected = l.StreamConnected || up.Region == l.From && up.Up
 		}
-		l.Entries = missingEntries(ends, to.vector, l.From)
-		l.Writes = max(l.Entries, written.writesAfter(to.vector[written.origin]))
+		l.UnappliedEntries = countMissingEntries(ends, to.vector, l.From)
+		l.UnappliedWrites = max(l.UnappliedEntries, written.writesAfter(to.vector[written.origin]))
 	case from.err == nil:
 		for _, p := range from.status.Peers {
 			if p.Region == l.To {
-				l.Entries = from.status.Head.Seq - min(p.AppliedSeq, from.status.Head.Seq)
-				l.Writes = max(l.Entries, written.writesAfter(p.AppliedSeq))
+				l.UnappliedEntries = from.status.Head.Seq - min(p.AppliedSeq, from.status.Head.Seq)
+				l.UnappliedWrites = max(l.UnappliedEntries, written.writesAfter(p.AppliedSeq))
 			}
 		}
 	}

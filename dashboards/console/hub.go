@@ -6,73 +6,73 @@ import (
 	"time"
 )
 
-// message is an encoded snapshot. Its id is the Unix time in milliseconds, which keeps increasing across restarts, so
+// encodedSnapshot is an encoded snapshot. Its id is the Unix time in milliseconds, which keeps increasing across restarts, so
 // that a reconnecting browser can ask for the messages that it missed.
-type message struct {
+type encodedSnapshot struct {
 	id   int64
 	data []byte
 }
 
 // broadcastHub sends each snapshot to all subscribed browsers (watchers), and replays the recent snapshots to new
 // subscribers.
-type hub struct {
-	wake chan struct{} // signals that a watcher has subscribed
+type broadcastHub struct {
+	watcherJoined chan struct{} // signals that a watcher has subscribed
 
-	mu          sync.Mutex
-	watchers    map[chan message]struct{}
-	recent      []message
-	recentBytes int // the total size of the messages in recent
-	closed      bool
-	lastPoll    time.Time // when a browser last polled for snapshots
+	mu              sync.Mutex
+	watchers        map[chan encodedSnapshot]struct{}
+	recentSnapshots []encodedSnapshot
+	recentBytes     int // the total size of the messages in recent
+	closed          bool
+	lastPoll        time.Time // when a browser last polled for snapshots
 }
 
 const (
-	maxWatchers    = 64
-	maxRecent      = 300              // five minutes of snapshots
-	maxRecentBytes = 8 << 20          // kept small, because the console shares the router's memory
-	maxUnread      = 8                // a watcher with more unread messages is dropped
-	pollTimeout    = 70 * time.Second // how long a polling browser counts as watching; a hidden tab may poll only once a minute
+	maxWatchers        = 64
+	maxRecentSnapshots = 300              // five minutes of snapshots
+	maxRecentBytes     = 8 << 20          // kept small, because the console shares the router's memory
+	maxUnreadSnapshots = 8                // a watcher with more unread messages is dropped
+	pollTimeout        = 70 * time.Second // how long a polling browser counts as watching; a hidden tab may poll only once a minute
 )
 
-func newHub() *hub {
-	return &hub{wake: make(chan struct{}, 1), watchers: map[chan message]struct{}{}}
+func newBroadcastHub() *broadcastHub {
+	return &broadcastHub{watcherJoined: make(chan struct{}, 1), watchers: map[chan encodedSnapshot]struct{}{}}
 }
 
 // subscribe returns the buffered snapshots whose id is greater than last, and a channel for future snapshots. The
 // channel is closed if the subscriber falls behind. ok is false if there are too many subscribers or the hub is closed.
-func (h *hub) subscribe(last int64) (missed []message, next chan message, ok bool) {
+func (h *broadcastHub) subscribe(last int64) (missed []encodedSnapshot, next chan encodedSnapshot, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed || len(h.watchers) == maxWatchers {
 		return nil, nil, false
 	}
-	next = make(chan message, maxUnread)
+	next = make(chan encodedSnapshot, maxUnreadSnapshots)
 	h.watchers[next] = struct{}{}
 	select {
-	case h.wake <- struct{}{}:
+	case h.watcherJoined <- struct{}{}:
 	default:
 	}
-	i := slices.IndexFunc(h.recent, func(m message) bool { return m.id > last })
+	i := slices.IndexFunc(h.recentSnapshots, func(m encodedSnapshot) bool { return m.id > last })
 	if i < 0 {
-		i = len(h.recent)
+		i = len(h.recentSnapshots)
 	}
-	return slices.Clone(h.recent[i:]), next, true
+	return slices.Clone(h.recentSnapshots[i:]), next, true
 }
 
-func (h *hub) unsubscribe(next chan message) {
+func (h *broadcastHub) unsubscribe(next chan encodedSnapshot) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.drop(next)
+	h.dropWatcher(next)
 }
 
-func (h *hub) drop(next chan message) {
+func (h *broadcastHub) dropWatcher(next chan encodedSnapshot) {
 	if _, watches := h.watchers[next]; watches {
 		delete(h.watchers, next)
 		close(next)
 	}
 }
 
-func (h *hub) hasWatchers() bool {
+func (h *broadcastHub) hasWatchers() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollTimeout
@@ -80,40 +80,40 @@ func (h *hub) hasWatchers() bool {
 
 // recordBrowserPoll records that a browser has polled, so that snapshots are gathered for another pollTimeout even
 // without a subscriber.
-func (h *hub) notePoll() {
+func (h *broadcastHub) recordBrowserPoll() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.lastPoll = time.Now()
 }
 
 // publish sends the snapshot to all subscribers, and disconnects those that have fallen behind.
-func (h *hub) publish(m message) {
+func (h *broadcastHub) publish(m encodedSnapshot) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.addRecent(m)
+	h.addRecentSnapshot(m)
 	for next := range h.watchers {
 		select {
 		case next <- m:
 		default:
-			h.drop(next)
+			h.dropWatcher(next)
 		}
 	}
 }
 
-func (h *hub) addRecent(m message) {
-	h.recent, h.recentBytes = append(h.recent, m), h.recentBytes+len(m.data)
-	for len(h.recent) > maxRecent || h.recentBytes > maxRecentBytes {
-		h.recentBytes -= len(h.recent[0].data)
-		h.recent = slices.Delete(h.recent, 0, 1) // unlike reslicing, this lets the message be garbage-collected
+func (h *broadcastHub) addRecentSnapshot(m encodedSnapshot) {
+	h.recentSnapshots, h.recentBytes = append(h.recentSnapshots, m), h.recentBytes+len(m.data)
+	for len(h.recentSnapshots) > maxRecentSnapshots || h.recentBytes > maxRecentBytes {
+		h.recentBytes -= len(h.recentSnapshots[0].data)
+		h.recentSnapshots = slices.Delete(h.recentSnapshots, 0, 1) // unlike reslicing, this lets the message be garbage-collected
 	}
 }
 
 // close drops all watchers, and refuses new ones.
-func (h *hub) close() {
+func (h *broadcastHub) close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.closed = true
 	for next := range h.watchers {
-		h.drop(next)
+		h.dropWatcher(next)
 	}
 }

@@ -12,19 +12,19 @@ import (
 
 // TestHub_CutsOffWhoDoesNotKeepUp: nobody else waits for a slow watcher.
 func TestHub_CutsOffWhoDoesNotKeepUp(t *testing.T) {
-	h := newHub()
+	h := newBroadcastHub()
 	_, slow, _ := h.subscribe(0)
 	_, quick, _ := h.subscribe(0)
-	for i := range maxUnread + 1 {
-		h.publish(message{id: int64(i)})
+	for i := range maxUnreadSnapshots + 1 {
+		h.publish(encodedSnapshot{id: int64(i)})
 		<-quick
 	}
 	read := 0
 	for range slow {
 		read++
 	}
-	if read != maxUnread {
-		t.Errorf("the slow one was sent %d messages before it was cut off, want %d", read, maxUnread)
+	if read != maxUnreadSnapshots {
+		t.Errorf("the slow one was sent %d messages before it was cut off, want %d", read, maxUnreadSnapshots)
 	}
 	h.unsubscribe(slow)
 	h.unsubscribe(quick)
@@ -34,16 +34,16 @@ func TestHub_CutsOffWhoDoesNotKeepUp(t *testing.T) {
 }
 
 func TestHub_KeepsABoundedPast(t *testing.T) {
-	h := newHub()
-	for i := range maxRecent + 10 {
-		h.publish(message{id: int64(i), data: []byte("small")})
+	h := newBroadcastHub()
+	for i := range maxRecentSnapshots + 10 {
+		h.publish(encodedSnapshot{id: int64(i), data: []byte("small")})
 	}
-	if missed, _, _ := h.subscribe(-1); len(missed) != maxRecent || missed[0].id != 10 {
-		t.Errorf("keeps %d from %d, want %d from 10", len(missed), missed[0].id, maxRecent)
+	if missed, _, _ := h.subscribe(-1); len(missed) != maxRecentSnapshots || missed[0].id != 10 {
+		t.Errorf("keeps %d from %d, want %d from 10", len(missed), missed[0].id, maxRecentSnapshots)
 	}
 	large := bytes.Repeat([]byte("x"), maxRecentBytes/4)
 	for i := range 10 {
-		h.publish(message{id: int64(1000 + i), data: large})
+		h.publish(encodedSnapshot{id: int64(1000 + i), data: large})
 	}
 	if missed, _, _ := h.subscribe(-1); len(missed) != 4 || missed[3].id != 1009 {
 		t.Errorf("keeps %d large ones, want the last 4", len(missed))

@@ -12,74 +12,74 @@ import (
 )
 
 // logHead is the length of a log at some moment, in entries (seq) and in writes. One entry can hold many writes.
-type logHead struct{ seq, ordinal uint64 }
+type logHead struct{ seq, writeCount uint64 }
 
 // logHeadHistory holds the past lengths of one log, in ascending order. It is used to estimate how many writes a range
 // of log entries contains, because regions report their progress only in entries.
-type headHistory struct {
+type logHeadHistory struct {
 	origin crdt.Origin
-	past   []logHead
+	heads  []logHead
 }
 
 // maxLogHeadHistory is the maximum number of past log positions kept per region: half an hour at one per second.
-const maxHeads = 1800
+const maxLogHeadHistory = 1800
 
-func (h *headHistory) add(o crdt.Origin, now logHead) {
+func (h *logHeadHistory) add(o crdt.Origin, now logHead) {
 	if o != h.origin {
-		*h = headHistory{origin: o, past: []logHead{{}}}
+		*h = logHeadHistory{origin: o, heads: []logHead{{}}}
 	}
-	if now.seq <= h.past[len(h.past)-1].seq {
+	if now.seq <= h.heads[len(h.heads)-1].seq {
 		return
 	}
-	if len(h.past) == maxHeads {
-		h.past = append(h.past[:1], h.past[2:]...)
+	if len(h.heads) == maxLogHeadHistory {
+		h.heads = append(h.heads[:1], h.heads[2:]...)
 	}
-	h.past = append(h.past, now)
+	h.heads = append(h.heads, now)
 }
 
 // writesAfter estimates the number of writes in the log entries after seq, by interpolating between recorded log
 // lengths.
-func (h *headHistory) writesAfter(seq uint64) uint64 {
-	if len(h.past) == 0 {
+func (h *logHeadHistory) writesAfter(seq uint64) uint64 {
+	if len(h.heads) == 0 {
 		return 0
 	}
-	last := h.past[len(h.past)-1]
-	for i := len(h.past) - 1; i > 0; i-- {
-		a, b := h.past[i-1], h.past[i]
+	last := h.heads[len(h.heads)-1]
+	for i := len(h.heads) - 1; i > 0; i-- {
+		a, b := h.heads[i-1], h.heads[i]
 		if seq >= b.seq {
-			return last.ordinal - b.ordinal
+			return last.writeCount - b.writeCount
 		}
 		if seq >= a.seq {
 			share := float64(seq-a.seq) / float64(b.seq-a.seq)
-			return last.ordinal - a.ordinal - uint64(share*float64(b.ordinal-a.ordinal))
+			return last.writeCount - a.writeCount - uint64(share*float64(b.writeCount-a.writeCount))
 		}
 	}
-	return last.ordinal
+	return last.writeCount
 }
 
 // logGrowth is how much a log has grown between the last two snapshots.
 type logGrowth struct {
 	at              time.Time
 	seq, newEntries uint64
-	seconds         float64
+	intervalSeconds float64
 }
 
-func (p *logGrowth) add(at time.Time, seq uint64) {
-	*p = logGrowth{at: at, seq: seq, newEntries: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
+func (p *logGrowth) observeHead(at time.Time, seq uint64) {
+	*p = logGrowth{at: at, seq: seq, newEntries: seq - min(seq, p.seq), intervalSeconds: at.Sub(p.at).Seconds()}
 }
 
 // estimateBacklogSeconds estimates how long ago the log's nth-last entry was written, assuming a constant write rate.
 // This gives the lag of entries in transit, which the receiving region does not know about yet.
-func (p logGrowth) estimateAge(n uint64) float64 {
-	if p.seconds > lagThresholdSeconds { // The last two polls are too far apart for a useful write rate.
+func (p logGrowth) estimateBacklogSeconds(n uint64) float64 {
+	if p.intervalSeconds > lagThresholdSeconds { // The last two polls are too far apart for a useful write rate.
 		return 0
 	}
-	return p.seconds * min(1, float64(n)/float64(p.newEntries+1))
+	return p.intervalSeconds * min(1, float64(n)/float64(p.newEntries+1))
 }
 
 // countMissingEntries returns how many log entries of the sending region (from) a receiver has not applied. The vector
 // ends holds the last entry of each log, and the vector applied holds the receiver's progress.
-func missingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
+func countMissingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
 	for o, seq := range ends {
 		if have := applied[o]; o.Region == from && have < seq {
 			entries += seq - have
@@ -96,13 +96,13 @@ func (l *Link) setLag(to region.Status, relay topology.Relay) {
 		if name, _, _ := strings.Cut(origin, "."); name != l.From {
 			continue
 		}
-		l.Via = cmp.Or(l.Via, lag.RelayPeer)
+		l.ViaRegion = cmp.Or(l.ViaRegion, lag.RelayPeer)
 		if lag.Seconds > *l.LagSeconds {
-			*l.LagSeconds, l.NoContact = lag.Seconds, lag.OriginUnreachable
+			*l.LagSeconds, l.SourceUnreachable = lag.Seconds, lag.OriginUnreachable
 		}
 	}
 	for _, p := range to.Peers {
-		if p.Region == l.From && l.Via != "" {
+		if p.Region == l.From && l.ViaRegion != "" {
 			l.Relayed = relay.Enabled && p.LastReportSeconds >= relay.AfterUnreachableFor.Seconds()
 		}
 	}
@@ -113,17 +113,17 @@ const lagThresholdSeconds = 2
 
 // isLagging reports whether the receiving region has lacked writes for more than lagThresholdSeconds.
 func (l Link) isLagging() bool {
-	return l.Entries > 0 && l.LagSeconds != nil && *l.LagSeconds > lagThresholdSeconds
+	return l.UnappliedEntries > 0 && l.LagSeconds != nil && *l.LagSeconds > lagThresholdSeconds
 }
 
 // markLinksOfDownRegions returns a copy of links in which each link from or to an unreachable region has the state
 // LinkRegionDown. A link with an injected network fault keeps its state.
-func markDown(links []Link, regions []Region) []Link {
+func markLinksOfDownRegions(links []Link, regions []Region) []Link {
 	marked := slices.Clone(links)
 	for i, l := range marked {
 		down := slices.ContainsFunc(regions, func(r Region) bool { return r.Error != "" && (r.Name == l.From || r.Name == l.To) })
-		if down && (l.State == Healthy || l.State == "unknown") {
-			marked[i].State = Down
+		if down && (l.State == LinkHealthy || l.State == "unknown") {
+			marked[i].State = LinkRegionDown
 		}
 	}
 	return marked

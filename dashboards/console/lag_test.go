@@ -18,9 +18,9 @@ func TestPace_EstimatesTheAgeOfEntriesInTransit(t *testing.T) {
 		"nobody has watched":           {time.Hour, 199, 4, 0},
 	} {
 		var p logGrowth
-		p.add(time.Unix(0, 0), 100)
-		p.add(time.Unix(0, 0).Add(c.interval), c.seq)
-		if got := p.estimateAge(c.missing); got != c.want {
+		p.observeHead(time.Unix(0, 0), 100)
+		p.observeHead(time.Unix(0, 0).Add(c.interval), c.seq)
+		if got := p.estimateBacklogSeconds(c.missing); got != c.want {
 			t.Errorf("%s: got %v s, want %v s", name, got, c.want)
 		}
 	}

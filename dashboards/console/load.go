@@ -10,8 +10,8 @@ import (
 // loadDuration is how long generated load runs unless the user stops it.
 const loadDuration = 5 * time.Minute
 
-// Load is the state of the load generator that the page controls.
-type Load struct {
+// LoadGeneratorStatus is the state of the load generator that the page controls.
+type LoadGeneratorStatus struct {
 	SecondsLeft float64 `json:"seconds_left"`    // 0 if no load is running
 	Error       string  `json:"error,omitempty"` // why the last run failed
 }
@@ -21,7 +21,7 @@ type loadRunner struct {
 	generate func(context.Context) error
 
 	mu      sync.Mutex
-	current context.Context // the context of the latest run; nil before the first
+	runCtx  context.Context // the context of the latest run; nil before the first
 	cancel  context.CancelFunc
 	err     string
 	closed  bool
@@ -36,7 +36,7 @@ func (l *loadRunner) start() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), loadDuration)
-	l.current, l.cancel, l.err = ctx, cancel, ""
+	l.runCtx, l.cancel, l.err = ctx, cancel, ""
 	l.running.Go(func() {
 		defer cancel()
 		if err := l.generate(ctx); err != nil && ctx.Err() == nil {
@@ -66,17 +66,17 @@ func (l *loadRunner) close() {
 
 // remaining returns the time until the current run ends. The caller holds mu.
 func (l *loadRunner) remaining() time.Duration {
-	if l.current == nil || l.current.Err() != nil {
+	if l.runCtx == nil || l.runCtx.Err() != nil {
 		return 0
 	}
-	end, _ := l.current.Deadline()
+	end, _ := l.runCtx.Deadline()
 	return max(0, time.Until(end))
 }
 
-func (l *loadRunner) state() Load {
+func (l *loadRunner) state() LoadGeneratorStatus {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Load{l.remaining().Seconds(), l.err}
+	return LoadGeneratorStatus{l.remaining().Seconds(), l.err}
 }
 
 // handler returns a handler that calls do and responds with the state of the load generator.

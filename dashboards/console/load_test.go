@@ -20,7 +20,7 @@ import (
 func loadable(t *testing.T, own *trust.Trust) (c *console.Console, running *atomic.Int32) {
 	t.Helper()
 	running = new(atomic.Int32)
-	c, err := console.New(console.Config{Trust: own, Listener: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, Load: func(ctx context.Context) error {
+	c, err := console.New(console.Config{Trust: own, ListenAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, GenerateLoad: func(ctx context.Context) error {
 		running.Add(1)
 		defer running.Add(-1)
 		<-ctx.Done()
@@ -46,19 +46,19 @@ func TestLoad_RunsOnceAndEnds(t *testing.T) {
 		ask(t, c, "POST", "http://localhost/console/load", "", "Origin", "https://evil.example", "Sec-Fetch-Site", "cross-site")
 		ask(t, c, "POST", "http://evil.example/console/load", "")
 		runs("other sites have asked", 0)
-		got[console.Load](t, c, "POST", "load", "")
+		got[console.LoadGeneratorStatus](t, c, "POST", "load", "")
 		time.Sleep(4 * time.Minute)
-		if left := got[console.Load](t, c, "POST", "load", "").SecondsLeft; left != 60 {
+		if left := got[console.LoadGeneratorStatus](t, c, "POST", "load", "").SecondsLeft; left != 60 {
 			t.Errorf("after four minutes and a second start %v s are left, want 60", left)
 		}
 		runs("started twice", 1)
 		time.Sleep(time.Minute)
 		runs("after five minutes", 0)
-		got[console.Load](t, c, "POST", "load", "")
+		got[console.LoadGeneratorStatus](t, c, "POST", "load", "")
 		runs("started again", 1)
-		got[console.Load](t, c, "DELETE", "load", "")
+		got[console.LoadGeneratorStatus](t, c, "DELETE", "load", "")
 		runs("stopped", 0)
-		got[console.Load](t, c, "POST", "load", "")
+		got[console.LoadGeneratorStatus](t, c, "POST", "load", "")
 		stop()
 		runs("the router has stopped", 0)
 	})

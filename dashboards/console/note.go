@@ -11,36 +11,36 @@ import (
 	data "github.com/pangea-db/pangea/region"
 )
 
-const noteKey = "console:note"
+const demoTextKey = "console:note"
 
-// readNote responds with one region's copy of the console's shared demo text.
-func (c *Console) readNote(w http.ResponseWriter, r *http.Request) {
-	c.forwardNoteRequest(w, r, request.Read("text", noteKey))
+// serveDemoText responds with one region's copy of the console's shared demo text.
+func (c *Console) serveDemoText(w http.ResponseWriter, r *http.Request) {
+	c.forwardDemoTextRequest(w, r, request.Read("text", demoTextKey))
 }
 
-// editNote edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
-func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
+// serveDemoTextEdit edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
+func (c *Console) serveDemoTextEdit(w http.ResponseWriter, r *http.Request) {
 	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxEditBytes))
 	if err != nil {
 		problem.Write(w, http.StatusRequestEntityTooLarge, "too-large", fmt.Sprintf("Send an edit of at most %d bytes.", data.MaxEditBytes))
 		return
 	}
-	splice := request.Splice(noteKey, request.Edit{})
+	splice := request.Splice(demoTextKey, request.Edit{})
 	splice.Body, splice.IdempotencyKey = edit, r.Header.Get("Idempotency-Key")
-	c.forwardNoteRequest(w, r, splice)
+	c.forwardDemoTextRequest(w, r, splice)
 }
 
 // forwardDemoTextRequest sends a request to the region named in the path, and copies the response. It bypasses the
 // simulated network, so it works during an injected partition.
-func (c *Console) forwardNoteRequest(w http.ResponseWriter, r *http.Request, asked request.Request) {
-	region, err := c.top.Region(r.PathValue("region"))
+func (c *Console) forwardDemoTextRequest(w http.ResponseWriter, r *http.Request, asked request.Request) {
+	region, err := c.topology.Region(r.PathValue("region"))
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), replyTimeout)
 	defer cancel()
-	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
+	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.topology), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {
 		problem.Write(w, http.StatusGatewayTimeout, "unknown-outcome",
 			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, shortReason(err)))

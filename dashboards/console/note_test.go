@@ -28,7 +28,7 @@ func noted(t *testing.T, address string) (c *console.Console, asked *[]string) {
 	gone := httptest.NewServer(nil)
 	top.Regions[1].HTTP = gone.Listener.Addr().String()
 	gone.Close()
-	c, err := console.New(console.Config{Listener: &net.TCPAddr{IP: net.ParseIP(address)}}, top)
+	c, err := console.New(console.Config{ListenAddr: &net.TCPAddr{IP: net.ParseIP(address)}}, top)
 	if err != nil {
 		t.Fatal(err)
 	}

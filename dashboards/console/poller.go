@@ -17,13 +17,13 @@ import (
 
 // regionPoller polls one region and its router directly at their addresses.
 type regionPoller struct {
-	region topology.Region
-	client *http.Client
-	window time.Duration
+	region        topology.Region
+	client        *http.Client
+	metricsWindow time.Duration
 
-	samples            sampleWindow
-	lastConflictCount  float64 // the region's conflict counter when conflicts were last listed; -1 initially
-	lastConflictNumber int64   // the sequential id of the newest conflict fetched so far
+	samples           sampleWindow
+	lastConflictCount float64 // the region's conflict counter when conflicts were last listed; -1 initially
+	lastConflictID    int64   // the sequential id of the newest conflict fetched so far
 }
 
 // pollResult holds the responses of a region and its router to one poll.
@@ -41,10 +41,10 @@ type pollResult struct {
 func (s *regionPoller) poll(ctx context.Context) pollResult {
 	a := pollResult{router: Router{Region: s.region.Name}}
 	var wg sync.WaitGroup
-	wg.Go(func() { a.err = s.get(ctx, s.region.HTTP, "/status", &a.status) })
-	wg.Go(func() { a.hasMetrics = s.scrape(ctx) == nil })
+	wg.Go(func() { a.err = s.getJSON(ctx, s.region.HTTP, "/status", &a.status) })
+	wg.Go(func() { a.hasMetrics = s.scrapeMetrics(ctx) == nil })
 	wg.Go(func() {
-		if err := s.get(ctx, s.region.Router, "/router/status", &a.router); err != nil {
+		if err := s.getJSON(ctx, s.region.Router, "/router/status", &a.router); err != nil {
 			a.router.Error = shortReason(err)
 		}
 	})
@@ -53,33 +53,33 @@ func (s *regionPoller) poll(ctx context.Context) pollResult {
 		a.vector, a.err = crdt.ParseVector(a.status.Vector)
 	}
 	if a.hasMetrics {
-		a.conflicts = s.newConflicts(ctx)
+		a.conflicts = s.fetchNewConflicts(ctx)
 	}
 	return a
 }
 
-func (s *regionPoller) scrape(ctx context.Context) error {
-	text, err := request.Fetch(ctx, s.client, http.MethodGet, "http://"+s.region.HTTP, samplePath)
+func (s *regionPoller) scrapeMetrics(ctx context.Context) error {
+	text, err := request.Fetch(ctx, s.client, http.MethodGet, "http://"+s.region.HTTP, metricsScrapePath)
 	if err != nil {
 		return err
 	}
-	now, err := readSample(time.Now(), bytes.NewReader(text))
+	now, err := parseMetricsSample(time.Now(), bytes.NewReader(text))
 	if err != nil {
 		return err
 	}
-	s.samples.add(now, s.window)
+	s.samples.add(now, s.metricsWindow)
 	return nil
 }
 
-// newConflicts returns the conflicts that earlier calls have not returned. It queries the region only if its conflict
+// fetchNewConflicts returns the conflicts that earlier calls have not returned. It queries the region only if its conflict
 // counter has changed. A restart also changes the counter, so conflicts are filtered by id.
-func (s *regionPoller) newConflicts(ctx context.Context) []Conflict {
+func (s *regionPoller) fetchNewConflicts(ctx context.Context) []Conflict {
 	lost := s.samples[len(s.samples)-1].lostWrites
 	if lost == s.lastConflictCount {
 		return nil
 	}
 	var page struct{ Conflicts []region.Conflict } // the newest first
-	if s.get(ctx, s.region.HTTP, fmt.Sprintf("/conflicts?limit=%d", maxConflicts), &page) != nil {
+	if s.getJSON(ctx, s.region.HTTP, fmt.Sprintf("/conflicts?limit=%d", maxConflictsShown), &page) != nil {
 		return nil // the next poll tries again
 	}
 	s.lastConflictCount = lost
@@ -87,24 +87,24 @@ func (s *regionPoller) newConflicts(ctx context.Context) []Conflict {
 	if len(page.Conflicts) > 0 {
 		latest = page.Conflicts[0].ID.Number
 	}
-	if latest < s.lastConflictNumber {
-		s.lastConflictNumber = 0 // conflict ids have decreased, so the region's database was replaced
+	if latest < s.lastConflictID {
+		s.lastConflictID = 0 // conflict ids have decreased, so the region's database was replaced
 	}
 	var found []Conflict
 	for _, c := range page.Conflicts {
-		if c.ID.Number > s.lastConflictNumber {
-			found = append(found, displayConflict(s.region.Name, c))
+		if c.ID.Number > s.lastConflictID {
+			found = append(found, conflictForDisplay(s.region.Name, c))
 		}
 	}
-	s.lastConflictNumber = latest
+	s.lastConflictID = latest
 	return found
 }
 
-// digest fetches the region's digest, or returns nil on failure. It puts the version vector in canonical form, so that
+// fetchDigest fetches the region's digest, or returns nil on failure. It puts the version vector in canonical form, so that
 // equal vectors are equal strings.
-func (s *regionPoller) digest(ctx context.Context, query string) *region.Digest {
+func (s *regionPoller) fetchDigest(ctx context.Context, query string) *region.Digest {
 	var d region.Digest
-	if s.get(ctx, s.region.HTTP, "/digest"+query, &d) != nil {
+	if s.getJSON(ctx, s.region.HTTP, "/digest"+query, &d) != nil {
 		return nil
 	}
 	vector, err := crdt.ParseVector(d.Vector)
@@ -115,7 +115,7 @@ func (s *regionPoller) digest(ctx context.Context, query string) *region.Digest 
 	return &d
 }
 
-func (s *regionPoller) get(ctx context.Context, address, path string, into any) error {
+func (s *regionPoller) getJSON(ctx context.Context, address, path string, into any) error {
 	return request.GetJSON(ctx, s.client, "http://"+address, path, into)
 }
 

@@ -26,9 +26,9 @@ func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	of := request.Range{Prefix: r.URL.Query().Get("prefix"), After: r.URL.Query().Get("after"), PageSize: pageSize}
-	homes := slices.Collect(maps.Values(c.cfg.Pins().Overlapping(of.Prefix)))
-	names := c.cfg.Pins().IsPinned(class, of.Prefix) || c.cfg.Pins().IsPinned(class, of.After)
-	reply := errorReply(c.top.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
+	homes := slices.Collect(maps.Values(c.cfg.PinnedPrefixes().Overlapping(of.Prefix)))
+	names := c.cfg.PinnedPrefixes().IsPinned(class, of.Prefix) || c.cfg.PinnedPrefixes().IsPinned(class, of.After)
+	reply := errorReply(c.topology.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
 	for _, from := range c.regionsOwnFirst() {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
 			continue
@@ -42,7 +42,7 @@ func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 
 // regionsOwnFirst returns all regions, with the console's own region first.
 func (c *Console) regionsOwnFirst() []topology.Region {
-	regions := slices.Clone(c.top.Regions)
+	regions := slices.Clone(c.topology.Regions)
 	if i := slices.IndexFunc(regions, func(r topology.Region) bool { return r.Name == c.cfg.Region }); i > 0 {
 		regions[0], regions[i] = regions[i], regions[0]
 	}
@@ -65,8 +65,8 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 	if class == region.Handle {
 		asked = request.ReadHandleLocally(key)
 	}
-	writeJSON(w, forEachRegion(c.top.Regions, func(in topology.Region) Reply {
-		if refusal, pinned := c.refusePinned(class, key, in); pinned {
+	writeJSON(w, forEachRegion(c.topology.Regions, func(in topology.Region) RegionReply {
+		if refusal, pinned := c.refuseIfPinnedElsewhere(class, key, in); pinned {
 			return refusal
 		}
 		return c.callRegion(r.Context(), in, asked)
@@ -75,10 +75,10 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 
 // refuseIfPinnedElsewhere keeps a key that is pinned to a region from leaving that region (I11). For such a key it
 // returns an error reply and true, unless the console runs in that region and the request goes there.
-func (c *Console) refusePinned(class region.Class, key string, in topology.Region) (Reply, bool) {
-	_, home := c.cfg.Pins().Find(key)
+func (c *Console) refuseIfPinnedElsewhere(class region.Class, key string, in topology.Region) (RegionReply, bool) {
+	_, home := c.cfg.PinnedPrefixes().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
-		return Reply{}, false
+		return RegionReply{}, false
 	}
 	return errorReply(in.Name, http.StatusMisdirectedRequest, "The record is pinned to %s: only the console of its router shows and edits it.", home), true
 }
@@ -96,19 +96,19 @@ func parseClassParam(w http.ResponseWriter, r *http.Request) (region.Class, bool
 // regions match them.
 type batchLine map[string]json.RawMessage
 
-func (l batchLine) stringMember(name string) (s string) {
+func (l batchLine) stringField(name string) (s string) {
 	_ = json.Unmarshal(l[name], &s) // a member that is not a string reads as ""
 	return s
 }
 
 // toRequest returns a request that performs this one write, normally as a batch. The claim or release of a unique name
 // uses the /handle route instead, because in a batch it would need an atomic two-phase commit.
-func (l batchLine) request() request.Request {
-	switch l.stringMember("op") {
+func (l batchLine) toRequest() request.Request {
+	switch l.stringField("op") {
 	case "handle.put":
-		return request.Claim(l.stringMember("key"), l.stringMember("claimant"))
+		return request.Claim(l.stringField("key"), l.stringField("claimant"))
 	case "handle.delete":
-		return request.Release(l.stringMember("key"), l.stringMember("claimant"))
+		return request.Release(l.stringField("key"), l.stringField("claimant"))
 	}
 	var body bytes.Buffer
 	out := json.NewEncoder(&body)
@@ -119,20 +119,20 @@ func (l batchLine) request() request.Request {
 
 // serveWrite performs one write in the region named in the path.
 func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
-	in, err := c.top.Region(r.PathValue("region"))
+	in, err := c.topology.Region(r.PathValue("region"))
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return
 	}
 	var asked batchLine
-	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.stringMember("key") == "" {
+	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.stringField("key") == "" {
 		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxEditBytes))
 		return
 	}
-	class, _, _ := strings.Cut(asked.stringMember("op"), ".")
-	reply, pinned := c.refusePinned(region.ClassNamed(class), asked.stringMember("key"), in)
+	class, _, _ := strings.Cut(asked.stringField("op"), ".")
+	reply, pinned := c.refuseIfPinnedElsewhere(region.ClassNamed(class), asked.stringField("key"), in)
 	if !pinned {
-		reply = c.callRegion(r.Context(), in, asked.request())
+		reply = c.callRegion(r.Context(), in, asked.toRequest())
 	}
 	if own := (struct{ Status int }{}); json.Unmarshal(reply.Body, &own) == nil && own.Status != 0 {
 		reply.Status = own.Status // report the status of the single write, not of the batch that carried it
@@ -143,7 +143,7 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 // fanOutHandler returns a handler that fetches path from every region and responds with all replies.
 func (c *Console) fanOutHandler(path string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		writeJSON(w, forEachRegion(c.top.Regions, func(in topology.Region) Reply {
+		writeJSON(w, forEachRegion(c.topology.Regions, func(in topology.Region) RegionReply {
 			return c.callRegion(r.Context(), in, request.Request{Method: http.MethodGet, Path: path})
 		}))
 	}

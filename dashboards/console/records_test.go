@@ -24,7 +24,7 @@ func got[T any](t *testing.T, c http.Handler, method, path, body string) (respon
 	return response
 }
 
-func replied(t *testing.T, r console.Reply, status int, text string) {
+func replied(t *testing.T, r console.RegionReply, status int, text string) {
 	t.Helper()
 	if r.Status != status || !strings.Contains(string(r.Body), text) {
 		t.Errorf("%s has replied %d %s, want %d with %s", r.Region, r.Status, r.Body, status, text)
@@ -34,18 +34,22 @@ func replied(t *testing.T, r console.Reply, status int, text string) {
 func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"eu/": "eu", "us/": "us"}})
-	c, err := console.New(console.Config{Region: "us", Listener: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}, w.Topology)
+	c, err := console.New(console.Config{Region: "us", ListenAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}, w.Topology)
 	if err != nil {
 		t.Fatal(err)
 	}
-	write := func(in, line string) console.Reply { return got[console.Reply](t, c, "POST", "record/"+in, line) }
-	read := func(query string) []console.Reply { return got[[]console.Reply](t, c, "GET", "record?"+query, "") }
+	write := func(in, line string) console.RegionReply {
+		return got[console.RegionReply](t, c, "POST", "record/"+in, line)
+	}
+	read := func(query string) []console.RegionReply {
+		return got[[]console.RegionReply](t, c, "GET", "record?"+query, "")
+	}
 
 	replied(t, write("us", `{"op":"handle.put","key":"ada","claimant":"a"}`), 201, `"owner"`)
 	replied(t, write("eu", `{"op":"handle.put","key":"ada","claimant":"b"}`), 409, "taken")
 	replied(t, write("us", `{"op":"stock.take","key":"lamp"}`), 409, "sold-out")
-	replied(t, got[[]console.Reply](t, c, "GET", "owners", "")[1], 200, `"homes"`)
-	replied(t, got[[]console.Reply](t, c, "GET", "erasures", "")[1], 200, `"erasures":[]`)
+	replied(t, got[[]console.RegionReply](t, c, "GET", "owners", "")[1], 200, `"homes"`)
+	replied(t, got[[]console.RegionReply](t, c, "GET", "erasures", "")[1], 200, `"erasures":[]`)
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	replied(t, write("us", "{\"op\":\"profile.put\",\n\"key\":\"a/b\",\"value\":{\"name\":\"Ada\",\"city\":\"<Boston>\"}}"), 200, "")
@@ -57,20 +61,20 @@ func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	w.WaitConverged(t)
 
 	lost := got[[]console.Conflict](t, c, "GET", "lost?class=profile&key=a%2Fb", "")
-	if want := []console.FieldDiff{{Name: "city", Lost: `"<Boston>"`}, {Name: "zip", Won: "10115"}}; len(lost) != 1 || !slices.Equal(lost[0].Fields, want) {
+	if want := []console.FieldDiff{{Name: "city", LosingValue: `"<Boston>"`}, {Name: "zip", WinningValue: "10115"}}; len(lost) != 1 || !slices.Equal(lost[0].Fields, want) {
 		t.Fatalf("lost writes: %+v, want one with the fields %+v", lost, want)
 	}
-	replied(t, got[console.Reply](t, c, "POST", "restore/"+lost[0].ID, ""), 200, "Boston")
+	replied(t, got[console.RegionReply](t, c, "POST", "restore/"+lost[0].ID, ""), 200, "Boston")
 
 	w.OK(t, "eu", "PUT", "/profile/eu%2F1", `"secret"`)
 	replied(t, write("us", `{"op":"profile.put","key":"us/1","value":1}`), 200, "")
 	replied(t, write("eu", `{"op":"profile.put","key":"eu/1","KEY":"other","value":1}`), 421, "is pinned to eu")
 	replied(t, read("class=profile&key=eu%2F1")[1], 421, "is pinned to eu")
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile", ""), 200, `"us/1"`)
+	replied(t, got[console.RegionReply](t, c, "GET", "records?class=profile", ""), 200, `"us/1"`)
 	w.Stop(t, "us")
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile", ""), 504, "us does not respond") // eu would list its own
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile&prefix=u&after=us%2F1", ""), 504, "us does not respond")
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile&prefix=a", ""), 200, `"a/b"`)
+	replied(t, got[console.RegionReply](t, c, "GET", "records?class=profile", ""), 504, "us does not respond") // eu would list its own
+	replied(t, got[console.RegionReply](t, c, "GET", "records?class=profile&prefix=u&after=us%2F1", ""), 504, "us does not respond")
+	replied(t, got[console.RegionReply](t, c, "GET", "records?class=profile&prefix=a", ""), 200, `"a/b"`)
 }
 
 func TestRecords_AreRefused(t *testing.T) {

@@ -18,13 +18,13 @@ import (
 // charts/.
 //
 //go:embed page dist/charts.js dist/charts.css dist/land.svg
-var files embed.FS
+var pageAssets embed.FS
 
 // contentSecurityPolicy lets the page load resources only from this router.
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-func (c *Console) mux() http.Handler {
+func (c *Console) newMux() http.Handler {
 	mux := http.NewServeMux()
 	for pattern, handler := range c.routeTable() {
 		mux.Handle(pattern, handler)
@@ -38,45 +38,45 @@ func (c *Console) mux() http.Handler {
 
 // routeTable returns the console's handlers by http.ServeMux pattern.
 func (c *Console) routeTable() map[string]http.Handler {
-	file := http.StripPrefix("/console", http.FileServerFS(onlyFiles{files}))
+	file := http.StripPrefix("/console", http.FileServerFS(noDirectoriesFS{pageAssets}))
 	routes := map[string]http.Handler{
 		"GET /console":             http.HandlerFunc(serveIndex),
 		"GET /console/page/{file}": file,
 		"GET /console/dist/{file}": file,
 		"GET /console/events":      http.HandlerFunc(c.serveEvents),
 
-		"GET /console/note/{region}":  c.guard(c.readNote),
-		"POST /console/note/{region}": c.guard(c.editNote),
+		"GET /console/note/{region}":  c.withAccessCheck(c.serveDemoText),
+		"POST /console/note/{region}": c.withAccessCheck(c.serveDemoTextEdit),
 
-		"GET /console/records":          c.guardAndLimit(c.serveList),
-		"GET /console/record":           c.guardAndLimit(c.serveRecord),
-		"POST /console/record/{region}": c.guardAndLimit(c.serveWrite),
-		"GET /console/lost":             c.guardAndLimit(c.serveConflicts),
-		"POST /console/restore/{id}":    c.guardAndLimit(c.serveRestore),
-		"GET /console/owners":           c.guardAndLimit(c.fanOutHandler("/world")),
-		"GET /console/erasures":         c.guardAndLimit(c.fanOutHandler("/erasures")),
+		"GET /console/records":          c.withAccessCheckAndLimit(c.serveList),
+		"GET /console/record":           c.withAccessCheckAndLimit(c.serveRecord),
+		"POST /console/record/{region}": c.withAccessCheckAndLimit(c.serveWrite),
+		"GET /console/lost":             c.withAccessCheckAndLimit(c.serveConflicts),
+		"POST /console/restore/{id}":    c.withAccessCheckAndLimit(c.serveRestoreLostWrite),
+		"GET /console/owners":           c.withAccessCheckAndLimit(c.fanOutHandler("/world")),
+		"GET /console/erasures":         c.withAccessCheckAndLimit(c.fanOutHandler("/erasures")),
 	}
-	if c.cfg.Load != nil {
-		routes["POST /console/load"] = c.guard(c.load.handler(c.load.start))
-		routes["DELETE /console/load"] = c.guard(c.load.handler(c.load.stop))
+	if c.cfg.GenerateLoad != nil {
+		routes["POST /console/load"] = c.withAccessCheck(c.load.handler(c.load.start))
+		routes["DELETE /console/load"] = c.withAccessCheck(c.load.handler(c.load.stop))
 	}
-	if c.cfg.Chaos != "" {
-		routes["POST /console/faults"] = c.guard(c.serveFault)
+	if c.cfg.ChaosProgram != "" {
+		routes["POST /console/faults"] = c.withAccessCheck(c.serveFault)
 	}
 	return routes
 }
 
 func serveIndex(w http.ResponseWriter, r *http.Request) {
-	http.ServeFileFS(w, r, files, "page/console.html")
+	http.ServeFileFS(w, r, pageAssets, "page/console.html")
 }
 
 // serveUnmatched responds with 404 or 405 to a request that matches no route.
 func (c *Console) serveUnmatched(w http.ResponseWriter, r *http.Request) {
 	allowed := []string{"GET", "HEAD"}
 	switch {
-	case r.URL.Path == "/console/faults" && c.cfg.Chaos != "":
+	case r.URL.Path == "/console/faults" && c.cfg.ChaosProgram != "":
 		allowed = []string{"POST"}
-	case r.URL.Path == "/console/load" && c.cfg.Load != nil:
+	case r.URL.Path == "/console/load" && c.cfg.GenerateLoad != nil:
 		allowed = []string{"POST", "DELETE"}
 	case strings.HasPrefix(r.URL.Path, "/console/record/"), strings.HasPrefix(r.URL.Path, "/console/restore/"):
 		allowed = []string{"POST"}
@@ -93,10 +93,10 @@ func (c *Console) serveUnmatched(w http.ResponseWriter, r *http.Request) {
 	problem.Write(w, http.StatusNotFound, "no-route", "The console is at /console, and /openapi.json lists its routes. Only a local stack has faults and load.")
 }
 
-// onlyFiles is a file system that hides directories, to prevent directory listings.
-type onlyFiles struct{ fs.FS }
+// noDirectoriesFS is a file system that hides directories, to prevent directory listings.
+type noDirectoriesFS struct{ fs.FS }
 
-func (f onlyFiles) Open(name string) (fs.File, error) {
+func (f noDirectoriesFS) Open(name string) (fs.File, error) {
 	if info, err := fs.Stat(f.FS, name); err == nil && info.IsDir() {
 		return nil, fs.ErrNotExist
 	}
@@ -124,7 +124,7 @@ func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.hub.unsubscribe(next)
-	world, err := json.Marshal(c.describeWorld(c.cfg.Trust.RoleFromContext(r.Context())))
+	world, err := json.Marshal(c.describeCluster(c.cfg.Trust.RoleFromContext(r.Context())))
 	if err != nil {
 		panic(err) // a struct of strings and numbers always encodes
 	}
@@ -140,7 +140,7 @@ func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 		ok = ok && emit("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
 	}
 	if r.URL.Query().Get("follow") == "false" {
-		c.hub.notePoll()
+		c.hub.recordBrowserPoll()
 		return
 	}
 	for ok {

@@ -14,7 +14,7 @@ import (
 // TestRoutes_AreThoseOfTheDescription: every one, and no other, and what they send.
 func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	var own []string
-	for pattern := range (&Console{cfg: Config{Chaos: "chaos", Load: context.Cause}}).routeTable() {
+	for pattern := range (&Console{cfg: Config{ChaosProgram: "chaos", GenerateLoad: context.Cause}}).routeTable() {
 		own = append(own, strings.NewReplacer("{file}", "{}", "{region}", "{}", "{id}", "{}").Replace(pattern))
 	}
 	slices.Sort(own)
@@ -23,7 +23,7 @@ func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	if diff := cmp.Diff(described, own); diff != "" {
 		t.Errorf("openapi.yaml and the console (-file +code):\n%s", diff)
 	}
-	file.CheckType(t, "ConsoleWorld", World{})
+	file.CheckType(t, "ConsoleWorld", ClusterInfo{})
 	file.CheckType(t, "ConsoleSnapshot", Snapshot{})
-	file.CheckType(t, "ConsoleReply", Reply{})
+	file.CheckType(t, "ConsoleReply", RegionReply{})
 }

@@ -29,10 +29,10 @@ func TestSamples_AreNotAveragedOverAGap(t *testing.T) {
 	for i, c := range cases {
 		var s sampleWindow
 		for _, step := range c.steps {
-			s.add(sample{at: begun.Add(time.Duration(step.second) * time.Second), committed: step.committed}, 5*time.Second)
+			s.add(metricsSample{at: begun.Add(time.Duration(step.second) * time.Second), committedWrites: step.committed}, 5*time.Second)
 		}
 		var r Region
-		s.setTraffic(&r)
+		s.fillTrafficStats(&r)
 		if got := r.Writes.Rate; (got == nil) != (c.want == nil) || got != nil && *got != *c.want {
 			t.Errorf("case %d: got %v, want %v", i, show(got), show(c.want))
 		}
@@ -50,11 +50,11 @@ func show(v *float64) any {
 func TestSide_IsBounded(t *testing.T) {
 	for _, value := range []string{`"short"`, `"` + strings.Repeat("ü", 1000) + `"`, `"a` + strings.Repeat("ü", 1000) + `"`, `"` + strings.Repeat("语", 90) + `"`} {
 		got := truncate(value)
-		if len(value) <= maxValueBytes && got != value {
+		if len(value) <= maxValueBytesShown && got != value {
 			t.Errorf("%s became %s", value, got)
 		}
-		if beginning, cut := strings.CutSuffix(got, "…"); len(beginning) > maxValueBytes || !utf8.ValidString(got) || cut != (len(value) > maxValueBytes) || !strings.HasPrefix(value, beginning) {
-			t.Errorf("%.20s…: got %q, want its beginning, of at most %d bytes", value, got, maxValueBytes)
+		if beginning, cut := strings.CutSuffix(got, "…"); len(beginning) > maxValueBytesShown || !utf8.ValidString(got) || cut != (len(value) > maxValueBytesShown) || !strings.HasPrefix(value, beginning) {
+			t.Errorf("%.20s…: got %q, want its beginning, of at most %d bytes", value, got, maxValueBytesShown)
 		}
 	}
 }
@@ -64,15 +64,15 @@ func TestSide_IsBounded(t *testing.T) {
 func TestComparer_WaitsOnlyForRespondingRegions(t *testing.T) {
 	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: 5 * time.Minute} {
 		at := time.Now()
-		c := &comparer{minInterval: 3 * time.Second, maxInterval: 5 * time.Minute, done: make(chan comparisonResult, 1)}
-		c.done <- comparisonResult{Convergence{At: at}, took}
+		c := &convergenceChecker{minInterval: 3 * time.Second, maxInterval: 5 * time.Minute, pendingResult: make(chan comparisonResult, 1)}
+		c.pendingResult <- comparisonResult{Convergence{At: at}, took}
 		c.poll(context.Background(), nil, false)
 		if got := c.nextRun.Sub(at); got != want {
 			t.Errorf("after %v: due in %v, want %v", took, got, want)
 		}
 	}
-	c := &comparer{sources: []*regionPoller{{}, {}}} // to ask one of them would panic
-	got := c.compare(context.Background(), comparison{}, []bool{false, false}, false)
+	c := &convergenceChecker{pollers: []*regionPoller{{}, {}}} // to ask one of them would panic
+	got := c.compare(context.Background(), digestComparison{}, []bool{false, false}, false)
 	if got.took != 0 || got.convergence.Verdict != VerdictUnknown {
 		t.Errorf("nobody responds: got %v after %v, want unknown after no time", got.convergence.Verdict, got.took)
 	}

@@ -6,65 +6,65 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// World is the static description of the deployment, from which the page builds its layout.
-type World struct {
-	Title   string            `json:"title"`   // the name of this console in the page heading
-	Regions []string          `json:"regions"` // the region names, in the order of the topology
-	Pairs   []Pair            `json:"pairs"`
-	Faults  bool              `json:"faults"`        // the page can inject faults
-	Load    bool              `json:"load"`          // the page can start load
-	Role    string            `json:"role"`          // the role of the viewer
-	Relay   float64           `json:"relay_seconds"` // seconds without contact after which a third region relays writes; 0 if relaying is off
-	Pins    map[string]string `json:"pins"`          // the region to which each key prefix is pinned
+// ClusterInfo is the static description of the deployment, from which the page builds its layout.
+type ClusterInfo struct {
+	Title                string            `json:"title"`   // the name of this console in the page heading
+	Regions              []string          `json:"regions"` // the region names, in the order of the topology
+	RegionPairs          []RegionPair      `json:"pairs"`
+	CanInjectFaults      bool              `json:"faults"`        // the page can inject faults
+	CanGenerateLoad      bool              `json:"load"`          // the page can start load
+	ViewerRole           string            `json:"role"`          // the role of the viewer
+	RelayAfterSeconds    float64           `json:"relay_seconds"` // seconds without contact after which a third region relays writes; 0 if relaying is off
+	RegionByPinnedPrefix map[string]string `json:"pins"`          // the region to which each key prefix is pinned
 }
 
 // RegionPair is two regions and the round-trip time between them, as configured in the topology.
-type Pair struct {
-	A   string  `json:"a"`
-	B   string  `json:"b"`
-	RTT float64 `json:"rtt_seconds"`
+type RegionPair struct {
+	RegionA string  `json:"a"`
+	RegionB string  `json:"b"`
+	RTT     float64 `json:"rtt_seconds"`
 }
 
 // Snapshot is the observed state of all regions, routers and links at one moment.
 type Snapshot struct {
-	At          time.Time   `json:"at"`
-	Regions     []Region    `json:"regions"`
-	Links       []Link      `json:"links"`
-	LinksError  string      `json:"links_error,omitempty"` // why the state of the links is unknown
-	Routers     []Router    `json:"routers"`
-	Convergence Convergence `json:"agreement"`
-	Conflicts   []Conflict  `json:"conflicts"` // the conflicts found since the previous snapshot, newest first
-	Events      []Event     `json:"events"`    // the changes since the previous snapshot
-	Load        Load        `json:"load"`
+	At          time.Time           `json:"at"`
+	Regions     []Region            `json:"regions"`
+	Links       []Link              `json:"links"`
+	LinksError  string              `json:"links_error,omitempty"` // why the state of the links is unknown
+	Routers     []Router            `json:"routers"`
+	Convergence Convergence         `json:"agreement"`
+	Conflicts   []Conflict          `json:"conflicts"` // the conflicts found since the previous snapshot, newest first
+	Events      []Event             `json:"events"`    // the changes since the previous snapshot
+	Load        LoadGeneratorStatus `json:"load"`
 }
 
 // Region is the state that one region reports about itself.
 type Region struct {
-	Name      string                `json:"name"`
-	Error     string                `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
-	Ready     bool                  `json:"ready"`
-	Reason    string                `json:"reason,omitempty"`  // why the region is not ready
-	Recovery  region.RecoveryStatus `json:"recovery,omitzero"` // the progress of the region's recovery; older builds do not report it
-	Isolated  bool                  `json:"isolated"`
-	Vector    string                `json:"version_vector"`
-	BlockedOn map[string]string     `json:"blocked_on,omitempty"`
-	Problems  []region.Problem      `json:"problems,omitempty"`
-	Peers     []Peer                `json:"peers"`
-	Reads     Traffic               `json:"reads"`
-	Writes    Traffic               `json:"writes"`
-	Failed    *float64              `json:"failed_per_second"`    // the rate of 5xx responses
-	Conflicts *float64              `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
+	Name               string                `json:"name"`
+	Error              string                `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
+	Ready              bool                  `json:"ready"`
+	NotReadyReason     string                `json:"reason,omitempty"`  // why the region is not ready
+	Recovery           region.RecoveryStatus `json:"recovery,omitzero"` // the progress of the region's recovery; older builds do not report it
+	Isolated           bool                  `json:"isolated"`
+	VersionVector      string                `json:"version_vector"`
+	BlockedOn          map[string]string     `json:"blocked_on,omitempty"`
+	Problems           []region.Problem      `json:"problems,omitempty"`
+	Peers              []Peer                `json:"peers"`
+	Reads              Traffic               `json:"reads"`
+	Writes             Traffic               `json:"writes"`
+	FailuresPerSecond  *float64              `json:"failed_per_second"`    // the rate of 5xx responses
+	ConflictsPerSecond *float64              `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
 }
 
 // Peer is one region's view of another region.
 type Peer struct {
-	Region    string `json:"region"`
-	Reachable bool   `json:"reachable"`
-	Entries   uint64 `json:"entries"` // the entries of the reporting region's log that the peer has not applied
-	HeldBytes int64  `json:"held_bytes"`
+	Region           string `json:"region"`
+	Reachable        bool   `json:"reachable"`
+	UnappliedEntries uint64 `json:"entries"` // the entries of the reporting region's log that the peer has not applied
+	RetainedLogBytes int64  `json:"held_bytes"`
 }
 
-// Traffic is the rate and latency of a region's requests over Config.Window. The quantiles are nil if there were no
+// Traffic is the rate and latency of a region's requests over Config.MetricsWindow. The quantiles are nil if there were no
 // requests, and all fields are nil while the region's metrics are unavailable.
 type Traffic struct {
 	Rate *float64 `json:"per_second"`
@@ -74,28 +74,28 @@ type Traffic struct {
 
 // Link is the state of replication from the region From to the region To.
 type Link struct {
-	From       string   `json:"from"`
-	To         string   `json:"to"`
-	State      string   `json:"state"`          // toxiproxy's state of the link, "unknown", or LinkRegionDown
-	RTT        *float64 `json:"rtt_seconds"`    // null while toxiproxy's state of the link is unknown
-	Jitter     *float64 `json:"jitter_seconds"` // null while toxiproxy's state of the link is unknown
-	Up         bool     `json:"up"`             // the receiving region is connected to the sender's stream
-	Entries    uint64   `json:"entries"`        // the number of the sender's log entries that the receiver has not applied
-	Writes     uint64   `json:"writes"`         // the estimated number of the sender's writes that the receiver has not applied
-	LagSeconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if the receiver is unreachable
-	NoContact  bool     `json:"silent"`         // neither the receiver nor its peers reach the sender; LagSeconds is then the time since the last contact
-	Via        string   `json:"via,omitempty"`  // a third region that still reaches the sender while the receiver does not
-	Relayed    bool     `json:"relayed"`        // the receiver fetches the sender's log entries through ViaRegion
+	From              string   `json:"from"`
+	To                string   `json:"to"`
+	State             string   `json:"state"`          // toxiproxy's state of the link, "unknown", or LinkRegionDown
+	RTT               *float64 `json:"rtt_seconds"`    // null while toxiproxy's state of the link is unknown
+	Jitter            *float64 `json:"jitter_seconds"` // null while toxiproxy's state of the link is unknown
+	StreamConnected   bool     `json:"up"`             // the receiving region is connected to the sender's stream
+	UnappliedEntries  uint64   `json:"entries"`        // the number of the sender's log entries that the receiver has not applied
+	UnappliedWrites   uint64   `json:"writes"`         // the estimated number of the sender's writes that the receiver has not applied
+	LagSeconds        *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if the receiver is unreachable
+	SourceUnreachable bool     `json:"silent"`         // neither the receiver nor its peers reach the sender; LagSeconds is then the time since the last contact
+	ViaRegion         string   `json:"via,omitempty"`  // a third region that still reaches the sender while the receiver does not
+	Relayed           bool     `json:"relayed"`        // the receiver fetches the sender's log entries through ViaRegion
 }
 
-// Down is the State of a link from or to a region that does not respond.
-const Down = "down"
+// LinkRegionDown is the State of a link from or to a region that does not respond.
+const LinkRegionDown = "down"
 
 // Router is the state of one router, including the region to which it sends clients.
 type Router struct {
-	Region  string `json:"region"`
-	Error   string `json:"error,omitempty"`
-	Current string `json:"current"`
+	Region        string `json:"region"`
+	Error         string `json:"error,omitempty"`
+	CurrentRegion string `json:"current"`
 }
 
 // Conflict describes a write that lost to a concurrent write. Region is the region that made the lost write.
@@ -107,17 +107,17 @@ type Conflict struct {
 	Key    string       `json:"key"`
 	Field  string       `json:"field,omitempty"`
 	Reason string       `json:"reason"`
-	Lost   ConflictSide `json:"lost"`
-	Won    ConflictSide `json:"won"`
+	Loser  ConflictSide `json:"lost"`
+	Winner ConflictSide `json:"won"`
 	Fields []FieldDiff  `json:"fields,omitempty"` // the fields that differ, if both values are JSON objects
 }
 
 // FieldDiff is a JSON field in which the two values of a conflict differ. The values are JSON, truncated for display,
 // and are empty if the field is missing.
 type FieldDiff struct {
-	Name string `json:"name"`
-	Lost string `json:"lost"`
-	Won  string `json:"won"`
+	Name         string `json:"name"`
+	LosingValue  string `json:"lost"`
+	WinningValue string `json:"won"`
 }
 
 // ConflictSide is one of the two writes of a conflict.
@@ -129,6 +129,6 @@ type ConflictSide struct {
 // Event is a change of state between two snapshots, such as a cut link.
 type Event struct {
 	At   time.Time `json:"at"`
-	Kind string    `json:"kind"` // one of the Event constants, such as EventCut
+	Kind string    `json:"kind"` // one of the Event constants, such as EventLinkCut
 	Text string    `json:"text"`
 }

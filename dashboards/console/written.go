@@ -16,7 +16,7 @@ import (
 
 // maxComparableEntryLag is the largest replication lag, in entries of one log, at which the regions' data is still
 // compared.
-const maxEntryGap = 5000
+const maxComparableEntryLag = 5000
 
 // recentlyWrittenKeys returns the keys of the class with writes that only some regions had applied when they computed
 // their digests. It finds these keys by reading each log from the region that is furthest ahead.
@@ -40,14 +40,14 @@ func recentlyWrittenKeys(ctx context.Context, sources []*regionPoller, digests [
 		if err != nil {
 			return nil, err
 		}
-		if err := addKeys(keys, entries, class); err != nil {
+		if err := collectWrittenKeys(keys, entries, class); err != nil {
 			return nil, err
 		}
 	}
 	return keys, nil
 }
 
-func addKeys(keys map[string]bool, entries []*region.Entry, class region.Class) error {
+func collectWrittenKeys(keys map[string]bool, entries []*region.Entry, class region.Class) error {
 	for _, e := range entries {
 		for _, event := range e.Events {
 			switch event.Class() {
@@ -66,7 +66,7 @@ func (s *regionPoller) readEntries(ctx context.Context, log crdt.Origin, after, 
 	if after == last {
 		return nil, nil
 	}
-	if last-after > maxEntryGap {
+	if last-after > maxComparableEntryLag {
 		return nil, fmt.Errorf("regions differ by %d entries of %s", last-after, log)
 	}
 	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, after+1)

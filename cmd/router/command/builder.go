@@ -82,12 +82,12 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 	program.WarnIfExposed(p.log, top)
 	p.requiredCredentials = p.requiredCredentials || own.TLSRequired()
 	shown := console.Config{
-		Title: "router " + p.region.Name, Region: p.region.Name, Links: linkStatusFetcher(top), Listener: p.address, Trust: own,
-		Chaos: p.cmd.String("console-faults"), Root: filepath.Dir(p.cmd.String("topology")), Log: p.log,
-		Pins: func() region.Pins { return r.Pins() }, // the router r is assigned on return, before the console can call this function
+		Title: "router " + p.region.Name, Region: p.region.Name, FetchProxyLinks: linkStatusFetcher(top), ListenAddr: p.address, Trust: own,
+		ChaosProgram: p.cmd.String("console-faults"), StackDir: filepath.Dir(p.cmd.String("topology")), Log: p.log,
+		PinnedPrefixes: func() region.Pins { return r.Pins() }, // the router r is assigned on return, before the console can call this function
 	}
-	if shown.Chaos != "" {
-		shown.Load = demoLoad(top)
+	if shown.ChaosProgram != "" {
+		shown.GenerateLoad = demoLoad(top)
 	}
 	page, err := console.New(shown, top)
 	if err != nil {

@@ -43,7 +43,7 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 		return fmt.Errorf("listen for browsers: %w", err)
 	}
 	defer ln.Close()
-	page, err := console.New(console.Config{Links: linkStatusFetcher(top), Listener: ln.Addr(), Trust: own, Log: log}, top)
+	page, err := console.New(console.Config{FetchProxyLinks: linkStatusFetcher(top), ListenAddr: ln.Addr(), Trust: own, Log: log}, top)
 	if err != nil {
 		return err
 	}
