@@ -84,7 +84,7 @@ func (d *Dialer) dialStaggered(ctx context.Context, network string, hosts []stri
 		case a := <-attempts:
 			pending--
 			if a.err == nil {
-				go closeLosers(attempts, pending)
+				go closeLateConns(attempts, pending)
 				return a.conn, nil
 			}
 			failed = cmp.Or(failed, a.err)
@@ -94,8 +94,8 @@ func (d *Dialer) dialStaggered(ctx context.Context, network string, hosts []stri
 	return nil, failed
 }
 
-// closeLosers waits for the attempts that are still pending, and closes their connections.
-func closeLosers(attempts <-chan dialResult, pending int) {
+// closeLateConns waits for the attempts that are still pending, and closes their connections.
+func closeLateConns(attempts <-chan dialResult, pending int) {
 	for range pending {
 		if a := <-attempts; a.err == nil {
 			a.conn.Close()
