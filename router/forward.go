@@ -31,7 +31,7 @@ func (f *proxyRequest) forwardResponse(a *response) {
 	whole := a.conn == nil && len(a.resp.Header.PeekTrailerKeys()) == 0
 	if whole || !f.req.Request.Header.IsHTTP11() { // HTTP/1.0 has neither chunks nor trailers
 		n, err := a.copyTo(out.BodyWriter())
-		if err = cmp.Or(err, httpserver.ReserveResponse(f.req, int(n))); err != nil {
+		if err = cmp.Or(err, httpserver.ReserveResponseMemory(f.req, int(n))); err != nil {
 			out.ResetBody()
 			refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 		}

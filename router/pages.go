@@ -49,7 +49,7 @@ func (r *Router) serveOwnRoute(req *fasthttp.RequestCtx, path string) {
 // header that the route would silently ignore. Forwarded requests are validated by the region, whose build may know
 // more parameters.
 func validateOwnRequest(req *fasthttp.RequestCtx) bool {
-	uri, _ := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
+	uri, _ := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	err := api.CheckRouterRequest(&req.Request.Header, uri)
 	if err != nil {
 		refuse(req, refusal{400, "malformed", err.Error()})

@@ -60,7 +60,7 @@ func FuzzPinned(f *testing.F) {
 // mayLeave reads a request as proxy and tryRegions do.
 func mayLeave(f *proxyRequest) bool {
 	head := &f.req.Request.Header
-	_, f.path = httpserver.ParseTarget(string(head.RequestURI()))
+	_, f.path = httpserver.ParseRequestTarget(string(head.RequestURI()))
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = atomicityOf(head.RequestURI())
 	}

@@ -29,7 +29,7 @@ func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
 	if status == http.StatusServiceUnavailable {
 		req.Response.Header.Set("Retry-After", "1")
 	}
-	httpserver.MarkRefused(req)
+	httpserver.LingerIfBodyUnread(req)
 }
 
 // parseProblem parses the body of a region's error response. It returns an empty problem if the body is not valid.

@@ -29,7 +29,7 @@ type Router struct {
 	checkers     []*healthChecker // one health checker per region, in the order of table.regions
 	metrics      *metrics
 	pages        map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
-	origins      httpserver.Origins
+	origins      httpserver.AllowedOrigins
 	routes       map[string]string // the route patterns of the regions' API, by path with "{}" in place of the key
 	tracer       *trace.Tracer
 	console      fasthttp.RequestHandler
@@ -71,7 +71,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
 	defer r.origins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
-	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
+	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	if trust.ShouldClose(httpserver.AcceptedConn(req)) {
 		defer req.SetConnectionClose() // deferred until the region's headers have been copied
 	}

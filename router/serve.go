@@ -127,8 +127,8 @@ func (r *Router) runCheckers(ctx context.Context) {
 // serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
 	server := httpserver.Server{
-		Handler: s.handle, Accept: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
-		Refuse: func(req *fasthttp.RequestCtx, err error) {
+		Handler: s.handle, WrapConn: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
+		ErrorHandler: func(req *fasthttp.RequestCtx, err error) {
 			req.Response.Header.Set("X-Routed-By", cfg.Region)
 			refuse(req, refusalForReadError(err))
 		},

@@ -30,6 +30,6 @@ func (f *proxyRequest) traceResponse(status int) {
 
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
-	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
+	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	return trace.RouteAttr(req.Method(), r.routes[pathShape(path)])
 }

@@ -27,7 +27,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	if length >= 0 {
 		need = min(length+1, smallBodyLimit)
 	}
-	b, err := c.grow(b, need)
+	b, err := c.growBuffer(b, need)
 	for sent := 0; err == nil; {
 		n := 0
 		n, err = body.Read(b[len(b):min(cap(b), limit+1)])
@@ -36,12 +36,12 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		case len(b) > limit:
 			return b, ErrTooLarge
 		case err == io.EOF:
-			return b, cmp.Or(markBodyRead(req), c.reserveSmall(len(b)))
+			return b, cmp.Or(markBodyRead(req), c.reserveSmallBodyMemory(len(b)))
 		case err != nil:
 			return b, err
 		}
 		if sent, err = c.extendReadDeadline(sent + n); err == nil {
-			b, err = c.grow(b, 1)
+			b, err = c.growBuffer(b, 1)
 		}
 	}
 	return b, err
@@ -50,7 +50,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 // BodyUnread reports whether part of the body of req is still unread.
 func BodyUnread(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
-	return !ok || req.RequestBodyStream() != nil && c.lastFullyRead != req.ConnRequestNum()
+	return !ok || req.RequestBodyStream() != nil && c.lastFullyReadRequest != req.ConnRequestNum()
 }
 
 // markBodyRead records that the body of req was read completely. It returns io.ErrUnexpectedEOF if the client hung up
@@ -60,7 +60,7 @@ func markBodyRead(req *fasthttp.RequestCtx) error {
 		if c.sawEOF {
 			return io.ErrUnexpectedEOF
 		}
-		c.lastFullyRead = req.ConnRequestNum()
+		c.lastFullyReadRequest = req.ConnRequestNum()
 	}
 	return nil
 }
@@ -86,16 +86,16 @@ func (b *limitedBuffer) Write(p []byte) (n int, err error) {
 	if len(p) > b.limit-len(b.bytes) {
 		return 0, ErrTooLarge
 	}
-	if b.bytes, err = b.conn.grow(b.bytes, len(p)); err != nil {
+	if b.bytes, err = b.conn.growBuffer(b.bytes, len(p)); err != nil {
 		return 0, err
 	}
 	b.bytes = append(b.bytes, p...)
 	return len(p), nil
 }
 
-// MarkRefused must be called for each error response. If the request body is unread, the client may still be sending,
+// LingerIfBodyUnread must be called for each error response. If the request body is unread, the client may still be sending,
 // so the connection lingers before it is closed and the client can read the response.
-func MarkRefused(req *fasthttp.RequestCtx) {
+func LingerIfBodyUnread(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
 		c.clientSending.Store(BodyUnread(req))
 	}

@@ -11,7 +11,7 @@ import (
 // MaxConns is how many connections regions and routers serve at once. Each takes 30 to 70 KB.
 const MaxConns = 16384
 
-// ErrTooManyConns is passed to Server.Refuse for a request on a connection that exceeds MaxConns.
+// ErrTooManyConns is passed to Server.ErrorHandler for a request on a connection that exceeds MaxConns.
 var ErrTooManyConns = errors.New("too many connections")
 
 const (
@@ -20,7 +20,7 @@ const (
 	minIdleForEviction = time.Second
 	// evictionSampleSize is how many connections are examined to find one to evict. The one that has been idle longest
 	// is closed.
-	evictionSamples = 32
+	evictionSampleSize = 32
 )
 
 // admit registers a new connection. At the connection limit it evicts an idle connection or, if there is none, marks
@@ -28,13 +28,13 @@ const (
 // connection without a response. The caller holds mu.
 func (cs *listener) admit(c *conn) (ok bool) {
 	limit := cmp.Or(cs.server.MaxConns, MaxConns)
-	if len(cs.open) >= limit && !cs.evictIdle() {
-		c.overLimit = true
+	if len(cs.openConns) >= limit && !cs.evictIdle() {
+		c.overConnLimit = true
 	}
-	if len(cs.open) > limit+limit/4 {
+	if len(cs.openConns) > limit+limit/4 {
 		return false
 	}
-	cs.open[c] = struct{}{}
+	cs.openConns[c] = struct{}{}
 	return true
 }
 
@@ -42,19 +42,19 @@ func (cs *listener) admit(c *conn) (ok bool) {
 func (cs *listener) evictIdle() bool {
 	var oldest *conn
 	since, looked := time.Now().Add(-minIdleForEviction).UnixNano(), 0
-	for c := range cs.open { // map iteration starts at a random position
+	for c := range cs.openConns { // map iteration starts at a random position
 		if idle := c.idleSince.Load(); idle != 0 && idle < since {
 			oldest, since = c, idle
 		}
-		if looked++; looked == evictionSamples {
+		if looked++; looked == evictionSampleSize {
 			break
 		}
 	}
 	if oldest == nil || !oldest.idleSince.CompareAndSwap(since, 0) {
 		return false
 	}
-	_ = oldest.plain.Close()
-	delete(cs.open, oldest)
+	_ = oldest.rawConn.Close()
+	delete(cs.openConns, oldest)
 	return true
 }
 
@@ -67,10 +67,10 @@ func (c *conn) onStateChange(state fasthttp.ConnState) {
 	}
 }
 
-// handle passes req to Server.Handler, or to Server.Refuse if its connection exceeds the limit.
+// handle passes req to Server.Handler, or to Server.ErrorHandler if its connection exceeds the limit.
 func (s *Server) handle(req *fasthttp.RequestCtx) {
-	if c := req.Conn().(*conn); c.overLimit {
-		s.Refuse(req, ErrTooManyConns)
+	if c := req.Conn().(*conn); c.overConnLimit {
+		s.ErrorHandler(req, ErrTooManyConns)
 		req.SetConnectionClose()
 		return
 	}

@@ -25,7 +25,7 @@ func TestMaxConns_ShedsNewOnesUnlessOthersAreIdle(t *testing.T) {
 	begun, finish := make(chan struct{}, 2*most), make(chan struct{})
 	s := httpserver.Server{
 		Handler: func(*fasthttp.RequestCtx) { begun <- struct{}{}; <-finish },
-		Refuse: func(req *fasthttp.RequestCtx, err error) {
+		ErrorHandler: func(req *fasthttp.RequestCtx, err error) {
 			if errors.Is(err, httpserver.ErrTooManyConns) {
 				req.SetStatusCode(http.StatusServiceUnavailable)
 			}

@@ -42,15 +42,15 @@ func FuzzConnection(f *testing.F) {
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		s := &Server{
 			Handler:        func(req *fasthttp.RequestCtx) { readHead(t, req); readWhole(t, req, limit) },
-			Refuse:         func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
+			ErrorHandler:   func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
 			MaxHeaderBytes: 1 << 10, BodyTimeout: time.Minute, WriteTimeout: time.Minute, MemoryBudget: limit, Log: slog.New(slog.DiscardHandler),
 		}
 		client, all := &played{in: bytes.NewReader(sent)}, newListener(nil, s)
 		c := all.wrap(client)
 		all.add(c)
 		_ = s.newFastHTTPServer().ServeConn(c) // its errors are the client's
-		if held := all.largeBytes.Load() + all.smallBytes.Load(); held != 0 || len(all.open) > 0 {
-			t.Errorf("%d bytes and %d connections are left", held, len(all.open))
+		if held := all.largeBodyBytes.Load() + all.smallBodyBytes.Load(); held != 0 || len(all.openConns) > 0 {
+			t.Errorf("%d bytes and %d connections are left", held, len(all.openConns))
 		}
 		for responses := bufio.NewReader(bytes.NewReader(client.out.Bytes())); ; {
 			if _, err := responses.Peek(1); err != nil {
@@ -64,15 +64,15 @@ func FuzzConnection(f *testing.F) {
 }
 
 func readHead(t *testing.T, req *fasthttp.RequestCtx) {
-	prefer, origins := req.Request.Header.PeekAll("Prefer"), Origins{"https://b"}
-	if wait, _ := PreferredWait(prefer); wait < 0 || wait > MaxWait {
+	prefer, origins := req.Request.Header.PeekAll("Prefer"), AllowedOrigins{"https://b"}
+	if wait, _ := PreferredWait(prefer); wait < 0 || wait > MaxPreferredWait {
 		t.Errorf("%q is a wait of %v", prefer, wait)
 	}
 	if PrefersMinimal(prefer) {
 		req.SetStatusCode(http.StatusNoContent)
 	}
-	target, path := ParseTarget(string(req.Request.Header.RequestURI()))
-	if again, _ := ParseTarget(target); again != target || !strings.HasPrefix(target, path) {
+	target, path := ParseRequestTarget(string(req.Request.Header.RequestURI()))
+	if again, _ := ParseRequestTarget(target); again != target || !strings.HasPrefix(target, path) {
 		t.Errorf("the target %q has the path %q, and becomes %q", target, path, again)
 	}
 	if origins.SetCORSHeaders(req); origins.IsPreflight(req) {

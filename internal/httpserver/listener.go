@@ -27,36 +27,36 @@ const (
 // listener is a net.Listener that tracks and limits the connections that it has accepted.
 type listener struct {
 	net.Listener
-	server      *Server
-	activeConns sync.WaitGroup // counts the connections that the server has not closed yet
-	largeBytes  atomic.Int64   // the memory reserved for large bodies
-	smallBytes  atomic.Int64   // the memory reserved for small bodies
+	server         *Server
+	activeConns    sync.WaitGroup // counts the connections that the server has not closed yet
+	largeBodyBytes atomic.Int64   // the memory reserved for large bodies
+	smallBodyBytes atomic.Int64   // the memory reserved for small bodies
 
-	mu      sync.Mutex
-	open    map[*conn]struct{}
-	streams map[*conn]struct{} // the connections with open-ended responses, which do not count toward MaxConns
-	closed  bool
+	mu             sync.Mutex
+	openConns      map[*conn]struct{}
+	streamingConns map[*conn]struct{} // the connections with open-ended responses, which do not count toward MaxConns
+	closed         bool
 }
 
 // conn is the connection of one client.
 type conn struct {
 	net.Conn
-	plain         net.Conn     // the accepted connection without wrappers; safe for concurrent reads
-	socket        *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
-	listener      *listener
-	receivedData  bool        // the client has sent at least one byte
-	sawEOF        bool        // the client has closed its side of the connection
-	lastFullyRead uint64      // the number of the last request whose body was read completely
-	clientSending atomic.Bool // the client may still be sending its last request
-	closeOnce     sync.Once
+	rawConn              net.Conn     // the accepted connection without wrappers; safe for concurrent reads
+	socket               *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
+	listener             *listener
+	receivedData         bool        // the client has sent at least one byte
+	sawEOF               bool        // the client has closed its side of the connection
+	lastFullyReadRequest uint64      // the number of the last request whose body was read completely
+	clientSending        atomic.Bool // the client may still be sending its last request
+	closeOnce            sync.Once
 
-	overLimit bool         // the connection exceeds MaxConns, so its request is refused
-	idleSince atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
+	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
+	idleSince     atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
 	reservedMemory
 }
 
 func newListener(l net.Listener, s *Server) *listener {
-	return &listener{Listener: l, server: s, open: map[*conn]struct{}{}, streams: map[*conn]struct{}{}}
+	return &listener{Listener: l, server: s, openConns: map[*conn]struct{}{}, streamingConns: map[*conn]struct{}{}}
 }
 
 // Accept implements net.Listener.
@@ -89,19 +89,19 @@ func (cs *listener) add(c *conn) bool {
 }
 
 func (cs *listener) wrap(accepted net.Conn) *conn {
-	c := &conn{Conn: accepted, plain: accepted, listener: cs}
+	c := &conn{Conn: accepted, rawConn: accepted, listener: cs}
 	if tcp, ok := accepted.(*net.TCPConn); ok {
 		c.socket = socket.New(tcp)
 		c.socket.LimitUnsent(maxUnsentBytes)
 		c.Conn = c.socket
 	}
-	if cs.server.Accept != nil {
-		c.Conn = cs.server.Accept(c.Conn)
+	if cs.server.WrapConn != nil {
+		c.Conn = cs.server.WrapConn(c.Conn)
 	}
 	return c
 }
 
-// AcceptedConn returns the connection of req, as wrapped by Server.Accept.
+// AcceptedConn returns the connection of req, as wrapped by Server.WrapConn.
 func AcceptedConn(req *fasthttp.RequestCtx) net.Conn {
 	if c, ok := req.Conn().(*conn); ok {
 		return c.Conn
@@ -114,8 +114,8 @@ func (cs *listener) closeAll() {
 	_ = cs.Listener.Close()
 	cs.mu.Lock()
 	cs.closed = true
-	for c := range cs.open {
-		_ = c.plain.Close()
+	for c := range cs.openConns {
+		_ = c.rawConn.Close()
 	}
 	cs.mu.Unlock()
 	cs.closeStreams()
@@ -140,7 +140,7 @@ func (c *conn) Read(p []byte) (int, error) {
 // Close implements net.Conn. The server calls it when it is done with the connection.
 func (c *conn) Close() error {
 	c.closeOnce.Do(func() {
-		half, ok := c.plain.(interface{ CloseWrite() error })
+		half, ok := c.rawConn.(interface{ CloseWrite() error })
 		if ok && c.clientSending.Load() && half.CloseWrite() == nil {
 			go c.lingerAndClose()
 		} else {
@@ -155,8 +155,8 @@ func (c *conn) Close() error {
 // connection, which allows concurrent reads, because a server that is shutting down may still be reading too.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
-	if c.plain.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {
-		_, _ = io.Copy(io.Discard, c.plain) // the connection is closed whatever the error
+	if c.rawConn.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {
+		_, _ = io.Copy(io.Discard, c.rawConn) // the connection is closed whatever the error
 	}
 }
 
@@ -164,6 +164,6 @@ func (c *conn) closeNow() {
 	_ = c.Conn.Close()
 	c.listener.mu.Lock()
 	defer c.listener.mu.Unlock()
-	delete(c.listener.open, c)
-	delete(c.listener.streams, c)
+	delete(c.listener.openConns, c)
+	delete(c.listener.streamingConns, c)
 }

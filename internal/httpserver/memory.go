@@ -25,24 +25,24 @@ const TinyBodyLimit = 4 << 10
 // IsSmallBody reports whether a body of n bytes is between TinyBodyLimit and smallBodyLimit.
 func IsSmallBody(n int) bool { return TinyBodyLimit < n && n < smallBodyLimit }
 
-// reserveSmall charges a body of n bytes to the budget for small bodies. It is called after the body has arrived, so
+// reserveSmallBodyMemory charges a body of n bytes to the budget for small bodies. It is called after the body has arrived, so
 // that slow clients reserve nothing. The budget exists because parsing thousands of such bodies would stall commits and
 // replication for seconds.
-func (c *conn) reserveSmall(n int) error {
-	if c == nil || !IsSmallBody(n) || c.smallBytes > 0 {
+func (c *conn) reserveSmallBodyMemory(n int) error {
+	if c == nil || !IsSmallBody(n) || c.smallBodyBytes > 0 {
 		return nil
 	}
-	if c.listener.smallBytes.Add(int64(n)) > c.listener.server.MemoryBudget/4 {
-		c.listener.smallBytes.Add(-int64(n))
+	if c.listener.smallBodyBytes.Add(int64(n)) > c.listener.server.MemoryBudget/4 {
+		c.listener.smallBodyBytes.Add(-int64(n))
 		return ErrNoMemory
 	}
-	c.smallBytes = int64(n)
+	c.smallBodyBytes = int64(n)
 	return nil
 }
 
 // growBuffer extends the capacity of the buffer b by at least n bytes, and charges a large buffer to the memory budget.
 // On a nil connection, nothing is charged.
-func (c *conn) grow(b []byte, n int) ([]byte, error) {
+func (c *conn) growBuffer(b []byte, n int) ([]byte, error) {
 	had := cap(b)
 	b = slices.Grow(b, n)
 	if c == nil || cap(b) <= smallBodyLimit || cap(b) == had {
@@ -51,14 +51,14 @@ func (c *conn) grow(b []byte, n int) ([]byte, error) {
 	if had <= smallBodyLimit {
 		had = 0
 	}
-	return b, c.reserve(int64(cap(b) - had))
+	return b, c.reserveLargeBodyMemory(int64(cap(b) - had))
 }
 
-// ReserveResponse charges a response of n bytes to the memory budget until the client has read it. It returns
+// ReserveResponseMemory charges a response of n bytes to the memory budget until the client has read it. It returns
 // ErrNoMemory if the budget is exhausted.
-func ReserveResponse(req *fasthttp.RequestCtx, n int) error {
+func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
 	if c, ok := req.Conn().(*conn); ok && n > smallBodyLimit {
-		return c.reserve(int64(n))
+		return c.reserveLargeBodyMemory(int64(n))
 	}
 	return nil
 }
@@ -73,35 +73,35 @@ func (c *conn) memoryLimit() int64 {
 	return c.listener.server.MemoryBudget
 }
 
-// reserve charges n more bytes to the memory budget for the current request.
-func (c *conn) reserve(n int64) error {
-	if c.largeBytes == 0 {
+// reserveLargeBodyMemory charges n more bytes to the memory budget for the current request.
+func (c *conn) reserveLargeBodyMemory(n int64) error {
+	if c.largeBodyBytes == 0 {
 		c.reservedSince = time.Now()
 	}
-	if c.listener.largeBytes.Add(n) > c.memoryLimit() {
-		c.listener.largeBytes.Add(-n)
+	if c.listener.largeBodyBytes.Add(n) > c.memoryLimit() {
+		c.listener.largeBodyBytes.Add(-n)
 		return ErrNoMemory
 	}
-	c.largeBytes += n
+	c.largeBodyBytes += n
 	return nil
 }
 
 // reservedMemory is the part of the memory budget that one request holds. Only the goroutine that serves the connection
 // uses it.
 type reservedMemory struct {
-	largeBytes    int64
-	smallBytes    int64
-	reservedSince time.Time
+	largeBodyBytes int64
+	smallBodyBytes int64
+	reservedSince  time.Time
 }
 
 // releaseMemory returns the memory of a finished request to the budget. It does nothing while the connection is active.
 func (c *conn) releaseMemory(state fasthttp.ConnState) {
-	if c.largeBytes > 0 && state != fasthttp.StateActive {
-		c.listener.largeBytes.Add(-c.largeBytes)
-		c.largeBytes = 0
+	if c.largeBodyBytes > 0 && state != fasthttp.StateActive {
+		c.listener.largeBodyBytes.Add(-c.largeBodyBytes)
+		c.largeBodyBytes = 0
 	}
-	if c.smallBytes > 0 && state != fasthttp.StateActive {
-		c.listener.smallBytes.Add(-c.smallBytes)
-		c.smallBytes = 0
+	if c.smallBodyBytes > 0 && state != fasthttp.StateActive {
+		c.listener.smallBodyBytes.Add(-c.smallBodyBytes)
+		c.smallBodyBytes = 0
 	}
 }

@@ -32,18 +32,18 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 			_, err := httpserver.ReadBody(req, nil, 8<<20)
 			if req.Request.Header.ContentLength() == 0 {
 				response := make([]byte, 3<<20)
-				if err = httpserver.ReserveResponse(req, len(response)); err == nil {
+				if err = httpserver.ReserveResponseMemory(req, len(response)); err == nil {
 					req.Response.SetBodyRaw(response)
 				}
 			}
 			if errors.Is(err, httpserver.ErrNoMemory) {
 				req.SetStatusCode(http.StatusServiceUnavailable)
-				httpserver.MarkRefused(req)
+				httpserver.LingerIfBodyUnread(req)
 				return
 			}
 			read()
 		},
-		Refuse:         func(*fasthttp.RequestCtx, error) {},
+		ErrorHandler:   func(*fasthttp.RequestCtx, error) {},
 		MaxHeaderBytes: httpserver.MaxHeaderBytes, HeaderTimeout: limit, BodyTimeout: bodyTimeout, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
 		MemoryBudget: room, Log: slog.New(slog.DiscardHandler),
 	}

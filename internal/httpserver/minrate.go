@@ -11,7 +11,9 @@ const minBytesPerSecond = 1 << 10
 
 // minBytesPerWindow returns how many bytes a client must transfer within the given duration to have its deadline
 // extended.
-func minBytesIn(limit time.Duration) int { return max(1, int(limit.Seconds()*minBytesPerSecond)) }
+func minBytesPerWindow(limit time.Duration) int {
+	return max(1, int(limit.Seconds()*minBytesPerSecond))
+}
 
 // maxUnsentBytes limits how much unsent response data the kernel buffers. With the default of several megabytes, the
 // progress of a slow client would be invisible for minutes.
@@ -20,7 +22,7 @@ const maxUnsentBytes = 64 << 10
 // extendReadDeadline extends the read deadline if n, the number of body bytes received since the last extension,
 // satisfies the minimum rate. It returns the new count: 0 after an extension, and otherwise n.
 func (c *conn) extendReadDeadline(n int) (int, error) {
-	if c == nil || n < minBytesIn(c.listener.server.BodyTimeout) {
+	if c == nil || n < minBytesPerWindow(c.listener.server.BodyTimeout) {
 		return n, nil
 	}
 	return 0, c.SetReadDeadline(time.Now().Add(c.listener.server.BodyTimeout))
@@ -30,8 +32,8 @@ func (c *conn) extendReadDeadline(n int) (int, error) {
 // requests need.
 func (c *conn) Write(p []byte) (written int, err error) {
 	limit := c.listener.server.WriteTimeout
-	for part := range slices.Chunk(p, minBytesIn(limit)) {
-		if c.largeBytes > 0 && c.listener.largeBytes.Load() > c.memoryLimit() {
+	for part := range slices.Chunk(p, minBytesPerWindow(limit)) {
+		if c.largeBodyBytes > 0 && c.listener.largeBodyBytes.Load() > c.memoryLimit() {
 			return written, ErrNoMemory
 		}
 		if err = c.SetWriteDeadline(time.Now().Add(limit)); err != nil {

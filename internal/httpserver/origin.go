@@ -9,9 +9,9 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Origins lists the web origins that may make cross-origin (CORS) requests, each spelled as in a browser's Origin
+// AllowedOrigins lists the web origins that may make cross-origin (CORS) requests, each spelled as in a browser's Origin
 // header.
-type Origins []string
+type AllowedOrigins []string
 
 const (
 	// corsExposedHeaders are the response headers that a cross-origin page may read.
@@ -24,7 +24,7 @@ const (
 
 // Check returns an error for a state-changing browser request from an origin that is not allowed. It applies the rules
 // of http.CrossOriginProtection.
-func (o Origins) Check(req *fasthttp.RequestCtx) error {
+func (o AllowedOrigins) Check(req *fasthttp.RequestCtx) error {
 	head := &req.Request.Header
 	site, origin := head.Peek("Sec-Fetch-Site"), head.Peek("Origin")
 	if site == nil && origin == nil || o.has(origin) {
@@ -36,10 +36,10 @@ func (o Origins) Check(req *fasthttp.RequestCtx) error {
 	})
 }
 
-func (o Origins) has(origin []byte) bool { return slices.Contains(o, string(origin)) }
+func (o AllowedOrigins) has(origin []byte) bool { return slices.Contains(o, string(origin)) }
 
 // SetCORSHeaders lets the web page that sent req read the response, if the page's origin is allowed.
-func (o Origins) SetCORSHeaders(req *fasthttp.RequestCtx) {
+func (o AllowedOrigins) SetCORSHeaders(req *fasthttp.RequestCtx) {
 	if len(o) == 0 {
 		return
 	}
@@ -55,7 +55,7 @@ func (o Origins) SetCORSHeaders(req *fasthttp.RequestCtx) {
 }
 
 // IsPreflight reports whether req is a CORS preflight request from an allowed origin.
-func (o Origins) IsPreflight(req *fasthttp.RequestCtx) bool {
+func (o AllowedOrigins) IsPreflight(req *fasthttp.RequestCtx) bool {
 	head := &req.Request.Header
 	return req.IsOptions() && o.has(head.Peek("Origin")) && head.Peek("Access-Control-Request-Method") != nil
 }

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// MaxWait is the longest wait that a client can request with the Prefer header.
-const MaxWait = 30 * time.Second
+// MaxPreferredWait is the longest wait that a client can request with the Prefer header.
+const MaxPreferredWait = 30 * time.Second
 
-// PreferredWait returns the duration of the first valid "Prefer: wait=N" among the header values, capped at MaxWait,
+// PreferredWait returns the duration of the first valid "Prefer: wait=N" among the header values, capped at MaxPreferredWait,
 // and whether there is one. Invalid preferences are ignored, as RFC 7240 requires.
 func PreferredWait(lists [][]byte) (time.Duration, bool) {
 	for name, value := range preferences(lists) {
 		seconds, err := strconv.ParseFloat(string(value), 64)
 		if bytes.EqualFold(name, []byte("wait")) && err == nil && seconds >= 0 {
-			return time.Duration(min(seconds, MaxWait.Seconds()) * float64(time.Second)), true
+			return time.Duration(min(seconds, MaxPreferredWait.Seconds()) * float64(time.Second)), true
 		}
 	}
 	return 0, false

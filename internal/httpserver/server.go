@@ -40,10 +40,10 @@ const workerIdleTimeout = 5 * time.Second
 // MaxStreams are required.
 type Server struct {
 	Handler func(*fasthttp.RequestCtx)
-	// Refuse writes the error response for a request that cannot be parsed or that exceeds the connection limit.
-	Refuse func(*fasthttp.RequestCtx, error)
-	// Accept wraps each accepted connection, for example with TLS.
-	Accept func(net.Conn) net.Conn
+	// ErrorHandler writes the error response for a request that cannot be parsed or that exceeds the connection limit.
+	ErrorHandler func(*fasthttp.RequestCtx, error)
+	// WrapConn wraps each accepted connection, for example with TLS.
+	WrapConn func(net.Conn) net.Conn
 
 	MaxConns       int           // the limit of open connections; defaults to the constant MaxConns
 	MaxStreams     int           // the limit of open-ended responses; defaults to the constant MaxStreams
@@ -82,7 +82,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
 func (s *Server) newFastHTTPServer() *fasthttp.Server {
 	return &fasthttp.Server{
 		Handler:        s.handle,
-		ErrorHandler:   s.refuse,
+		ErrorHandler:   s.handleReadError,
 		HeaderReceived: s.requestConfig,
 		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).onStateChange(state) },
 		// The handler reads the body itself, and enforces its own size limit.
@@ -110,14 +110,14 @@ func (s *Server) requestConfig(head *fasthttp.RequestHeader) (c fasthttp.Request
 	return c
 }
 
-// refuse handles a request that fasthttp could not read. A client that has sent nothing gets no response, because it
+// handleReadError handles a request that fasthttp could not read. A client that has sent nothing gets no response, because it
 // would mistake that for the response to its next request.
-func (s *Server) refuse(req *fasthttp.RequestCtx, err error) {
+func (s *Server) handleReadError(req *fasthttp.RequestCtx, err error) {
 	c := req.Conn().(*conn)
 	if !c.receivedData {
-		_ = c.plain.Close()
+		_ = c.rawConn.Close()
 		return
 	}
-	s.Refuse(req, redactedError{err})
+	s.ErrorHandler(req, redactedError{err})
 	c.clientSending.Store(true)
 }

@@ -27,16 +27,16 @@ func BeginStream(req *fasthttp.RequestCtx, files int) bool {
 	cs := c.listener
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	if n := len(cs.streams); n >= cmp.Or(cs.server.MaxStreams, MaxStreams) || uint64((n+1)*files) > maxFiles()/4*3 {
+	if n := len(cs.streamingConns); n >= cmp.Or(cs.server.MaxStreams, MaxStreams) || uint64((n+1)*files) > fileDescriptorLimit()/4*3 {
 		return false
 	}
-	delete(cs.open, c)
-	cs.streams[c] = struct{}{}
+	delete(cs.openConns, c)
+	cs.streamingConns[c] = struct{}{}
 	req.SetConnectionClose()
 	return true
 }
 
-func maxFiles() uint64 {
+func fileDescriptorLimit() uint64 {
 	limit := syscall.Rlimit{Cur: 1 << 20}
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // cannot fail for RLIMIT_NOFILE
 	return limit.Cur
@@ -46,7 +46,7 @@ func maxFiles() uint64 {
 func (cs *listener) closeStreams() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	for c := range cs.streams {
-		_ = c.plain.Close()
+	for c := range cs.streamingConns {
+		_ = c.rawConn.Close()
 	}
 }

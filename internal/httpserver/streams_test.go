@@ -37,8 +37,8 @@ func TestLast_TakesNoPlaceOfOthersAndDelaysNoStop(t *testing.T) {
 				req.SetStatusCode(http.StatusTooManyRequests)
 			}
 		},
-		Refuse:   func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusServiceUnavailable) },
-		MaxConns: 2, MaxStreams: 4, MaxHeaderBytes: httpserver.MaxHeaderBytes, Log: slog.New(slog.DiscardHandler),
+		ErrorHandler: func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusServiceUnavailable) },
+		MaxConns:     2, MaxStreams: 4, MaxHeaderBytes: httpserver.MaxHeaderBytes, Log: slog.New(slog.DiscardHandler),
 		HeaderTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
 	}
 	ctx, stop := context.WithCancel(t.Context())

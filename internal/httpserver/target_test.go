@@ -19,7 +19,7 @@ func TestTarget(t *testing.T) {
 		"?a":                          {"?a", ""},
 		"":                            {"", ""},
 	} {
-		if target, path := httpserver.ParseTarget(uri); target != want[0] || path != want[1] {
+		if target, path := httpserver.ParseRequestTarget(uri); target != want[0] || path != want[1] {
 			t.Errorf("%s: got %q, %q, want %q", uri, target, path, want)
 		}
 	}

@@ -155,7 +155,7 @@ func (c *httpCall) respondError(err error) {
 		c.req.Response.Header.Set("Retry-After", "1")
 	}
 	c.send(p.status, contentProblem)
-	httpserver.MarkRefused(c.req)
+	httpserver.LingerIfBodyUnread(c.req)
 }
 
 // appendProblem appends the JSON members of the error response p, without the enclosing braces.

@@ -140,7 +140,7 @@ func (c *httpCall) send(status int, contentType string) {
 		c.req.SetBody(c.responseBody)
 		return
 	}
-	if httpserver.ReserveResponse(c.req, len(c.responseBody)) != nil {
+	if httpserver.ReserveResponseMemory(c.req, len(c.responseBody)) != nil {
 		c.respondError(c.noResponseMemoryProblem())
 		return
 	}

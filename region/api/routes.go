@@ -133,13 +133,13 @@ func (a *API) metricsHandler() func(*httpCall) error {
 }
 
 // allowedOrigins returns the web origins that may send cross-origin requests.
-func (a *API) allowedOrigins() httpserver.Origins { return a.cfg.Topology().Origins }
+func (a *API) allowedOrigins() httpserver.AllowedOrigins { return a.cfg.Topology().Origins }
 
 // authorizeAndRoute authorizes the caller, and sets c.op and c.key. CORS preflights skip authorization, because browsers send them
 // without credentials.
 func (c *httpCall) authorizeAndRoute() error {
 	var path string
-	c.uri, path = httpserver.ParseTarget(string(c.req.Request.Header.RequestURI()))
+	c.uri, path = httpserver.ParseRequestTarget(string(c.req.Request.Header.RequestURI()))
 	if c.api.allowedOrigins().IsPreflight(c.req) {
 		_ = c.matchRoute(path) // Called only to set the Allow header.
 		c.op = &operation{handler: func(c *httpCall) error { httpserver.AllowPreflight(c.req); return nil }}

@@ -22,7 +22,7 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 	defer end()
 	a.deadlines, a.servingCtx = newDeadlineCache(calls), ctx
 	server := httpserver.Server{
-		Handler: a.ServeRequest, Refuse: a.rejectUnreadable, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
+		Handler: a.ServeRequest, ErrorHandler: a.rejectUnreadable, WrapConn: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
 		HeaderTimeout: a.cfg.HeaderTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
 		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: shutdownDrainTimeout, MemoryBudget: httpserver.DefaultMemoryBudget, Log: a.cfg.Logger,
 	}
