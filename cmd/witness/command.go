@@ -42,7 +42,7 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topolog
 		return fmt.Errorf("make the directory of the vote: %w", err)
 	}
 	here := world.Witness.WithListenAddresses()
-	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS); err != nil {
+	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS); err != nil {
 		return err
 	}
 	if err := program.CheckReachable(ctx, world, here.HTTP, here.NATS); err != nil {

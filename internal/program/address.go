@@ -16,9 +16,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// WaitAddresses waits until the program can listen on the hosts of all addresses. At boot, the network and the name
+// WaitUntilBindable waits until the program can listen on the hosts of all addresses. At boot, the network and the name
 // servers may come up after the program.
-func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) error {
+func WaitUntilBindable(ctx context.Context, log *slog.Logger, addresses ...string) error {
 	for _, address := range addresses {
 		for waits := false; ; waits = true {
 			err := temporaryListenError(ctx, address)

@@ -33,7 +33,7 @@ func TestWaitAddresses_UntilTheNameServerIsBack(t *testing.T) {
 	t.Setenv("NOTIFY_SOCKET", systemd.LocalAddr().String())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- program.WaitAddresses(t.Context(), slog.New(slog.DiscardHandler), "eu.example.com:8101")
+		ended <- program.WaitUntilBindable(t.Context(), slog.New(slog.DiscardHandler), "eu.example.com:8101")
 	}()
 	received := make([]byte, 100)
 	if n, _, err := systemd.ReadFrom(received); err != nil || string(received[:n]) != "READY=1" {

@@ -6,13 +6,13 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// ExposedRemedy is the advice for a deployment that other machines can reach without TLS and credentials.
-const ExposedRemedy = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
+// InsecureExposureAdvice is the advice for a deployment that other machines can reach without TLS and credentials.
+const InsecureExposureAdvice = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
 
 // WarnIfExposed logs a warning if other machines can reach the deployment without TLS and credentials, unless
 // topology.yaml allows that.
 func WarnIfExposed(log *slog.Logger, world *topology.Topology) {
 	if exposed := world.FirstUnprotectedAddress(); exposed != "" {
-		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", ExposedRemedy)
+		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", InsecureExposureAdvice)
 	}
 }

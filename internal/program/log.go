@@ -39,17 +39,17 @@ const (
 type logWriter struct {
 	dest io.Writer
 
-	mu      sync.Mutex
-	lines   []byte
-	dropped int
-	flushed chan struct{} // closed when the buffer has been written; nil while nothing is pending
-	stalled bool
+	mu            sync.Mutex
+	bufferedLines []byte
+	droppedLines  int
+	flushed       chan struct{} // closed when the buffer has been written; nil while nothing is pending
+	destStalled   bool
 }
 
 // Write implements io.Writer. It never returns an error.
 func (o *logWriter) Write(line []byte) (int, error) {
 	if o.enqueue(line) {
-		o.wait(logWriteTimeout)
+		o.waitForFlush(logWriteTimeout)
 	}
 	return len(line), nil
 }
@@ -59,20 +59,20 @@ func (o *logWriter) Write(line []byte) (int, error) {
 func (o *logWriter) enqueue(line []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.lines)+len(line) > maxBufferedLogBytes {
-		o.dropped++
+	if len(o.bufferedLines)+len(line) > maxBufferedLogBytes {
+		o.droppedLines++
 		return false
 	}
-	o.lines = append(o.lines, line...)
+	o.bufferedLines = append(o.bufferedLines, line...)
 	if o.flushed == nil {
 		o.flushed = make(chan struct{})
 		go o.drain()
 	}
-	return !o.stalled
+	return !o.destStalled
 }
 
-// wait returns when all lines are written, or after limit.
-func (o *logWriter) wait(limit time.Duration) {
+// waitForFlush returns when all lines are written, or after limit.
+func (o *logWriter) waitForFlush(limit time.Duration) {
 	o.mu.Lock()
 	written := o.flushed
 	o.mu.Unlock()
@@ -84,7 +84,7 @@ func (o *logWriter) wait(limit time.Duration) {
 	case <-time.After(limit):
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		o.stalled = o.flushed == written
+		o.destStalled = o.flushed == written
 	}
 }
 
@@ -99,15 +99,15 @@ func (o *logWriter) drain() {
 func (o *logWriter) takeBuffered() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	lines := o.lines
-	if o.dropped > 0 {
+	lines := o.bufferedLines
+	if o.droppedLines > 0 {
 		lines = fmt.Appendf(lines, "time=%s level=WARN msg=\"lines of the log were dropped: nobody read it\" lines=%d\n",
-			time.Now().Format(time.RFC3339Nano), o.dropped)
+			time.Now().Format(time.RFC3339Nano), o.droppedLines)
 	}
-	o.lines, o.dropped = nil, 0
+	o.bufferedLines, o.droppedLines = nil, 0
 	if len(lines) == 0 {
 		close(o.flushed)
-		o.flushed, o.stalled = nil, false
+		o.flushed, o.destStalled = nil, false
 	}
 	return lines
 }

@@ -35,7 +35,7 @@ func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(command.ErrWriter, "%s: %v\n", command.Name, err)
 	}
 	if log, ok := command.ErrWriter.(*logWriter); ok {
-		log.wait(logFlushTimeout)
+		log.waitForFlush(logFlushTimeout)
 	}
 	if err == nil {
 		return 0

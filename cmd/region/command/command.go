@@ -64,7 +64,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	}
 	log = log.With("region", self.Name)
 	here := self.WithListenAddresses()
-	if err := program.WaitAddresses(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
+	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
 		return err
 	}
 	if err := program.CheckReachable(ctx, topo, here.HTTP, here.NATS); err != nil {

@@ -28,12 +28,12 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 		return nil
 	}
 	if _, err := os.Stat(filepath.Join(data, tlsMarkerFile)); err == nil {
-		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.ExposedRemedy)
+		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.InsecureExposureAdvice)
 	}
 	if founded, err := worldHasRun(ctx, cfg); err != nil {
 		return err
 	} else if !founded {
-		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.ExposedRemedy)
+		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.InsecureExposureAdvice)
 	}
 	program.WarnIfExposed(cfg.Logger, cfg.Topology)
 	return nil
@@ -67,7 +67,7 @@ func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 			return used, nil
 		}
 		if !waits {
-			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", err)
+			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.InsecureExposureAdvice, "err", err)
 			program.NotifySystemd(cfg.Logger) // report readiness now, because the wait for the database may outlast systemd's start timeout
 		}
 		if !poll.Sleep(ctx, time.Second) {

@@ -67,7 +67,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	log = log.With("region", region.Name)
-	if err := program.WaitAddresses(ctx, log, region.WithListenAddresses().Router); err != nil {
+	if err := program.WaitUntilBindable(ctx, log, region.WithListenAddresses().Router); err != nil {
 		return err
 	}
 	ln, err := listen(region, c.String("topology"))

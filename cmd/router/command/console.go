@@ -35,7 +35,7 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 	if err != nil {
 		return err
 	}
-	if err := program.WaitAddresses(ctx, log, address); err != nil {
+	if err := program.WaitUntilBindable(ctx, log, address); err != nil {
 		return err
 	}
 	ln, err := net.Listen("tcp", address)
