@@ -71,7 +71,7 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if warning := s.EphemeralPortWarning(); warning != "" {
 		fmt.Fprintln(program.ProgressWriter(c), warning)
 	}
-	p := progress.StartParts(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
+	p := progress.StartServiceBar(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
 	started, err := s.Up(ctx, p.Report)
 	electionErr := error(nil) // a failed leader election is only a warning, so that `pangea up` also works during a partition
 	if err == nil {
@@ -121,7 +121,7 @@ func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.
 	if s.Deployed() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}
-	p := progress.StartParts(c.Root().Writer, len(s.PartNames()), stack.Stopping, stack.Stopped)
+	p := progress.StartServiceBar(c.Root().Writer, len(s.PartNames()), stack.Stopping, stack.Stopped)
 	defer p.End()
 	return end(ctx, p.Report)
 }

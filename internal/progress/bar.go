@@ -12,25 +12,25 @@ import (
 	"golang.org/x/term"
 )
 
-// lineInterval is the minimum time between progress lines when the output is not a terminal.
-const lineInterval = 15 * time.Second
+// plainOutputInterval is the minimum time between progress lines when the output is not a terminal.
+const plainOutputInterval = 15 * time.Second
 
 // Bar counts the steps of one operation. It is safe for concurrent use.
 type Bar struct {
 	out         io.Writer
 	description string
-	total       int
+	totalSteps  int
 	bar         *progressbar.ProgressBar // nil unless out is a terminal
 
-	mu          sync.Mutex
-	done        int
-	lastPrinted time.Time
+	mu             sync.Mutex
+	completedSteps int
+	lastPrinted    time.Time
 }
 
 // Start returns a progress bar for total steps. If out is nil, the bar prints nothing.
 func Start(out io.Writer, what string, total int) *Bar {
 	out = cmp.Or(out, io.Discard)
-	b := &Bar{out: out, description: what, total: total, lastPrinted: time.Now()}
+	b := &Bar{out: out, description: what, totalSteps: total, lastPrinted: time.Now()}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(what),
 			progressbar.OptionClearOnFinish(), progressbar.OptionShowCount(), progressbar.OptionSetPredictTime(true),
@@ -46,10 +46,10 @@ func (b *Bar) Step() {
 		_ = b.bar.Add(1)
 		return
 	}
-	b.done++
-	if time.Since(b.lastPrinted) >= lineInterval {
+	b.completedSteps++
+	if time.Since(b.lastPrinted) >= plainOutputInterval {
 		b.lastPrinted = time.Now()
-		fmt.Fprintf(b.out, "%s: %d of %d\n", b.description, b.done, b.total)
+		fmt.Fprintf(b.out, "%s: %d of %d\n", b.description, b.completedSteps, b.totalSteps)
 	}
 }
 
@@ -60,9 +60,9 @@ func (b *Bar) Update(done int, how string) {
 	if b.bar != nil {
 		b.bar.Describe(how)
 		_ = b.bar.Set(done)
-	} else if time.Since(b.lastPrinted) >= lineInterval {
+	} else if time.Since(b.lastPrinted) >= plainOutputInterval {
 		b.lastPrinted = time.Now()
-		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.total, how)
+		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.totalSteps, how)
 	}
 }
 
@@ -110,26 +110,26 @@ func StartTimed(out io.Writer, what string, duration time.Duration) (end func())
 	}
 }
 
-// Parts is a progress bar with one step for each service of a stack that is starting or stopping.
-type Parts struct {
+// ServiceBar is a progress bar with one step for each service of a stack that is starting or stopping.
+type ServiceBar struct {
 	*Bar
-	firstNote, lastNote string
-	startedAt           time.Time
+	startStatus, doneStatus string
+	startedAt               time.Time
 }
 
 // StartServiceBar returns a progress bar for the given number of services. The parameters first and last are the status
 // texts that a service reports when it begins and when it is done.
-func StartParts(out io.Writer, parts int, first, last string) *Parts {
-	return &Parts{Bar: Start(out, "parts", parts), firstNote: first, lastNote: last, startedAt: time.Now()}
+func StartServiceBar(out io.Writer, parts int, first, last string) *ServiceBar {
+	return &ServiceBar{Bar: Start(out, "parts", parts), startStatus: first, doneStatus: last, startedAt: time.Now()}
 }
 
-func (p *Parts) Report(part, note string) {
+func (p *ServiceBar) Report(part, note string) {
 	if p.bar != nil {
 		p.bar.Describe(fmt.Sprintf("%.60s", part+": "+note))
-	} else if note != p.firstNote {
+	} else if note != p.startStatus {
 		p.Printf("%5.1fs  %-12s  %s", time.Since(p.startedAt).Seconds(), part, note)
 	}
-	if note == p.lastNote {
+	if note == p.doneStatus {
 		p.Step()
 	}
 }

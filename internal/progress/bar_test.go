@@ -26,7 +26,7 @@ func TestBar_WritesALineNowAndThen(t *testing.T) {
 		if out.Len() > 0 {
 			t.Errorf("got %q at once", out.String())
 		}
-		time.Sleep(lineInterval)
+		time.Sleep(plainOutputInterval)
 		b.Step()
 		b.Step()
 		steps.Go(func() { b.Printf("round %d is over", 1) })

@@ -82,7 +82,7 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 // WithFreshStack starts the processes of a new, empty cluster on this machine, calls do, and deletes the cluster.
 func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
 	l.stack.Template = resolvePath(l.Command, ".pangea/template")
-	p := progress.StartParts(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
+	p := progress.StartServiceBar(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
 	fresh, err := l.stack.StartFresh(ctx, world, func(part, note string) {
 		if note != stack.Stopping && note != stack.Stopped { // do not print progress for stopping the processes left over from an earlier run
 			p.Report(part, note)
