@@ -93,7 +93,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	}
 	r := request.Batch(b.encodedWrites.Bytes())
 	if len(b.deleteOrExpiryIndexes) > 0 {
-		r.LineFormat = format.Deletion
+		r.MinBatchFormat = format.Deletion
 	}
 	results, err := s.sendBatch(ctx, r, b.Len(), opts)
 	if err == nil {
@@ -136,7 +136,7 @@ func (b *Batch) requestForSubset(lines [][]byte, indexes []int) request.Request 
 	for _, i := range indexes { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
 		if _, newer := slices.BinarySearch(b.deleteOrExpiryIndexes, i); newer {
-			r.LineFormat = format.Deletion
+			r.MinBatchFormat = format.Deletion
 		}
 	}
 	return r
@@ -159,7 +159,7 @@ func (s *Session) sendBatch(ctx context.Context, r request.Request, count int, o
 // parseResults parses the response to a batch of count writes.
 func (s *Session) parseResults(response request.Response, count int) ([]Result, error) {
 	results := make([]Result, 0, count)
-	for text := range bytes.Lines(response.Lines) {
+	for text := range bytes.Lines(response.NDJSONBody) {
 		result, err := s.parseResult(text)
 		if err != nil {
 			return results, err

@@ -58,7 +58,7 @@ type Matched struct {
 // ErrOlderBuild if all servers are too old to support previews.
 func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
 	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
-	t.request.Path = request.PreviewPath
+	t.request.Path = request.ErasurePreviewPath
 	if err := checkUTF8(t.keys...); err != nil {
 		return Matched{}, fmt.Errorf("client: %w", err)
 	}

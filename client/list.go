@@ -40,8 +40,8 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 					return
 				}
 			}
-			maps.Copy(elsewhere, p.Pinned)
-			rest.After, region, more = p.Next, p.NextRegion, p.Next != ""
+			maps.Copy(elsewhere, p.OmittedPinnedPrefixes)
+			rest.After, region, more = p.NextCursor, p.NextPageRegion, p.NextCursor != ""
 		}
 		if len(elsewhere) > 0 {
 			yield(Record{}, fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, elsewhere))
@@ -58,7 +58,7 @@ func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region s
 	}
 	r.Region = s.client.firstKnownHomeRegion(prefix)
 	p, err := s.readPage(ctx, r)
-	for pinned, home := range p.Pinned {
+	for pinned, home := range p.OmittedPinnedPrefixes {
 		if strings.HasPrefix(of.Prefix, pinned) {
 			s.client.pinnedPrefixes.updateFromProblem(&Problem{Prefix: pinned, Home: home}, prefix[0].routingKey())
 		}

@@ -54,7 +54,7 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 	if err != nil {
 		return nil, err
 	}
-	records, lines := make([]Record, len(refs)), json.NewDecoder(bytes.NewReader(response.Lines))
+	records, lines := make([]Record, len(refs)), json.NewDecoder(bytes.NewReader(response.NDJSONBody))
 	for i, ref := range refs {
 		var line json.RawMessage
 		p := &Problem{}

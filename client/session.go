@@ -66,7 +66,7 @@ func (s *Session) runCall(ctx context.Context, t *call, opts []Option) (request.
 
 // write sends a write request, and asks the server to omit the record's new value, which may be large.
 func (s *Session) write(ctx context.Context, r request.Request, opts ...Option) error {
-	r.Minimal = true
+	r.PreferMinimalResponse = true
 	_, err := s.do(ctx, r, opts...)
 	return err
 }

@@ -40,7 +40,7 @@ func (s *Session) TakeStock(ctx context.Context, key string, units int64, opts .
 }
 
 func parseStock(a request.Response, err error) (Stock, error) {
-	return Stock{Left: a.Left, Here: a.Here, Frozen: a.Frozen, Shares: a.Shares, FrozenIn: a.FrozenIn}, err
+	return Stock{Left: a.Left, Here: a.Here, Frozen: a.Frozen, Shares: a.UnitsByRegion, FrozenIn: a.FrozenUnitsByRegion}, err
 }
 
 // AddStock puts units on sale.

@@ -72,7 +72,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	case before.Frozen == 0:
 		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
-	response, err := shop.send(ctx, releaser, request.ReleaseStock(key, n))
+	response, err := shop.send(ctx, releaser, request.ReleaseFrozenStock(key, n))
 	if err != nil {
 		return stockWriteError(err, "released")
 	}
@@ -95,7 +95,7 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	if _, err := newStockClient(s.Topology(), program.ProgressWriter(c)).send(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
+	if _, err := newStockClient(s.Topology(), program.ProgressWriter(c)).send(ctx, []string{r.Name}, request.FreezeStock(r.Name)); err != nil {
 		return stockWriteError(err, "frozen")
 	}
 	return program.PrintResult(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {

@@ -83,7 +83,7 @@ func (s *stockClient) send(ctx context.Context, regions []string, r request.Requ
 
 func (s *stockClient) read(ctx context.Context, regions []string, key string) (stockRow, error) {
 	a, err := s.send(ctx, regions, request.Read("stock", key))
-	return stockRow{key, a.Left, a.Frozen, a.Shares, a.FrozenIn, a.Region}, err
+	return stockRow{key, a.Left, a.Frozen, a.UnitsByRegion, a.FrozenUnitsByRegion, a.Region}, err
 }
 
 // listFrozen returns the stock records that have frozen units: inventory withheld from sale because it may already have
@@ -119,7 +119,7 @@ func (s *stockClient) collectFrozen(ctx context.Context, prefix string, found ma
 				found[row.Key] = row
 			}
 		}
-		if rest.After = page.Next; err != nil || page.Next == "" {
+		if rest.After = page.NextCursor; err != nil || page.NextCursor == "" {
 			return err
 		}
 	}

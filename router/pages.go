@@ -63,7 +63,7 @@ func validateOwnRequest(req *fasthttp.RequestCtx) bool {
 // /give withhold a unique name or stock from other clients. /freeze is meant for one specific region, not the nearest.
 func isRegionOnlyPath(path string) bool {
 	switch path {
-	case "/snapshot", "/reserve", "/settle", "/give", request.FreezePath:
+	case "/snapshot", "/reserve", "/settle", "/give", request.FreezeStockPath:
 		return true
 	}
 	return strings.HasPrefix(path, "/log/")

@@ -45,7 +45,7 @@ func routesByShape() map[string]string {
 
 func pathShape(path string) string {
 	parts := strings.Split(path, "/")
-	if len(parts) > 2 && path != request.PreviewPath {
+	if len(parts) > 2 && path != request.ErasurePreviewPath {
 		parts[2] = "{}"
 	}
 	return strings.Join(parts, "/")

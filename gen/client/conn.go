@@ -91,8 +91,8 @@ func appendRequest(b []byte, host, authorization string, req Request) []byte {
 	if req.IfMatch {
 		b = append(b, "\r\nIf-Match: *"...)
 	}
-	if req.Wait > 0 {
-		b = strconv.AppendInt(append(b, "\r\nPrefer: wait="...), int64(req.Wait), 10)
+	if req.WaitSeconds > 0 {
+		b = strconv.AppendInt(append(b, "\r\nPrefer: wait="...), int64(req.WaitSeconds), 10)
 	}
 	return append(append(b, "\r\n\r\n"...), req.Body...)
 }

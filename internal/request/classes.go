@@ -11,24 +11,24 @@ import (
 
 // Response is the parsed response to a successful request. The data class determines which fields are set.
 type Response struct {
-	Value    json.RawMessage `json:"value"` // the value of a record of class profile, counter or prefs
-	Tags     []string        `json:"tags"`
-	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"` // the holder of a handle (a unique name)
-	Owner    string          `json:"owner"`    // the leader region for the requested unique name
-	Vector   string          `json:"version_vector"`
+	Value       json.RawMessage `json:"value"` // the value of a record of class profile, counter or prefs
+	Tags        []string        `json:"tags"`
+	Text        string          `json:"text"`
+	Claimant    string          `json:"claimant"` // the holder of a handle (a unique name)
+	OwnerRegion string          `json:"owner"`    // the leader region for the requested unique name
+	Vector      string          `json:"version_vector"`
 
-	Level                     // the inventory counts of a stock record
-	Shares   map[string]int64 `json:"shares"`    // the units that each region can sell; set by reads of a stock
-	FrozenIn map[string]int64 `json:"frozen_in"` // the stock units withheld from sale, by the region that held them
+	Level                                // the inventory counts of a stock record
+	UnitsByRegion       map[string]int64 `json:"shares"`    // the units that each region can sell; set by reads of a stock
+	FrozenUnitsByRegion map[string]int64 `json:"frozen_in"` // the stock units withheld from sale, by the region that held them
 
-	Items      json.RawMessage   `json:"items"` // the records of one page of a listing
-	Next       string            `json:"next"`
-	NextRegion string            `json:"next_region"`
-	Pinned     map[string]string `json:"pinned"`
+	Items                 json.RawMessage   `json:"items"` // the records of one page of a listing
+	NextCursor            string            `json:"next"`
+	NextPageRegion        string            `json:"next_region"`
+	OmittedPinnedPrefixes map[string]string `json:"pinned"`
 
 	HeaderVector string        `json:"-"` // the X-Version-Vector header; unlike the vector in the body, it is abbreviated if it is very long
-	Lines        []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
+	NDJSONBody   []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
 	Region       string        `json:"-"` // the region that responded, if any
 	RetryAfter   time.Duration `json:"-"` // how long to wait before retrying
 	Expires      time.Time     `json:"-"` // the record's expiry; zero if it has none
@@ -39,7 +39,7 @@ func (a Response) Content() string {
 	if a.Tags != nil {
 		return fmt.Sprint(a.Tags)
 	}
-	if a.Shares != nil {
+	if a.UnitsByRegion != nil {
 		return fmt.Sprint(a.Left)
 	}
 	return cmp.Or(string(a.Value), a.Text, a.Claimant)
@@ -62,7 +62,7 @@ func Add(key string, by int64) Request {
 	if by < 0 {
 		action, by = "/decr", -by
 	}
-	return postAmount(recordPath("counter", key)+action, by)
+	return newAmountRequest(recordPath("counter", key)+action, by)
 }
 
 // AddTag returns a request that adds a tag to a set.

@@ -10,9 +10,9 @@ import (
 // ErasuresPath is the route that starts an erasure.
 const ErasuresPath = "/erasures"
 
-// PreviewPath is the route that counts what an erasure would match. It is not a query parameter of ErasuresPath,
+// ErasurePreviewPath is the route that counts what an erasure would match. It is not a query parameter of ErasuresPath,
 // because older builds ignore unknown parameters and would erase the data.
-const PreviewPath = ErasuresPath + "/preview"
+const ErasurePreviewPath = ErasuresPath + "/preview"
 
 // IsErasurePath reports whether path is ErasuresPath or lies below it.
 func IsErasurePath(path string) bool {

@@ -33,7 +33,7 @@ func DeletesRecord(method, path string) bool {
 // RequiredFormat returns the oldest data format version that supports the request, or 0 if every build supports it.
 func (r Request) RequiredFormat() format.Version {
 	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
-		return max(r.LineFormat, format.Deletion)
+		return max(r.MinBatchFormat, format.Deletion)
 	}
-	return r.LineFormat
+	return r.MinBatchFormat
 }

@@ -46,10 +46,10 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	if r.IfMatch {
 		req.Header.Set("If-Match", "*")
 	}
-	if r.Wait > 0 {
-		req.Header.Add("Prefer", "wait="+strconv.Itoa(r.Wait))
+	if r.WaitSeconds > 0 {
+		req.Header.Add("Prefer", "wait="+strconv.Itoa(r.WaitSeconds))
 	}
-	if r.Minimal {
+	if r.PreferMinimalResponse {
 		req.Header.Add("Prefer", "return=minimal")
 	}
 	if len(r.Body) > 0 {

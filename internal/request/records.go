@@ -32,7 +32,7 @@ func List(class string, of Range) Request {
 // ReadMany returns a request that reads several records from one snapshot. Each of lines is a JSON object with "class"
 // and "key".
 func ReadMany(lines []byte) Request {
-	return Request{Method: http.MethodPost, Path: readPath, Body: lines}
+	return Request{Method: http.MethodPost, Path: multiReadPath, Body: lines}
 }
 
-const readPath = "/read"
+const multiReadPath = "/read"

@@ -15,25 +15,25 @@ type Request struct {
 	Path   string // the escaped path, including the query
 	Body   []byte
 
-	LineFormat format.Version // the oldest format version that supports all writes of a batch; 0 if every version does
+	MinBatchFormat format.Version // the oldest format version that supports all writes of a batch; 0 if every version does
 
 	// The following fields are sent as headers unless they are zero.
 
-	Ack            string // X-Ack: which regions must have stored a write: local, peer or all
-	MinVector      string // X-Min-Version-Vector: the oldest state that the response may reflect
-	IdempotencyKey string // Idempotency-Key: a repeat in the same region has no effect
-	Region         string // X-Only-Region: the only region that may perform the write
-	Wait           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
-	Minimal        bool   // Prefer: return=minimal: the response to a write may omit the body
-	Expires        string // X-Expires: the record's expiry in RFC 3339 format, or "never"
-	IfMatch        bool   // If-Match: *: the write is refused unless the record exists
+	Ack                   string // X-Ack: which regions must have stored a write: local, peer or all
+	MinVector             string // X-Min-Version-Vector: the oldest state that the response may reflect
+	IdempotencyKey        string // Idempotency-Key: a repeat in the same region has no effect
+	Region                string // X-Only-Region: the only region that may perform the write
+	WaitSeconds           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
+	PreferMinimalResponse bool   // Prefer: return=minimal: the response to a write may omit the body
+	Expires               string // X-Expires: the record's expiry in RFC 3339 format, or "never"
+	IfMatch               bool   // If-Match: *: the write is refused unless the record exists
 
 	TraceParent, TraceState string // traceparent and tracestate of W3C Trace Context
 }
 
 // IsRead reports whether the request changes nothing.
 func (r Request) IsRead() bool {
-	return r.Method == http.MethodGet || r.Path == readPath || r.Path == PreviewPath
+	return r.Method == http.MethodGet || r.Path == multiReadPath || r.Path == ErasurePreviewPath
 }
 
 func recordPath(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
@@ -62,10 +62,10 @@ func Batch(lines []byte) Request {
 // Atomic returns a request for a batch whose writes all commit or all fail. The writes may claim and release unique
 // names.
 func Atomic(lines []byte) Request {
-	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: format.Atomic}
+	return Request{Method: http.MethodPost, Path: atomicBatchPath, Body: lines, MinBatchFormat: format.Atomic}
 }
 
 const (
-	batchPath  = "/batch"
-	atomicPath = batchPath + "?atomic=true"
+	batchPath       = "/batch"
+	atomicBatchPath = batchPath + "?atomic=true"
 )

@@ -82,10 +82,10 @@ func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 			return a, p
 		}
 	case status/100 != 2: // a redirection: neither regions nor routers send one
-	case r.Minimal && status == http.StatusNoContent:
+	case r.PreferMinimalResponse && status == http.StatusNoContent:
 		return a, nil
-	case r.Path == batchPath, r.Path == atomicPath, r.Path == readPath:
-		return Response{Lines: body}, nil
+	case r.Path == batchPath, r.Path == atomicBatchPath, r.Path == multiReadPath:
+		return Response{NDJSONBody: body}, nil
 	default:
 		if err = json.Unmarshal(body, &a); err == nil {
 			return a, nil

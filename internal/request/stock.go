@@ -21,30 +21,30 @@ const (
 
 // FreezeStockPath is the route that freezes a region's share of all stock. Frozen units are not sold until an operator
 // releases them.
-const FreezePath = "/freeze"
+const FreezeStockPath = "/freeze"
 
 // AddStock returns a request that puts units on sale.
 func AddStock(key string, units int64) Request {
-	return postAmount(recordPath("stock", key)+"/add", units)
+	return newAmountRequest(recordPath("stock", key)+"/add", units)
 }
 
 // TakeStock returns a request that removes the given number of units from a stock, as for a sale: all of them or none.
 func TakeStock(key string, units int64) Request {
-	return postAmount(recordPath("stock", key)+"/take", units)
+	return newAmountRequest(recordPath("stock", key)+"/take", units)
 }
 
 // ReleaseFrozenStock returns a request that puts the given number of frozen (withheld) units back on sale. The stock's
 // remaining frozen units are written off.
-func ReleaseStock(key string, units int64) Request {
-	return postAmount(recordPath("release", key), units)
+func ReleaseFrozenStock(key string, units int64) Request {
+	return newAmountRequest(recordPath("release", key), units)
 }
 
 // FreezeStock returns a request that withholds the given region's share of all stock from sale. Any other region
 // refuses the request.
-func Freeze(region string) Request {
-	return Request{Method: http.MethodPost, Path: FreezePath, Region: region}
+func FreezeStock(region string) Request {
+	return Request{Method: http.MethodPost, Path: FreezeStockPath, Region: region}
 }
 
-func postAmount(path string, by int64) Request {
+func newAmountRequest(path string, by int64) Request {
 	return Request{Method: http.MethodPost, Path: path, Body: append(strconv.AppendInt([]byte(`{"by":`), by, 10), '}')}
 }

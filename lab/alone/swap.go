@@ -140,7 +140,7 @@ func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.Add("alone", 1)
-	write.Ack, write.Wait = "all", 10
+	write.Ack, write.WaitSeconds = "all", 10
 	if _, err := request.Do(ctx, request.DirectClient(), base, write); err != nil {
 		return "a write with X-Ack: all fails: " + err.Error()
 	}

@@ -55,7 +55,7 @@ func (w *visibilityProber) probe(ctx context.Context) {
 		return
 	}
 	read := request.Read("counter", key)
-	read.MinVector, read.Wait = FilterByRegion(vector, w.origin).String(), int(visibilityTimeout.Seconds())
+	read.MinVector, read.WaitSeconds = FilterByRegion(vector, w.origin).String(), int(visibilityTimeout.Seconds())
 	var reading sync.WaitGroup
 	for _, region := range w.world.Peers(w.origin) {
 		reading.Go(func() {

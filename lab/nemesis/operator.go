@@ -144,7 +144,7 @@ func (o *operator) permitOversale(pending []*shopStock, region string) {
 // other clients use the region in its restored state.
 func (o *operator) freeze(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Sleep(ctx, wait) == nil; wait = 300 * time.Millisecond {
-		if o.shop.sendOnce(region, request.Freeze(region)).outcome == audit.Durable {
+		if o.shop.sendOnce(region, request.FreezeStock(region)).outcome == audit.Durable {
 			return
 		}
 	}

@@ -150,7 +150,7 @@ func (p plan) mayFreeze(region string) bool {
 // number to put back. It then checks that the stock has exactly onSale units.
 func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
-	r := request.ReleaseStock(t.Key, counted)
+	r := request.ReleaseFrozenStock(t.Key, counted)
 	r.IdempotencyKey = "release-" + t.Key
 	err := awaitOrFail(ctx, "frozen stock can be released", func() (string, error) {
 		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.unexpected.Load() == nil {

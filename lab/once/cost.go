@@ -27,8 +27,8 @@ func (t *timings) send(w *experiment.World, region string, r request.Request) er
 	begun := time.Now()
 	a, err := w.Regions[region].Call(r)
 	*t = append(*t, 1000*time.Since(begun).Seconds())
-	if err == nil && bytes.Count(a.Lines, []byte(`"status":`)) != bytes.Count(a.Lines, []byte(`"status":200`)) {
-		err = fmt.Errorf("lines were refused: %.300s", a.Lines)
+	if err == nil && bytes.Count(a.NDJSONBody, []byte(`"status":`)) != bytes.Count(a.NDJSONBody, []byte(`"status":200`)) {
+		err = fmt.Errorf("lines were refused: %.300s", a.NDJSONBody)
 	}
 	if err != nil {
 		return fmt.Errorf("%s %s in %s: %w", r.Method, r.Path, region, err)

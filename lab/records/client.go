@@ -24,8 +24,8 @@ func (t *trial) sendBatches(ctx context.Context, n, size int, line func(i int) s
 		if err != nil {
 			return fmt.Errorf("write a batch: %w", err)
 		}
-		if done := bytes.Count(a.Lines, []byte(`{"status":200`)); done != lines {
-			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.Lines)
+		if done := bytes.Count(a.NDJSONBody, []byte(`{"status":200`)); done != lines {
+			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.NDJSONBody)
 		}
 		t.Written += uint64(lines)
 	}

@@ -60,7 +60,7 @@ func (t *trial) countPage(after string) (next string, err error) {
 			l.OutOfOrder++
 		}
 	}
-	return a.Next, err
+	return a.NextCursor, err
 }
 
 // timePages times the first and the last pages alternately, so that noise on the machine affects both equally.

@@ -26,7 +26,7 @@ func (t *trial) runPhases(ctx context.Context) error {
 		noBackground: func() error { time.Sleep(100 * time.Millisecond); return nil },
 		reading: func() error {
 			a, err := t.readPage(after)
-			after = a.Next
+			after = a.NextCursor
 			return err
 		},
 		deleting: func() error {
