@@ -6,7 +6,7 @@ import "slices"
 // MinimizeSteps returns a failing subsequence of steps from which no single step can be removed. It tries removing
 // halves first, then smaller chunks (delta debugging, Zeller and Hildebrandt, 2002). The full sequence must fail. For a
 // flaky failure, the callback fails can run the steps several times.
-func Steps[T any](steps []T, fails func([]T) bool) []T {
+func MinimizeSteps[T any](steps []T, fails func([]T) bool) []T {
 	for size := (len(steps) + 1) / 2; size > 0; {
 		smaller, found := removeChunk(steps, size, fails)
 		switch {

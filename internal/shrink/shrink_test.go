@@ -19,7 +19,7 @@ func TestSteps_KeepsWhatTheFailureNeeds(t *testing.T) {
 		needed := rapid.SliceOfNDistinct(rapid.SampledFrom(steps), 0, min(4, len(steps)), rapid.ID).Draw(t, "needed")
 		slices.Sort(needed)
 		trials := 0
-		left := shrink.Steps(steps, func(some []int) bool {
+		left := shrink.MinimizeSteps(steps, func(some []int) bool {
 			trials++
 			return !slices.ContainsFunc(needed, func(n int) bool { return !slices.Contains(some, n) })
 		})

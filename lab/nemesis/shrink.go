@@ -73,7 +73,7 @@ func (s *shrinker) reproduces(ctx context.Context, p plan) bool {
 // shrinkSteps removes the steps that the failure does not need.
 func (s *shrinker) shrinkSteps(ctx context.Context) {
 	p := s.best
-	shrink.Steps(p.steps, func(steps []step) bool {
+	shrink.MinimizeSteps(p.steps, func(steps []step) bool {
 		p.steps = steps
 		return s.reproduces(ctx, p)
 	})

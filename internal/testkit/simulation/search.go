@@ -24,7 +24,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	for start < len(steps) && steps[start].Words[0] == "configure" {
 		start++
 	}
-	rest := shrink.Steps(steps[start:], func(some []Step) bool {
+	rest := shrink.MinimizeSteps(steps[start:], func(some []Step) bool {
 		some = slices.Concat(steps[:start], some)
 		for range shrinkAttempts {
 			if time.Since(begun) > within {
