@@ -92,7 +92,7 @@ func (cs *listener) wrap(accepted net.Conn) *conn {
 	c := &conn{Conn: accepted, rawConn: accepted, listener: cs}
 	if tcp, ok := accepted.(*net.TCPConn); ok {
 		c.socket = socket.New(tcp)
-		c.socket.LimitUnsent(maxUnsentBytes)
+		c.socket.LimitUnsentBytes(maxUnsentBytes)
 		c.Conn = c.socket
 	}
 	if cs.server.WrapConn != nil {

@@ -8,7 +8,7 @@ import (
 // pendingRequest is the state of a call of SendAndWait.
 type pendingRequest struct {
 	request         []byte
-	callback        func(fd uintptr) bool // Conn.sendStep, bound once to avoid an allocation per call
+	callback        func(fd uintptr) bool // Conn.sendAndWaitCallback, bound once to avoid an allocation per call
 	sent            bool
 	alreadyReadable bool // the socket was readable before the request was sent
 	err             error
@@ -18,8 +18,8 @@ type pendingRequest struct {
 // SendAndWait writes request and waits until the socket is readable. If data or EOF is already pending, it writes
 // nothing and returns false.
 func (c *Conn) SendAndWait(request []byte) (sent bool, err error) {
-	c.in.mu.Lock()
-	defer c.in.mu.Unlock()
+	c.readOp.mu.Lock()
+	defer c.readOp.mu.Unlock()
 	q := &c.pending
 	q.request, q.sent, q.alreadyReadable, q.err = request, false, false, nil
 	err = c.raw.Read(q.callback)
@@ -27,15 +27,15 @@ func (c *Conn) SendAndWait(request []byte) (sent bool, err error) {
 	return !q.alreadyReadable, cmp.Or(q.err, err)
 }
 
-// sendStep is the RawConn.Read callback of SendAndWait. The first call sends the request. The second call happens when
+// sendAndWaitCallback is the RawConn.Read callback of SendAndWait. The first call sends the request. The second call happens when
 // the socket has become readable.
-func (c *Conn) sendStep(fd uintptr) (done bool) {
+func (c *Conn) sendAndWaitCallback(fd uintptr) (done bool) {
 	q := &c.pending
 	if q.sent {
 		return true
 	}
-	c.in.p = q.probeBuffer[:]
-	if q.alreadyReadable = c.in.trySyscall(fd); q.alreadyReadable {
+	c.readOp.buf = q.probeBuffer[:]
+	if q.alreadyReadable = c.readOp.trySyscall(fd); q.alreadyReadable {
 		return true
 	}
 	_, q.err = c.Write(q.request)

@@ -22,26 +22,26 @@ type Stream interface {
 // Conn is a Stream that uses raw system calls. As with any net.Conn, several goroutines may read and write it.
 type Conn struct {
 	Stream
-	raw     syscall.RawConn
-	in, out ioOp
-	pending pendingRequest
+	raw             syscall.RawConn
+	readOp, writeOp ioOp
+	pending         pendingRequest
 }
 
 // New wraps a connection, which must not be nil, so that it uses raw system calls.
 func New(c Stream) *Conn {
 	raw, _ := c.SyscallConn() // fails only for a nil connection
 	conn := &Conn{Stream: c, raw: raw}
-	conn.in = ioOp{call: read, wait: raw.Read}
-	conn.out = ioOp{call: write, wait: raw.Write}
-	conn.in.callback, conn.out.callback, conn.pending.callback = conn.in.trySyscall, conn.out.trySyscall, conn.sendStep
+	conn.readOp = ioOp{syscall: read, waitReady: raw.Read}
+	conn.writeOp = ioOp{syscall: write, waitReady: raw.Write}
+	conn.readOp.callback, conn.writeOp.callback, conn.pending.callback = conn.readOp.trySyscall, conn.writeOp.trySyscall, conn.sendAndWaitCallback
 	return conn
 }
 
 // Read implements io.Reader.
 func (c *Conn) Read(p []byte) (int, error) {
-	c.in.mu.Lock()
-	defer c.in.mu.Unlock()
-	n, err := c.in.run(p)
+	c.readOp.mu.Lock()
+	defer c.readOp.mu.Unlock()
+	n, err := c.readOp.run(p)
 	if n == 0 && err == nil && len(p) > 0 {
 		err = io.EOF
 	}
@@ -50,11 +50,11 @@ func (c *Conn) Read(p []byte) (int, error) {
 
 // Write implements io.Writer.
 func (c *Conn) Write(p []byte) (written int, err error) {
-	c.out.mu.Lock()
-	defer c.out.mu.Unlock()
+	c.writeOp.mu.Lock()
+	defer c.writeOp.mu.Unlock()
 	for written < len(p) && err == nil {
 		var n int
-		n, err = c.out.run(p[written:])
+		n, err = c.writeOp.run(p[written:])
 		written += n
 	}
 	return written, err
@@ -63,33 +63,33 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 // ioOp is the state of a connection's read or write system call. Its function values are bound once, to avoid an
 // allocation per call.
 type ioOp struct {
-	call     func(fd uintptr, p []byte) (int, error)
-	wait     func(ready func(fd uintptr) bool) error
-	callback func(fd uintptr) bool // the method trySyscall, bound once to avoid an allocation per call
+	syscall   func(fd uintptr, p []byte) (int, error)
+	waitReady func(ready func(fd uintptr) bool) error
+	callback  func(fd uintptr) bool // the method trySyscall, bound once to avoid an allocation per call
 
-	mu  sync.Mutex // held for a whole Read, Write or SendAndWait
-	p   []byte
-	n   int
-	err error
+	mu               sync.Mutex // held for a whole Read, Write or SendAndWait
+	buf              []byte
+	bytesTransferred int
+	err              error
 }
 
 // run waits until the socket is ready, and then reads or writes p once.
 func (t *ioOp) run(p []byte) (int, error) {
-	t.p = p
-	err := t.wait(t.callback)
-	t.p = nil
+	t.buf = p
+	err := t.waitReady(t.callback)
+	t.buf = nil
 	switch {
 	case err != nil:
 		return 0, err
 	case t.err != nil:
 		return 0, os.NewSyscallError("socket", t.err)
 	}
-	return t.n, nil
+	return t.bytesTransferred, nil
 }
 
 // trySyscall makes the system call, and reports whether the socket was ready.
 func (t *ioOp) trySyscall(fd uintptr) bool {
-	t.n, t.err = t.call(fd, t.p)
+	t.bytesTransferred, t.err = t.syscall(fd, t.buf)
 	return t.err != syscall.EAGAIN
 }
 
