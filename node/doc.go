@@ -12,7 +12,7 @@
 // When one loop returns, all loops stop. That happens only after a bug, when another process takes over the database,
 // or when the region is removed. Each loop retries on its own after a failure of the database, a peer or a link.
 //
-// A running region applies changes of topology.yaml (Config.Reloads). A region that is removed from the file stops
+// A running region applies changes of topology.yaml (Config.TopologyReloads). A region that is removed from the file stops
 // accepting writes, and exits once all remaining registered peers store its log. It waits for peers that are
 // unreachable.
 package node

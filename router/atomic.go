@@ -19,16 +19,16 @@ import (
 type atomicity uint8
 
 const (
-	lineByLine         atomicity = iota
+	nonAtomicBatch     atomicity = iota
 	malformedAtomicity           // the parameter "atomic" is invalid; the request goes only to a region that is new enough to reject it
-	allOrNone
+	atomicBatch
 )
 
-// atomicityOf parses the query of a request for /batch.
-func atomicityOf(uri []byte) atomicity {
+// parseAtomicity parses the query of a request for /batch.
+func parseAtomicity(uri []byte) atomicity {
 	_, raw, found := bytes.Cut(uri, []byte("?"))
 	if !found {
-		return lineByLine
+		return nonAtomicBatch
 	}
 	query, err := url.ParseQuery(string(raw))
 	if err != nil {
@@ -41,16 +41,16 @@ func atomicityOf(uri []byte) atomicity {
 	}
 	switch on, err := strconv.ParseBool(query.Get("atomic")); {
 	case on:
-		return allOrNone
+		return atomicBatch
 	case err != nil && query.Has("atomic"):
 		return malformedAtomicity
 	}
-	return lineByLine
+	return nonAtomicBatch
 }
 
 // parseClaimOrReleaseOp returns the field "op" of one write in a batch, if the write claims or releases a handle (a
 // unique name). Otherwise it returns "".
-func handleOp(text []byte) string {
+func parseClaimOrReleaseOp(text []byte) string {
 	if !bytes.Contains(text, []byte("handle.")) && !bytes.Contains(text, []byte(`\u`)) {
 		return ""
 	}
@@ -66,13 +66,13 @@ func handleOp(text []byte) string {
 // hasDeduplicatingClaim reports whether the request is an atomic batch that claims a unique name and has no other write
 // of that name. Such a batch can safely be retried in another region, because a second execution finds the name taken.
 // A request with X-Only-Region does not qualify, because other regions refuse it.
-func (f *proxyRequest) isGuardedByClaim() bool {
-	if f.atomic != allOrNone || f.hasOnlyRegionHeader() {
+func (f *proxyRequest) hasDeduplicatingClaim() bool {
+	if f.atomic != atomicBatch || f.clientRestrictsRegion() {
 		return false
 	}
 	claimed := map[string]bool{} // for each unique name, whether the batch claims it and has no other write of it
-	f.anyLine(func(text []byte) bool {
-		if op := handleOp(text); op != "" {
+	f.anyBodyLineMatches(func(text []byte) bool {
+		if op := parseClaimOrReleaseOp(text); op != "" {
 			name, ok := api.BatchLineKey(text)
 			name = data.NormalizeHandleName(name)
 			_, again := claimed[name]
@@ -86,27 +86,27 @@ func (f *proxyRequest) isGuardedByClaim() bool {
 // resolvesUnknownOutcome reports whether the response to a retried atomic batch may be forwarded to the client. That is
 // so for a success, and for a conflict that identifies who holds the claimed name. Any other error would suggest that
 // nothing was written, although the earlier attempt may have committed.
-func (a *response) isConclusive() bool {
+func (a *response) resolvesUnknownOutcome() bool {
 	status := a.resp.StatusCode()
-	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.buffered).Name() == "taken"
+	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.bufferedBody).Name() == "taken"
 }
 
-// checkAtomicPins refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
+// checkAtomicBatchResidency refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
 // router's own.
-func (f *proxyRequest) checkAtomicPins() bool {
-	if f.atomic != allOrNone || len(f.Pins()) == 0 {
+func (f *proxyRequest) checkAtomicBatchResidency() bool {
+	if f.atomic != atomicBatch || len(f.Pins()) == 0 {
 		return true
 	}
-	first, other := f.pinnedLines()
+	first, other := f.findPinnedKeyProblems()
 	switch {
 	case other.Home != "":
 		other.Problem = request.Problem{
 			Status: http.StatusUnprocessableEntity, Type: "/problems/impossible", Title: "The request is well-formed but invalid",
 			Detail: "Send keys of one home in an atomic batch: this one has keys that are pinned to " + first.Home + " and to " + other.Home + ".",
 		}
-		refuseWith(f.req, other.Status, other)
+		writeProblem(f.req, other.Status, other)
 	case first.Home != "" && first.Home != f.cfg.Region:
-		refuseWith(f.req, first.Status, first)
+		writeProblem(f.req, first.Status, first)
 	default:
 		return true
 	}
@@ -114,7 +114,7 @@ func (f *proxyRequest) checkAtomicPins() bool {
 }
 
 // batchLineProblem is an error response that identifies the refused write of an atomic batch by its line number.
-type lineProblem struct {
+type batchLineProblem struct {
 	request.Problem
 	Line int    `json:"line"`
 	ID   string `json:"id,omitempty"`
@@ -123,18 +123,18 @@ type lineProblem struct {
 // findPinnedKeyProblems scans a batch for keys that are pinned to a region. The result first describes the first such
 // write. The result other describes the first write that is pinned to a second region. Each is zero if there is no such
 // write.
-func (f *proxyRequest) pinnedLines() (first, other lineProblem) {
+func (f *proxyRequest) findPinnedKeyProblems() (first, other batchLineProblem) {
 	n := 0
-	f.anyLine(func(text []byte) bool {
+	f.anyBodyLineMatches(func(text []byte) bool {
 		n++
 		key, _ := api.BatchLineKey(text)
 		prefix, home := f.Pins().Find(key)
-		if home == "" || home == first.Home || handleOp(text) != "" {
+		if home == "" || home == first.Home || parseClaimOrReleaseOp(text) != "" {
 			return false
 		}
 		var line struct{ ID string }
 		_ = json.Unmarshal(text, &line) // the error response omits the write's id unless that is a string
-		p := lineProblem{pinnedProblem(prefix, home), n, line.ID}
+		p := batchLineProblem{pinnedKeyProblem(prefix, home), n, line.ID}
 		if first.Home == "" {
 			first = p
 			return false

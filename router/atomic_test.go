@@ -106,7 +106,7 @@ func TestAtomic_ARetryIsConclusiveOr504(t *testing.T) {
 }
 
 func TestAtomic_IsRepeatedWhenItsRegionFallsSilent(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.CheckSlack = 300 * time.Millisecond })
+	s := newStage(t, func(c *Config) { c.CheckTimeoutMargin = 300 * time.Millisecond })
 	us := s.region["us"]
 	s.play(func(_ http.ResponseWriter, r *http.Request) {
 		us.set(func(a *actor) { a.silent = true })

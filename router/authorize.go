@@ -19,7 +19,7 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 		return true
 	}
 	defer head.Del("Authorization")
-	if r.origins.IsPreflight(req) { // a preflight request has no credentials and no effect
+	if r.allowedOrigins.IsPreflight(req) { // a preflight request has no credentials and no effect
 		return true
 	}
 	caller, why := api.AuthorizeRequest(r.cfg.Trust, trust.Request{

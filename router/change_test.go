@@ -82,20 +82,20 @@ func TestChange_ClientsStayWhereTheyAre(t *testing.T) {
 	top := &topology.Topology{Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}}
 	var worlds []*regionTable
 	for range 2 {
-		r, err := New(Config{Region: "us", Policy: Measured}, top, prometheus.NewRegistry())
+		r, err := New(Config{Region: "us", Policy: MeasuredDistance}, top, prometheus.NewRegistry())
 		if err != nil {
 			t.Fatal(err)
 		}
 		worlds = append(worlds, r.table)
 	}
 	previous, w := worlds[0], worlds[1]
-	previous.current = 1
+	previous.currentIndex = 1
 	for i, rtt := range []time.Duration{20 * time.Millisecond, 21 * time.Millisecond} {
 		previous.regions[i].observedState = observedState{health: health{ready: true, lastCheck: time.Now()}, smoothedRTT: rtt}
 	}
-	w.inherit(previous)
-	w.updateCurrent(time.Now())
-	if got := w.name(w.current); got != "eu" {
+	w.inheritState(previous)
+	w.updateCurrentRegion(time.Now())
+	if got := w.nameAt(w.currentIndex); got != "eu" {
 		t.Errorf("clients are at %s, want eu", got)
 	}
 }

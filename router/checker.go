@@ -18,18 +18,18 @@ import (
 
 // healthChecker checks the health of one region, over the same network path that requests take.
 type healthChecker struct {
-	table   *regionTable
-	index   int
-	timeout time.Duration // the timeout of one check
-	client  http.Client
-	wake    chan struct{} // requests an immediate check
+	table       *regionTable
+	regionIndex int
+	timeout     time.Duration // the timeout of one check
+	client      http.Client
+	wake        chan struct{} // requests an immediate check
 
-	pinsDigest *string // the hash of the region's pinned key prefixes when they were last fetched; nil before that
+	pinnedPrefixesDigest *string // the hash of the region's pinned key prefixes when they were last fetched; nil before that
 }
 
 func newHealthChecker(w *regionTable, i int) *healthChecker {
 	return &healthChecker{
-		table: w, index: i, wake: make(chan struct{}, 1), timeout: w.regions[i].distance + w.cfg.CheckSlack,
+		table: w, regionIndex: i, wake: make(chan struct{}, 1), timeout: w.regions[i].configuredRTT + w.cfg.CheckTimeoutMargin,
 		client: http.Client{
 			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dial}, // its own connection, so that checks do not queue behind requests
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -39,7 +39,7 @@ func newHealthChecker(w *regionTable, i int) *healthChecker {
 
 // After routerIdleThreshold without a client request, health checks of ready regions become idleCheckIntervalFactor
 // times less frequent.
-const idleAfter, idleCheckFactor = 10 * time.Second, 12
+const routerIdleThreshold, idleCheckIntervalFactor = 10 * time.Second, 12
 
 // run checks the region periodically until ctx ends. If a ready region fails a check, the next check follows
 // immediately.
@@ -52,10 +52,10 @@ func (p *healthChecker) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-time.After(time.Until(due)):
-			p.table.regions[p.index].upstream.closeIdle(idleConnTimeout)
-			p.table.regions[p.index].feedUpstream.closeIdle(idleConnTimeout)
-			if due = now.Add(interval); p.table.canCheckRarely(p.index) {
-				due = now.Add(idleCheckFactor * interval)
+			p.table.regions[p.regionIndex].upstream.closeIdle(idleConnTimeout)
+			p.table.regions[p.regionIndex].feedUpstream.closeIdle(idleConnTimeout)
+			if due = now.Add(interval); p.table.canSlowHealthChecks(p.regionIndex) {
+				due = now.Add(idleCheckIntervalFactor * interval)
 			}
 		case <-p.wake:
 			if soon := time.Now().Add(interval); soon.Before(due) {
@@ -83,24 +83,24 @@ func (p *healthChecker) check(ctx context.Context) (suspect bool) {
 	if ctx.Err() != nil {
 		return false
 	}
-	p.table.metrics.checkDuration[p.index].Observe(time.Since(start).Seconds())
-	return p.table.recordCheck(p.index, v, reason, start)
+	p.table.metrics.checkDuration[p.regionIndex].Observe(time.Since(start).Seconds())
+	return p.table.recordHealthCheck(p.regionIndex, v, reason, start)
 }
 
 func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
 	limited, cancel := dial.WithSoftTimeout(ctx, p.timeout)
 	defer cancel()
-	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.index].addr)
+	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.regionIndex].addr)
 	switch {
 	case err != nil:
 		return classifyFailure(err)
 	case resp.StatusCode == http.StatusOK:
-		if err := p.refreshPins(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
+		if err := p.refreshPinnedPrefixes(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
 			return classifyFailure(err)
 		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
-		p.table.regions[p.index].upstream.format.Store(int64(format))
-		p.table.regions[p.index].lastReadyResponse.Store(&readyResponse{resp.Header, body})
+		p.table.regions[p.regionIndex].upstream.formatVersion.Store(int64(format))
+		p.table.regions[p.regionIndex].lastReadyResponse.Store(&readyResponse{resp.Header, body})
 		return checkPassed, ""
 	}
 	return checkRefused, fmt.Sprintf("responds with %d: %s", resp.StatusCode, errorDetail(body))

@@ -17,20 +17,20 @@ const drainTimeout = 10 * time.Second
 
 // Config configures a Router. Only Region is required.
 type Config struct {
-	Region  string               // the name of the region in which the router and its clients are located
-	Policy  Policy               // how the nearest region is determined; defaults to StaticDistance
-	Console Console              // serves /console and the paths below it
-	Trust   *trust.Trust         // the router's certificates and tokens, reloaded while it serves; defaults to none
-	Reloads *topology.ReloadFeed // the reload state of topology.yaml, for the status page; defaults to none
-	Log     *slog.Logger         // defaults to slog.Default()
+	Region          string               // the name of the region in which the router and its clients are located
+	Policy          Policy               // how the nearest region is determined; defaults to StaticDistance
+	Console         Console              // serves /console and the paths below it
+	Trust           *trust.Trust         // the router's certificates and tokens, reloaded while it serves; defaults to none
+	TopologyReloads *topology.ReloadFeed // the reload state of topology.yaml, for the status page; defaults to none
+	Log             *slog.Logger         // defaults to slog.Default()
 
-	CheckInterval time.Duration // the time between health checks of a region; defaults to 250 ms
-	CheckSlack    time.Duration // added to a region's round-trip time to get the health check timeout; defaults to 1 s, for busy machines
-	HoldDown      time.Duration // how long a region is avoided after it proved too far behind to take over the clients; defaults to 5 s
-	Timeout       time.Duration // the time limit until a response begins, including retries; "Prefer: wait" extends it; defaults to 10 s
-	HeaderTimeout time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
-	BodyTimeout   time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
-	WriteTimeout  time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min
+	CheckInterval      time.Duration // the time between health checks of a region; defaults to 250 ms
+	CheckTimeoutMargin time.Duration // added to a region's round-trip time to get the health check timeout; defaults to 1 s, for busy machines
+	HoldDown           time.Duration // how long a region is avoided after it proved too far behind to take over the clients; defaults to 5 s
+	Timeout            time.Duration // the time limit until a response begins, including retries; "Prefer: wait" extends it; defaults to 10 s
+	HeaderTimeout      time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
+	BodyTimeout        time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
+	WriteTimeout       time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min
 }
 
 // Console is the web console. Run keeps its data up to date until ctx ends.
@@ -40,10 +40,10 @@ type Console interface {
 }
 
 func (c Config) withDefaults() Config {
-	c.Policy = cmp.Or(c.Policy, Static)
+	c.Policy = cmp.Or(c.Policy, StaticDistance)
 	c.Log = cmp.Or(c.Log, slog.Default())
 	c.CheckInterval = cmp.Or(c.CheckInterval, 250*time.Millisecond)
-	c.CheckSlack = cmp.Or(c.CheckSlack, time.Second)
+	c.CheckTimeoutMargin = cmp.Or(c.CheckTimeoutMargin, time.Second)
 	c.HoldDown = cmp.Or(c.HoldDown, 5*time.Second)
 	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
 	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 10*time.Second)

@@ -19,16 +19,16 @@ const maxResponseHeaderBytes = 16 << 10
 
 // conn is one connection to a region, used by one request at a time.
 type conn struct {
-	net.Conn   // the socket, or TLS over it
-	socket     *socket.Conn
-	reader     *bufio.Reader
-	retryable  bool           // the current request may be retried in another region
-	expired    bool           // the router has aborted the current round trip
-	writeErr   error          // the error that interrupted writing the request
-	sawEOF     bool           // Read has returned io.EOF
-	pendingEOF bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
-	format     format.Version // the data format version that the region advertised on this connection; 0 if unknown
-	idleSince  time.Time
+	net.Conn         // the socket, or TLS over it
+	socket           *socket.Conn
+	reader           *bufio.Reader
+	requestRetryable bool           // the current request may be retried in another region
+	roundTripAborted bool           // the router has aborted the current round trip
+	writeErr         error          // the error that interrupted writing the request
+	sawEOF           bool           // Read has returned io.EOF
+	pendingEOF       bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
+	format           format.Version // the data format version that the region advertised on this connection; 0 if unknown
+	idleSince        time.Time
 }
 
 func newConn(dialed net.Conn) *conn {
@@ -62,9 +62,9 @@ func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	return quiet
 }
 
-// expire aborts the round trip in progress by moving its deadline into the past.
-func (c *conn) expire() {
-	c.expired = true
+// abortRoundTrip aborts the round trip in progress by moving its deadline into the past.
+func (c *conn) abortRoundTrip() {
+	c.roundTripAborted = true
 	_ = c.SetDeadline(time.Unix(1, 0))
 }
 

@@ -11,7 +11,7 @@ import (
 // useTLS makes the pool connect with the given TLS dialer. It also limits concurrent handshakes, allowing more for a
 // distant region. A handshake costs as much CPU as dozens of requests, so thousands at once would cause timeouts.
 func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
-	u.dial, u.dialSlots, u.maxCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
+	u.dial, u.dialSlots, u.maxDialCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
 }
 
 // maxHandshakeCooldown caps the pause between consecutive TLS handshakes. The pause is four times the last handshake's
@@ -43,7 +43,7 @@ func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
 func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
 	defer func(begun time.Time) {
-		time.AfterFunc(min(4*time.Since(begun), u.maxCooldown), func() { <-u.dialSlots })
+		time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots })
 	}(time.Now())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
@@ -73,7 +73,7 @@ func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safe bool) (*conn
 		u.idle = slices.Delete(u.idle, last, last+1)
 	}
 	if c != nil {
-		c.retryable, c.expired = safe, false
+		c.requestRetryable, c.roundTripAborted = safe, false
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil

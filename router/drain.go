@@ -18,7 +18,7 @@ func (r *Router) serveDrain(req *fasthttp.RequestCtx, name string) {
 		refuse(req, refusal{405, "wrong-method", "POST drains a region, DELETE ends that. GET /router/status shows which are drained."})
 		return
 	}
-	if err := r.origins.Check(req); err != nil {
+	if err := r.allowedOrigins.Check(req); err != nil {
 		refuse(req, refusal{403, "cross-origin", fmt.Sprintf("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)})
 		return
 	}
@@ -33,18 +33,18 @@ func (r *Router) serveDrain(req *fasthttp.RequestCtx, name string) {
 func (w *regionTable) setDrained(name string, on bool) *refusal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	i := w.index(name)
+	i := w.indexOf(name)
 	if i < 0 {
 		return &refusal{404, "no-region", fmt.Sprintf("There is no region %.20q: the regions are %s.", name, strings.Join(w.names(), ", "))}
 	}
 	others := slices.Concat(w.regions[:i], w.regions[i+1:])
-	if on && !slices.ContainsFunc(others, func(r *region) bool { return r.ready && !w.drained[r.name] }) {
+	if on && !slices.ContainsFunc(others, func(r *region) bool { return r.ready && !w.drainedRegions[r.name] }) {
 		return &refusal{409, "last-region", "No other region can take the clients of " + name + ": each is drained or not ready. Let one of them serve first."}
 	}
-	if w.drained[name] != on {
-		w.drained[name] = on
+	if w.drainedRegions[name] != on {
+		w.drainedRegions[name] = on
 		w.cfg.Log.Info("drain changed", "peer", name, "drained", on)
-		w.updateCurrent(time.Now())
+		w.updateCurrentRegion(time.Now())
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	}
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	m := s.router.metrics
-	if drains, returns := testutil.ToFloat64(m.moves[moveDrain]), testutil.ToFloat64(m.moves[moveFailback]); drains != 1 || returns != 1 {
+	if drains, returns := testutil.ToFloat64(m.reroutesByReason[rerouteForDrain]), testutil.ToFloat64(m.reroutesByReason[rerouteFailback]); drains != 1 || returns != 1 {
 		t.Errorf("%v moves away by drains and %v back, want one each", drains, returns)
 	}
 }

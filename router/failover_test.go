@@ -40,7 +40,7 @@ func TestFailover_NotReadyGoesToTheNextRegionAtOnce(t *testing.T) {
 }
 
 func TestFailover_SilenceIsNoticedWithinSeconds(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckSlack = 0, 0 }) // the defaults
+	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckTimeoutMargin = 0, 0 }) // the defaults
 	s.servedBy(s.do("GET", "/profile/a", ""), "us")
 	s.region["us"].set(func(a *actor) { a.silent = true })
 	begun := time.Now()
@@ -75,7 +75,7 @@ func TestFailover_NoRegionReady(t *testing.T) {
 	chosen := func(first, again float64) {
 		t.Helper()
 		m := s.router.metrics
-		if f, a := testutil.ToFloat64(m.moves[moveInitial]), testutil.ToFloat64(m.moves[moveAfterOutage]); f != first || a != again {
+		if f, a := testutil.ToFloat64(m.reroutesByReason[rerouteAtStartup]), testutil.ToFloat64(m.reroutesByReason[rerouteAfterOutage]); f != first || a != again {
 			t.Errorf("%v moves are the first choice and %v a region again, want %v and %v", f, a, first, again)
 		}
 	}

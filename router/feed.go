@@ -30,8 +30,8 @@ const (
 
 // Reasons for ending a feed's connection to its region.
 var (
-	errMoved              = errors.New("clients have moved to another region")
-	errCredentialsInvalid = errors.New("the credentials are no longer valid")
+	errCurrentRegionChanged = errors.New("clients have moved to another region")
+	errCredentialsInvalid   = errors.New("the credentials are no longer valid")
 )
 
 // admitFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
@@ -43,16 +43,16 @@ func (f *proxyRequest) admitFeed() bool {
 	case !httpserver.BeginStream(f.req, 2):
 		refuse(f.req, refusal{503, "busy", "The router has too many watchers. Repeat the request after Retry-After seconds, here or at another router."})
 	default:
-		f.wantsFeed, f.uri = true, bytes.Clone(f.req.Request.Header.RequestURI())
-		f.simplifyQuery()
+		f.isChangeFeed, f.originalFeedURI = true, bytes.Clone(f.req.Request.Header.RequestURI())
+		f.rewriteQueryForOlderBuilds()
 	}
-	return f.wantsFeed
+	return f.isChangeFeed
 }
 
 // rewriteQueryForOlderBuilds removes the query parameter "ticket" and renames "lastEventId" to "after", because regions
 // of an older release (528b526a) reject those two parameters.
-func (f *proxyRequest) simplifyQuery() {
-	_, query, _ := strings.Cut(string(f.uri), "?")
+func (f *proxyRequest) rewriteQueryForOlderBuilds() {
+	_, query, _ := strings.Cut(string(f.originalFeedURI), "?")
 	if prefixes, after, err := api.ParseChangesQuery(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
 		f.req.Request.Header.SetRequestURI(request.Changes(prefixes, after).Path)
 	}
@@ -60,7 +60,7 @@ func (f *proxyRequest) simplifyQuery() {
 
 // serveFeedAuthTicket responds to GET /ticket with a credential that a browser can put in the URL of a change feed. The
 // router issues it itself, because regions never see the client's token.
-func (f *proxyRequest) serveTicket() {
+func (f *proxyRequest) serveFeedAuthTicket() {
 	if ticket, err := api.NewTicket(f.cfg.Trust, string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
 		refuse(f.req, refusal{400, "malformed", err.Error()})
 	} else {
@@ -79,9 +79,9 @@ type feedBody struct {
 // startFeed streams the region's change feed response to the client. The latency metrics treat the request as finished
 // at this point, because the feed may last for hours.
 func (f *proxyRequest) startFeed(a *response) {
-	f.refs.Add(1)
+	f.refCount.Add(1)
 	f.table.activeRequests.Add(1) // count the feed as a request, so that the router does not slow its health checks as if idle
-	f.metrics.watchers.Inc()
+	f.metrics.openFeeds.Inc()
 	f.req.Response.SetBodyStream(&feedBody{proxyRequest: f, source: a, recheckedAt: time.Now()}, -1)
 }
 
@@ -102,16 +102,16 @@ func (p *feedBody) copyEvents(w io.Writer) (why, err error) {
 	a := p.source
 	for a.idleTimeout = feedIdleTimeout; why == nil; {
 		why = a.readNextPart()
-		if end := bytes.LastIndex(a.buffered, []byte("\n\n")); end >= 0 {
-			whole := a.buffered[:end+2]
+		if end := bytes.LastIndex(a.bufferedBody, []byte("\n\n")); end >= 0 {
+			whole := a.bufferedBody[:end+2]
 			if _, err := w.Write(whole); err != nil {
 				return why, err
 			}
 			p.lastEventID = append(p.lastEventID[:0], lastEventID(whole)...)
-			a.buffered = a.buffer[:copy(a.buffer, a.buffered[len(whole):])]
+			a.bufferedBody = a.buffer[:copy(a.buffer, a.bufferedBody[len(whole):])]
 		}
 		if why == nil {
-			why = p.recheck()
+			why = p.recheckAuthAndRegion()
 		}
 	}
 	return why, nil
@@ -129,8 +129,8 @@ func lastEventID(events []byte) (id []byte) {
 
 // recheckAuthAndRegion returns an error if the change feed must disconnect from its region: an event overflows the
 // buffer, the router is stopping, the client's credentials are no longer valid, or another region is now preferred.
-func (p *feedBody) recheck() error {
-	if len(p.source.buffered) == len(p.source.buffer) {
+func (p *feedBody) recheckAuthAndRegion() error {
+	if len(p.source.bufferedBody) == len(p.source.buffer) {
 		return io.ErrShortBuffer
 	}
 	if err := p.streamsCtx.Err(); err != nil || time.Since(p.recheckedAt) < feedRecheckInterval {
@@ -139,14 +139,14 @@ func (p *feedBody) recheck() error {
 	p.recheckedAt = time.Now()
 	if _, why := api.AuthorizeRequest(p.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
-	}, p.uri); why != nil {
+	}, p.originalFeedURI); why != nil {
 		return errCredentialsInvalid
 	}
 	if time.Since(p.startedAt) > p.cfg.HoldDown { // regions that have refused the feed get another chance
-		p.tried = slices.DeleteFunc(p.tried, func(i int) bool { return !p.mustAvoid(p.table.regions[i].name) })
+		p.triedRegions = slices.DeleteFunc(p.triedRegions, func(i int) bool { return !p.wouldViolateResidency(p.table.regions[i].name) })
 	}
-	if t, ok := p.table.pick("", p.tried); ok && t.index != p.source.index && !p.mustAvoid(t.name) {
-		return errMoved
+	if t, ok := p.table.pickRegion("", p.triedRegions); ok && t.index != p.source.index && !p.wouldViolateResidency(t.name) {
+		return errCurrentRegionChanged
 	}
 	return nil
 }
@@ -164,7 +164,7 @@ func (p *feedBody) resume() bool {
 		if !poll.Sleep(p.streamsCtx, time.Until(p.startedAt.Add(minResumeInterval))) {
 			return false
 		}
-		p.tried, p.errorResponses, p.startedAt, p.deadline = nil, 0, time.Now(), until
+		p.triedRegions, p.errorResponseCount, p.startedAt, p.deadline = nil, 0, time.Now(), until
 		if next := p.tryRegions(); next != nil {
 			p.source.release()
 			if p.source = next; next.outcome == outcomeFinal {
@@ -189,8 +189,8 @@ func (a *response) includesPinnedKeys() bool {
 // require writes that were lost with the previous region.
 func (f *proxyRequest) appendResumeRequest(b []byte, t destination) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
-	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
-	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastEventID)), "\r\n"...)
+	b = appendHeaderField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
+	return append(appendHeaderField(appendHeaderField(b, "Host", t.addr), "Last-Event-ID", string(f.lastEventID)), "\r\n"...)
 }
 
 // SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
@@ -201,7 +201,7 @@ func (p *feedBody) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 // Close implements io.Closer. The server calls it after sending the body, or after failing to.
 func (p *feedBody) Close() error {
 	p.source.release()
-	p.metrics.watchers.Dec()
+	p.metrics.openFeeds.Dec()
 	p.table.activeRequests.Add(-1)
 	p.unref()
 	return nil
@@ -209,7 +209,7 @@ func (p *feedBody) Close() error {
 
 // setFeedContext makes all change feeds of this Router end when ctx ends. After a topology reload, their clients then
 // reconnect to the new Router.
-func (r *Router) bindFeedsTo(ctx context.Context) {
+func (r *Router) setFeedContext(ctx context.Context) {
 	r.streamsCtx = ctx
 	context.AfterFunc(ctx, func() {
 		for _, region := range r.table.regions {

@@ -20,7 +20,7 @@ var errOlderBuild = errors.New("runs an older build")
 
 func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 	_, unknown := f.requiredFormat()
-	if f.wantsFeed {
+	if f.isChangeFeed {
 		unknown = "feed of changes"
 	}
 	return refusal{503, "unavailable", "Nothing was done: region " + region + " runs an older build, which knows no " + unknown +
@@ -36,7 +36,7 @@ func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 		return format.Erasure, "erasures"
 	case f.path == "/stock", strings.HasPrefix(f.path, "/stock/"), strings.HasPrefix(f.path, "/release/"):
 		return format.Stock, "stock"
-	case f.atomic != lineByLine:
+	case f.atomic != nonAtomicBatch:
 		return format.Atomic, "atomic batches"
 	}
 	return format.Deletion, "deletions, X-Expires or If-Match"
@@ -48,9 +48,9 @@ func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 // A region can be downgraded between two health checks, but not without closing its connections. So the format is
 // queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
 // connections open, the health checks detect the downgrade.
-func (f *proxyRequest) checkFormat(u *upstream, c *conn) error {
+func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 	needs, _ := f.requiredFormat()
-	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
+	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.formatVersion.Load())) >= needs {
 		return nil
 	}
 	byHead := needs > format.Deletion || f.headersNeedDeletionFormat()
@@ -60,7 +60,7 @@ func (f *proxyRequest) checkFormat(u *upstream, c *conn) error {
 	if err := u.queryFormat(c, f.deadline); err != nil {
 		return err
 	}
-	if c.format < needs && (byHead || f.anyLine(lineNeedsDeletionFormat)) {
+	if c.format < needs && (byHead || f.anyBodyLineMatches(lineNeedsDeletionFormat)) {
 		return errOlderBuild
 	}
 	return nil
@@ -96,7 +96,7 @@ func lineNeedsDeletionFormat(text []byte) bool {
 
 // queryFormat asks the region for its data format version with GET /healthz, and stores the version in the connection.
 func (u *upstream) queryFormat(c *conn, deadline time.Time) error {
-	safe := c.retryable
+	safe := c.requestRetryable
 	if _, err := u.beginRoundTrip(c, deadline, true); err != nil {
 		return err
 	}

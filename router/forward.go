@@ -16,14 +16,14 @@ import (
 // streamed after the handler has returned. The request and the response remain in use until the stream ends.
 func (f *proxyRequest) forwardResponse(a *response) {
 	out := &f.req.Response
-	hop := hopByHop(a.resp.Header.PeekAll("Connection"))
+	hop := hopByHopHeaders(a.resp.Header.PeekAll("Connection"))
 	for name, value := range a.resp.Header.All() {
 		if !hop.has(name) {
 			out.Header.AddBytesKV(name, value)
 		}
 	}
 	out.SetStatusCode(a.resp.StatusCode())
-	if f.wantsFeed && a.isFeed() {
+	if f.isChangeFeed && a.isFeed() {
 		f.startFeed(a)
 		return
 	}
@@ -39,24 +39,24 @@ func (f *proxyRequest) forwardResponse(a *response) {
 		return
 	}
 	f.streaming = true
-	f.refs.Add(1)
+	f.refCount.Add(1)
 	out.SetBodyStream(&streamedBody{f, a}, max(a.resp.Header.ContentLength(), -1))
 }
 
 // copyTo copies the body to w as it arrives.
 func (a *response) copyTo(w io.Writer) (written int64, err error) {
 	for err == nil {
-		n, failed := w.Write(a.buffered)
+		n, failed := w.Write(a.bufferedBody)
 		if written += int64(n); failed != nil {
 			return written, failed
 		}
-		a.buffered = a.buffer[:0]
+		a.bufferedBody = a.buffer[:0]
 		err = a.readNextPart()
 	}
 	if err != io.EOF {
 		return written, err
 	}
-	n, err := w.Write(a.buffered)
+	n, err := w.Write(a.bufferedBody)
 	return written + int64(n), err
 }
 

@@ -20,7 +20,7 @@ func FuzzHead(f *testing.F) {
 			return
 		}
 		sent.Del("Authorization")
-		atomicityOf(sent.RequestURI())
+		parseAtomicity(sent.RequestURI())
 		head := bufio.NewReader(bytes.NewReader(appendRequestHeaders(nil, &sent, 3, destination{region: &region{addr: "a:1"}})))
 		if read.Read(head) != nil {
 			return // the region refuses it

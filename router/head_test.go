@@ -95,7 +95,7 @@ func TestHead_AbsoluteFormOfAHandle(t *testing.T) {
 	for target, want := range map[string]string{"http://pangea.example/handle/a": "", "http://pangea.example/counter/a": "eu=9"} {
 		s.raw("GET " + target + " HTTP/1.1\r\nConnection: close\r\n" + end)
 		s.router.table.mu.Lock()
-		if got := s.router.table.seen["us"].String(); got != want {
+		if got := s.router.table.vectorsSeenByClients["us"].String(); got != want {
 			t.Errorf("after %s clients have seen %q of us, want %q", target, got, want)
 		}
 		s.router.table.discardVector("us")

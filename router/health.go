@@ -14,7 +14,7 @@ const (
 // health is the state of a region that results from its health checks.
 type health struct {
 	ready                  bool
-	reason                 string    // why the region is not ready; empty while it is ready
+	notReadyReason         string    // why the region is not ready; empty while it is ready
 	passStreak, failStreak int       // the number of consecutive passed and failed checks
 	passingSince           time.Time // the start of the first of the consecutive passed checks
 	lastCheck              time.Time // the start of the last check; zero before the first
@@ -37,7 +37,7 @@ func (h health) afterCheck(v checkResult, reason string, start time.Time) health
 		}
 		h.passStreak, h.failStreak = h.passStreak+1, 0
 		if first || h.passStreak >= healthyThreshold {
-			h.ready, h.reason = true, ""
+			h.ready, h.notReadyReason = true, ""
 		}
 		return h
 	}
@@ -46,7 +46,7 @@ func (h health) afterCheck(v checkResult, reason string, start time.Time) health
 		h.ready = false
 	}
 	if !h.ready {
-		h.reason = reason
+		h.notReadyReason = reason
 	}
 	return h
 }

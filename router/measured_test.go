@@ -13,7 +13,7 @@ func slow(s *stage, name string, by time.Duration) {
 // By the topology us is the nearest. What counts is what the checks measure, and the one
 // that is used remains current while no other is much nearer.
 func TestMeasured_FollowsTheChecks(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.Policy = Measured })
+	s := newStage(t, func(c *Config) { c.Policy = MeasuredDistance })
 	slow(s, "us", 100*time.Millisecond)
 	slow(s, "eu", 20*time.Millisecond)
 	slow(s, "ap", 60*time.Millisecond)
@@ -37,7 +37,7 @@ func TestStatic_IgnoresTheChecks(t *testing.T) {
 
 // A move to a nearer region is a planned one: nobody is shown less than before.
 func TestMeasured_AMoveDemandsWhatClientsSaw(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.Policy = Measured })
+	s := newStage(t, func(c *Config) { c.Policy = MeasuredDistance })
 	euLog := keepLog(s, "eu", "us=7")
 	keepLog(s, "us", "us=7")
 	slow(s, "eu", 40*time.Millisecond)

@@ -11,44 +11,44 @@ import (
 
 // Reasons for moving all clients to another region. They are the values of the metric label "kind".
 const (
-	moveFailover    = "failover"   // the current region was lost
-	moveFailback    = "failback"   // a nearer region is ready again
-	moveAborted     = "called_off" // the newly chosen region did not catch up in time with what clients had already read
-	moveDrain       = "drain"      // the current region was drained
-	moveToCloser    = "closer"     // health checks show that another region responds faster
-	moveAfterOutage = "regained"   // a region became ready after a period in which none was
-	moveInitial     = "start"      // the first choice of a region after startup
+	rerouteFailover       = "failover"   // the current region was lost
+	rerouteFailback       = "failback"   // a nearer region is ready again
+	rerouteAborted        = "called_off" // the newly chosen region did not catch up in time with what clients had already read
+	rerouteForDrain       = "drain"      // the current region was drained
+	rerouteToCloserRegion = "closer"     // health checks show that another region responds faster
+	rerouteAfterOutage    = "regained"   // a region became ready after a period in which none was
+	rerouteAtStartup      = "start"      // the first choice of a region after startup
 )
 
 // rerouteReason returns why clients are switched from one region to another. The parameters from and to are region
 // indexes, and the parameter was holds the state of the region being left.
-func moveKind(from, to int, was candidate) string {
+func rerouteReason(from, to int, was candidateRegion) string {
 	switch {
 	case !was.ready:
-		return moveFailover
+		return rerouteFailover
 	case was.heldDown:
-		return moveAborted
+		return rerouteAborted
 	case was.drained:
-		return moveDrain
+		return rerouteForDrain
 	case to < from:
-		return moveFailback
+		return rerouteFailback
 	}
-	return moveToCloser
+	return rerouteToCloserRegion
 }
 
-const statusClasses = 6 // 1xx to 5xx, and class 0 for a client that disconnected
+const numStatusClasses = 6 // 1xx to 5xx, and class 0 for a client that disconnected
 
 // metrics holds the router's metrics in slices by region index where possible, so that requests need no label lookups.
 type metrics struct {
-	requests      [][statusClasses]prometheus.Counter // by region and status class; the last row counts the router's own responses
-	retries       [len(outcomeNames)]prometheus.Counter
-	latency       prometheus.Histogram
-	checkDuration []prometheus.Observer
-	detectionTime prometheus.Histogram
-	rerouteTime   prometheus.Histogram
-	recoveryTime  prometheus.Histogram
-	watchers      prometheus.Gauge
-	moves         map[string]prometheus.Counter
+	requests            [][numStatusClasses]prometheus.Counter // by region and status class; the last row counts the router's own responses
+	retries             [len(outcomeNames)]prometheus.Counter
+	latency             prometheus.Histogram
+	checkDuration       []prometheus.Observer
+	outageDetectionTime prometheus.Histogram
+	rerouteTime         prometheus.Histogram
+	recoveryTime        prometheus.Histogram
+	openFeeds           prometheus.Gauge
+	reroutesByReason    map[string]prometheus.Counter
 }
 
 func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
@@ -59,25 +59,25 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 	m := &metrics{
 		latency: histogram("pangea_router_request_duration_seconds", 0.0005,
 			"Time from the end of a request to the end of its response, including retries."),
-		detectionTime: histogram("pangea_router_detection_seconds", 0.001,
+		outageDetectionTime: histogram("pangea_router_detection_seconds", 0.001,
 			"Time from a region's last successful response to the moment the router stopped sending to it."),
 		rerouteTime: histogram("pangea_router_reroute_seconds", 0.001,
 			"Time from the moment the router stopped sending to its current region to the first response from another region. It includes waiting for a client."),
 		recoveryTime: histogram("pangea_router_return_seconds", 0.001,
 			"Time from a lost region's first passed health check until it counted as ready: the cost of hysteresis."),
-		watchers: factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
-		moves:    map[string]prometheus.Counter{},
+		openFeeds:        factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
+		reroutesByReason: map[string]prometheus.Counter{},
 	}
 	moves := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_moves_total", Help: "Moves of all clients to another region, or to none.",
 	}, []string{"kind"})
-	for _, kind := range []string{moveFailover, moveFailback, moveAborted, moveDrain, moveToCloser, moveAfterOutage, moveInitial} {
-		m.moves[kind] = moves.WithLabelValues(kind)
+	for _, kind := range []string{rerouteFailover, rerouteFailback, rerouteAborted, rerouteForDrain, rerouteToCloserRegion, rerouteAfterOutage, rerouteAtStartup} {
+		m.reroutesByReason[kind] = moves.WithLabelValues(kind)
 	}
 	repeats := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_repeats_total", Help: "Requests sent to another region, by how the attempt before ended.",
 	}, []string{"reason"})
-	for o := outcomeNotSent; o <= outcomeBroken; o++ {
+	for o := outcomeNotSent; o <= outcomeConnBroken; o++ {
 		m.retries[o] = repeats.WithLabelValues(o.String())
 	}
 	m.registerPerRegion(factory, regions)
@@ -93,7 +93,7 @@ func (m *metrics) registerPerRegion(factory promauto.Factory, regions []*region)
 	requests := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_requests_total", Help: "Responses, by serving region and status class.",
 	}, []string{"target", "status"})
-	countersFor := func(name string) (row [statusClasses]prometheus.Counter) {
+	countersFor := func(name string) (row [numStatusClasses]prometheus.Counter) {
 		for class, status := range []string{"gone", "1xx", "2xx", "3xx", "4xx", "5xx"} {
 			row[class] = requests.WithLabelValues(name, status)
 		}
@@ -121,9 +121,9 @@ func (w *regionTable) registerGauges(factory promauto.Factory) {
 		gauge("pangea_router_region_ready", "1 while requests may be sent to the region.",
 			prometheus.Labels{}, func() float64 { return metric.Bool(r.ready) })
 		gauge("pangea_router_region_drained", "1 while the region is drained: others take its clients.",
-			prometheus.Labels{}, func() float64 { return metric.Bool(w.drained[r.name]) })
+			prometheus.Labels{}, func() float64 { return metric.Bool(w.drainedRegions[r.name]) })
 		for part, took := range map[string]*float64{
-			"detection": &r.outage.Detection, "reroute": &r.outage.Reroute, "return": &r.outage.Return,
+			"detection": &r.outage.DetectionSeconds, "reroute": &r.outage.RerouteSeconds, "return": &r.outage.RecoverySeconds,
 		} {
 			gauge("pangea_router_last_outage_seconds", "A part of the last outage of a region; 0 if it has not happened, or not yet.",
 				prometheus.Labels{"part": part}, func() float64 { return *took })
@@ -137,6 +137,6 @@ func (m *metrics) observeResponse(target, status int, took time.Duration) {
 	if target < 0 {
 		target = len(m.requests) - 1
 	}
-	m.requests[target][min(status/100, statusClasses-1)].Inc()
+	m.requests[target][min(status/100, numStatusClasses-1)].Inc()
 	m.latency.Observe(took.Seconds())
 }

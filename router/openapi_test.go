@@ -14,7 +14,7 @@ import (
 // TestOwnRoutes_AreThoseOfTheDescription: every one, and no other. The console has its own test.
 func TestOwnRoutes_AreThoseOfTheDescription(t *testing.T) {
 	own := []string{"POST " + drainPath + "{}", "DELETE " + drainPath + "{}"}
-	for path := range (&Router{}).ownPages(prometheus.NewRegistry()) {
+	for path := range (&Router{}).newLocalHandlers(prometheus.NewRegistry()) {
 		own = append(own, "GET "+path)
 	}
 	slices.Sort(own)

@@ -14,7 +14,7 @@ import (
 // up to the first response of another region, the return from the first good check.
 func TestOutage_IsMeasured(t *testing.T) {
 	const silence, interval = 300 * time.Millisecond, 20 * time.Millisecond
-	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckSlack = interval, silence })
+	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckTimeoutMargin = interval, silence })
 	s.servedBy(s.do("GET", "/profile/a", ""), "us")
 	before := time.Now()
 	s.region["us"].set(func(a *actor) { a.silent = true })
@@ -25,27 +25,27 @@ func TestOutage_IsMeasured(t *testing.T) {
 		t.Fatal("no outage is shown")
 	}
 	// Two checks in a row wait for a while each, and the last good response was before them.
-	if d := seconds(o.Detection); d < 2*silence || d > took+interval+time.Second || o.Reroute != 0 || o.Return != 0 {
+	if d := seconds(o.DetectionSeconds); d < 2*silence || d > took+interval+time.Second || o.RerouteSeconds != 0 || o.RecoverySeconds != 0 {
 		t.Errorf("after %v of silence it shows %+v, want a detection of at least %v and no more", took, *o, 2*silence)
 	}
 
 	s.servedBy(s.do("GET", "/profile/a", ""), "eu")
-	if o = s.regionStatus("us").Outage; o.Reroute <= 0 || seconds(o.Reroute) > time.Since(before)-2*silence {
+	if o = s.regionStatus("us").Outage; o.RerouteSeconds <= 0 || seconds(o.RerouteSeconds) > time.Since(before)-2*silence {
 		t.Errorf("after a response of eu it shows %+v, want the time of the reroute", *o)
 	}
-	first := o.Reroute
+	first := o.RerouteSeconds
 	s.servedBy(s.do("GET", "/profile/a", ""), "eu")
-	if o = s.regionStatus("us").Outage; o.Reroute != first {
-		t.Errorf("a second response of eu changed the reroute from %v to %v", first, o.Reroute)
+	if o = s.regionStatus("us").Outage; o.RerouteSeconds != first {
+		t.Errorf("a second response of eu changed the reroute from %v to %v", first, o.RerouteSeconds)
 	}
 
 	s.region["us"].set(func(a *actor) { a.silent = false })
 	s.until("us is current", func() bool { return s.current() == "us" })
-	if o = s.regionStatus("us").Outage; seconds(o.Return) < interval {
+	if o = s.regionStatus("us").Outage; seconds(o.RecoverySeconds) < interval {
 		t.Errorf("after its return it shows %+v, want about the time between three checks", *o)
 	}
 	got := s.do("GET", "/metrics", "").body
-	for part, want := range map[string]float64{"detection": o.Detection, "reroute": o.Reroute, "return": o.Return} {
+	for part, want := range map[string]float64{"detection": o.DetectionSeconds, "reroute": o.RerouteSeconds, "return": o.RecoverySeconds} {
 		for target, want := range map[string]float64{"us": want, "ap": 0} { // ap was never lost
 			line := fmt.Sprintf("pangea_router_last_outage_seconds{part=%q,region=\"us\",target=%q} %v\n", part, target, want)
 			if !strings.Contains(got, line) {
@@ -54,7 +54,7 @@ func TestOutage_IsMeasured(t *testing.T) {
 		}
 	}
 	m := s.router.metrics
-	for name, h := range map[string]prometheus.Histogram{"detection": m.detectionTime, "reroute": m.rerouteTime, "return": m.recoveryTime} {
+	for name, h := range map[string]prometheus.Histogram{"detection": m.outageDetectionTime, "reroute": m.rerouteTime, "return": m.recoveryTime} {
 		if got := observed(t, h); got != 1 {
 			t.Errorf("%d times of a %s were counted, want 1", got, name)
 		}
@@ -70,10 +70,10 @@ func TestOutage_OfAnUnusedRegion(t *testing.T) {
 	s.region["ap"].set(func(a *actor) { a.ready = false })
 	s.until("ap is lost", func() bool { return s.regionStatus("ap").Outage != nil })
 	s.servedBy(s.do("GET", "/profile/a", ""), "us")
-	if o := s.regionStatus("ap").Outage; seconds(o.Detection) > while {
+	if o := s.regionStatus("ap").Outage; seconds(o.DetectionSeconds) > while {
 		t.Errorf("it shows %+v, want a detection of about the time between two checks", *o)
 	}
-	if o := s.regionStatus("ap").Outage; o.Reroute != 0 || observed(t, s.router.metrics.rerouteTime) != 0 {
+	if o := s.regionStatus("ap").Outage; o.RerouteSeconds != 0 || observed(t, s.router.metrics.rerouteTime) != 0 {
 		t.Errorf("it shows %+v, want no reroute", *o)
 	}
 }

@@ -20,21 +20,21 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	b = append(append(b, r.Method()...), ' ')
 	b = append(append(b, r.RequestURI()...), " HTTP/1.1\r\n"...)
 	if len(r.Host()) == 0 {
-		b = appendField(b, "Host", t.addr)
+		b = appendHeaderField(b, "Host", t.addr)
 	}
 	raised := raiseMinVector(r.Peek(minVersionVectorHeader), t.minVector)
-	hop := hopByHop(r.PeekAll("Connection"))
+	hop := hopByHopHeaders(r.PeekAll("Connection"))
 	for name, value := range r.AllInOrder() {
 		switch {
 		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the router has already read the whole body
 		case string(name) == minVersionVectorHeader && raised != "":
 		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // authorize has deleted the header, but AllInOrder still yields it
 		default:
-			b = appendField(b, name, value)
+			b = appendHeaderField(b, name, value)
 		}
 	}
 	if raised != "" {
-		b = appendField(b, minVersionVectorHeader, raised)
+		b = appendHeaderField(b, minVersionVectorHeader, raised)
 	}
 	if length > 0 || !r.IsGet() && !r.IsHead() {
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(length), 10), "\r\n"...)
@@ -42,7 +42,7 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	return append(b, "\r\n"...)
 }
 
-func appendField[T string | []byte](b []byte, name, value T) []byte {
+func appendHeaderField[T string | []byte](b []byte, name, value T) []byte {
 	b = append(append(b, name...), ": "...)
 	return append(append(b, value...), "\r\n"...)
 }
@@ -61,11 +61,11 @@ func raiseMinVector(own []byte, v crdt.Vector) string {
 	return raised.String()
 }
 
-// hopByHop holds the values of a message's Connection headers.
-type hopByHop [][]byte
+// hopByHopHeaders holds the values of a message's Connection headers.
+type hopByHopHeaders [][]byte
 
 // has reports whether a header is for the next hop only (RFC 9110, 7.6.1).
-func (h hopByHop) has(name []byte) bool {
+func (h hopByHopHeaders) has(name []byte) bool {
 	switch string(name) {
 	case "Connection", "Proxy-Connection", "Keep-Alive", "Proxy-Authenticate",
 		"Proxy-Authorization", "Te", "Trailer", "Transfer-Encoding", "Upgrade":

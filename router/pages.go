@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
+func (r *Router) newLocalHandlers(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
 			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest data format whose requests this router can recognize
@@ -33,9 +33,9 @@ func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestH
 	}
 }
 
-// serveOwnRoute handles a route that is never forwarded to a region.
-func (r *Router) serveOwnRoute(req *fasthttp.RequestCtx, path string) {
-	if page := r.pages[path]; page != nil {
+// serveLocalRoute handles a route that is never forwarded to a region.
+func (r *Router) serveLocalRoute(req *fasthttp.RequestCtx, path string) {
+	if page := r.localHandlers[path]; page != nil {
 		page(req)
 		return
 	}
@@ -45,10 +45,10 @@ func (r *Router) serveOwnRoute(req *fasthttp.RequestCtx, path string) {
 	})
 }
 
-// validateOwnRequest refuses a request for one of the router's own routes, and returns false, if it has a parameter or
+// validateLocalRouteRequest refuses a request for one of the router's own routes, and returns false, if it has a parameter or
 // header that the route would silently ignore. Forwarded requests are validated by the region, whose build may know
 // more parameters.
-func validateOwnRequest(req *fasthttp.RequestCtx) bool {
+func validateLocalRouteRequest(req *fasthttp.RequestCtx) bool {
 	uri, _ := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	err := api.CheckRouterRequest(&req.Request.Header, uri)
 	if err != nil {

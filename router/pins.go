@@ -20,7 +20,7 @@ import (
 
 // findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
 // the region's name, or "" for both. It returns an error if the key cannot be unescaped.
-func findPin(pins data.Pins, path string) (prefix, name string, err error) {
+func findPinnedPrefix(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
 		return "", "", nil // these routes never contain a pinned key; every other path, even a misspelled one, might
@@ -33,17 +33,17 @@ func findPin(pins data.Pins, path string) (prefix, name string, err error) {
 
 // routesByPathTemplate returns the route patterns of the OpenAPI description. Each is indexed by its path with "{}" in
 // place of the record key, such as "/counter/{}/incr".
-func routesByShape() map[string]string {
+func routesByPathTemplate() map[string]string {
 	var description struct{ Paths map[string]json.RawMessage }
 	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
 	known := map[string]string{}
 	for path := range description.Paths {
-		known[pathShape(path)] = path
+		known[pathTemplate(path)] = path
 	}
 	return known
 }
 
-func pathShape(path string) string {
+func pathTemplate(path string) string {
 	parts := strings.Split(path, "/")
 	if len(parts) > 2 && path != request.ErasurePreviewPath {
 		parts[2] = "{}"
@@ -54,14 +54,14 @@ func pathShape(path string) string {
 // checkPathKeyResidency keeps a key that is pinned to a region from being sent elsewhere. If the key in the path is
 // pinned to another region, it refuses the request and returns false. If the key is pinned to the router's own region,
 // it restricts the request to that region. It does the same for an unknown route, whose path may contain any key.
-func (f *proxyRequest) checkPathPin() bool {
+func (f *proxyRequest) checkPathKeyResidency() bool {
 	if len(f.Pins()) == 0 {
 		return true
 	}
-	prefix, home, err := findPin(f.Pins(), f.path)
+	prefix, home, err := findPinnedPrefix(f.Pins(), f.path)
 	switch home {
 	case "":
-		if err != nil || f.routes[pathShape(f.path)] == "" {
+		if err != nil || f.routePatterns[pathTemplate(f.path)] == "" {
 			f.restrictToOwnRegion()
 		}
 		return true
@@ -69,11 +69,11 @@ func (f *proxyRequest) checkPathPin() bool {
 		f.restrictToOwnRegion()
 		return true
 	}
-	refuseWith(f.req, http.StatusMisdirectedRequest, pinnedProblem(prefix, home))
+	writeProblem(f.req, http.StatusMisdirectedRequest, pinnedKeyProblem(prefix, home))
 	return false
 }
 
-func pinnedProblem(prefix, home string) request.Problem {
+func pinnedKeyProblem(prefix, home string) request.Problem {
 	return request.Problem{
 		Status: http.StatusMisdirectedRequest, Type: "/problems/pinned", Title: "The key is pinned to another region",
 		Detail: "Send the request to " + home + ", to which keys with the prefix " + prefix + " are pinned.", Home: home, Prefix: prefix,
@@ -84,7 +84,7 @@ func pinnedProblem(prefix, home string) request.Problem {
 func (f *proxyRequest) restrictToOwnRegion() {
 	for i, r := range f.table.regions {
 		if r.name != f.cfg.Region {
-			f.tried = append(f.tried, i)
+			f.triedRegions = append(f.triedRegions, i)
 		}
 	}
 }
@@ -96,23 +96,23 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 	case len(f.Pins()) == 0:
 		return false
 	case f.path == "/batch":
-		return f.anyLine(func(text []byte) bool {
+		return f.anyBodyLineMatches(func(text []byte) bool {
 			key, ok := api.BatchLineKey(text)
 			prefix, _ := f.Pins().Find(key)
-			return !ok || prefix != "" && (f.atomic != allOrNone || handleOp(text) == "")
+			return !ok || prefix != "" && (f.atomic != atomicBatch || parseClaimOrReleaseOp(text) == "")
 		})
 	case f.path == "/read":
-		return f.anyLine(func(text []byte) bool {
+		return f.anyBodyLineMatches(func(text []byte) bool {
 			ref, ok := api.ParseBulkReadLine(text)
 			return !ok || f.Pins().IsPinned(ref.Class, ref.Key)
 		})
 	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
-		return f.erasesPinned()
+		return f.erasesPinnedKeys()
 	}
 	return false
 }
 
-func (f *proxyRequest) erasesPinned() bool {
+func (f *proxyRequest) erasesPinnedKeys() bool {
 	body, err := f.decompressedBody()
 	subject, ok := api.ParseErasureSubject(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
@@ -122,13 +122,13 @@ func (f *proxyRequest) erasesPinned() bool {
 
 // wouldViolateResidency reports whether sending this listing or change feed request to the given region would carry
 // region-pinned keys across a region boundary.
-func (f *proxyRequest) mustAvoid(region string) bool {
-	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
+func (f *proxyRequest) wouldViolateResidency(region string) bool {
+	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinnedKeys(region) || f.watchesPinnedKeys(region))
 }
 
 // watchesPinnedKeys reports whether the request is a change feed that involves region-pinned keys: a watched prefix is
 // itself pinned, or includes keys that are pinned to the given region.
-func (f *proxyRequest) watchesPinned(region string) bool {
+func (f *proxyRequest) watchesPinnedKeys(region string) bool {
 	if f.path != request.ChangesPath {
 		return false
 	}
@@ -141,7 +141,7 @@ func (f *proxyRequest) watchesPinned(region string) bool {
 
 // listsPinnedKeys reports whether the request is a listing that involves region-pinned keys: the query contains such a
 // key, or the range includes keys that are pinned to the given region.
-func (f *proxyRequest) listsPinned(region string) bool {
+func (f *proxyRequest) listsPinnedKeys(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {
 			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
@@ -153,9 +153,9 @@ func (f *proxyRequest) listsPinned(region string) bool {
 	return false
 }
 
-// anyLine reports whether matches returns true for some line of the body. It also returns true if the body cannot be
+// anyBodyLineMatches reports whether matches returns true for some line of the body. It also returns true if the body cannot be
 // decompressed.
-func (f *proxyRequest) anyLine(matches func(text []byte) bool) bool {
+func (f *proxyRequest) anyBodyLineMatches(matches func(text []byte) bool) bool {
 	body, err := f.decompressedBody()
 	if err != nil {
 		return true

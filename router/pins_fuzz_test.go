@@ -33,7 +33,7 @@ func FuzzPinned(f *testing.F) {
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu"},
 		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}},
 	}
-	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routes: routesByShape()}
+	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routePatterns: routesByPathTemplate()}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {
 		var req fasthttp.RequestCtx
 		req.Init2(nil, nil, false)
@@ -62,10 +62,10 @@ func mayLeave(f *proxyRequest) bool {
 	head := &f.req.Request.Header
 	_, f.path = httpserver.ParseRequestTarget(string(head.RequestURI()))
 	if f.path == "/batch" && f.req.IsPost() {
-		f.atomic = atomicityOf(head.RequestURI())
+		f.atomic = parseAtomicity(head.RequestURI())
 	}
-	f.guardedByClaim = f.isGuardedByClaim()
-	return strings.HasPrefix(f.path, "/") && f.checkPathPin() && f.checkAtomicPins() && len(f.tried) == 0 && !f.bodyHasPinnedKey() && !f.listsPinned("us")
+	f.commitsAtMostOnce = f.hasDeduplicatingClaim()
+	return strings.HasPrefix(f.path, "/") && f.checkPathKeyResidency() && f.checkAtomicBatchResidency() && len(f.triedRegions) == 0 && !f.bodyHasPinnedKey() && !f.listsPinnedKeys("us")
 }
 
 func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {

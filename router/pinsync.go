@@ -14,13 +14,13 @@ import (
 
 // Pins returns the key prefixes that are pinned to a region. It combines topology.yaml with what the regions report, so
 // that a stale file cannot leak pinned data to another region (I11).
-func (r *Router) Pins() data.Pins { return *r.table.pins.Load() }
+func (r *Router) Pins() data.Pins { return *r.table.pinnedPrefixes.Load() }
 
 // refreshPinnedPrefixes fetches the region's list of pinned key prefixes, if the list's digest has changed. The health
 // check passes only after this has succeeded, so the router knows the data residency rules before it sends requests
 // there.
-func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
-	if p.pinsDigest != nil && *p.pinsDigest == digest {
+func (p *healthChecker) refreshPinnedPrefixes(ctx context.Context, digest string) error {
+	if p.pinnedPrefixesDigest != nil && *p.pinnedPrefixesDigest == digest {
 		return nil
 	}
 	w := p.table
@@ -30,7 +30,7 @@ func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 	} else if digest != "" {
 		ctx, cancel := dial.WithSoftTimeout(ctx, w.cfg.Timeout)
 		defer cancel()
-		resp, body, err := request.Request{Method: http.MethodGet, Path: "/world"}.Send(ctx, &p.client, "http://"+w.regions[p.index].addr)
+		resp, body, err := request.Request{Method: http.MethodGet, Path: "/world"}.Send(ctx, &p.client, "http://"+w.regions[p.regionIndex].addr)
 		if err != nil {
 			return err
 		}
@@ -40,20 +40,20 @@ func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p.pinsDigest, w.regions[p.index].pins = new(reported.Pins.Digest()), reported.Pins
-	w.mergePins()
+	p.pinnedPrefixesDigest, w.regions[p.regionIndex].pinnedPrefixes = new(reported.Pins.Digest()), reported.Pins
+	w.mergePinnedPrefixes()
 	return nil
 }
 
 // mergePinnedPrefixes recomputes which key prefixes are pinned to which region, from the regions' reports and
 // topology.yaml. If reports disagree, the nearest region's report wins. A prefix that topology.yaml unpins stays pinned
 // as long as the region that stores its keys still reports it.
-func (w *regionTable) mergePins() {
+func (w *regionTable) mergePinnedPrefixes() {
 	var all data.Pins
 	for _, r := range w.regions {
-		upheld := maps.Clone(r.pins)
+		upheld := maps.Clone(r.pinnedPrefixes)
 		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.PinsToRemove[prefix] == home && home != r.name })
 		all = all.MergeKeepingHomes(upheld)
 	}
-	w.pins.Store(new(all.MergeKeepingHomes(w.topology.Pins)))
+	w.pinnedPrefixes.Store(new(all.MergeKeepingHomes(w.topology.Pins)))
 }

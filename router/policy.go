@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// candidate holds the properties of a region on which the routing choice depends.
-type candidate struct {
-	ready    bool
-	heldDown bool // the region is avoided, because it was recently too far behind to take over the clients
-	drained  bool
-	cost     time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
+// candidateRegion holds the properties of a region on which the routing choice depends.
+type candidateRegion struct {
+	ready        bool
+	heldDown     bool // the region is avoided, because it was recently too far behind to take over the clients
+	drained      bool
+	effectiveRTT time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
 }
 
 // chooseRegion returns the index of the nearest ready region that has not been tried, or -1. A drained region is chosen
 // only as a fallback. The last resort is a held-down region, one that recently lagged behind what clients had read.
-func chooseRegion(regions []candidate, tried []int) int {
+func chooseRegion(regions []candidateRegion, tried []int) int {
 	best := -1
 	for i, r := range regions {
 		if !r.ready || slices.Contains(tried, i) {
@@ -30,11 +30,11 @@ func chooseRegion(regions []candidate, tried []int) int {
 	return best
 }
 
-func (v candidate) betterThan(than candidate) bool {
-	return cmp.Or(cmp.Compare(v.rank(), than.rank()), cmp.Compare(v.cost, than.cost)) < 0
+func (v candidateRegion) betterThan(than candidateRegion) bool {
+	return cmp.Or(cmp.Compare(v.rank(), than.rank()), cmp.Compare(v.effectiveRTT, than.effectiveRTT)) < 0
 }
 
-func (v candidate) rank() int {
+func (v candidateRegion) rank() int {
 	switch {
 	case v.heldDown:
 		return 2
@@ -49,9 +49,9 @@ type Policy string
 
 const (
 	// StaticDistance ranks regions by the round-trip times configured in the topology.
-	Static Policy = "static"
+	StaticDistance Policy = "static"
 	// MeasuredDistance ranks regions by the round-trip times of health checks.
-	Measured Policy = "measured"
+	MeasuredDistance Policy = "measured"
 )
 
 // smoothRTT returns the moving average of the round-trip time after one more sample, as in RFC 6298.
@@ -62,37 +62,37 @@ func smoothRTT(before, next time.Duration) time.Duration {
 	return before + (next-before)/8
 }
 
-// switchMargin returns how much nearer than the current region another region must be before clients move. This
+// hysteresisMargin returns how much nearer than the current region another region must be before clients move. This
 // prevents flapping between two equally distant regions.
-func switchMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
+func hysteresisMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
 
 // attemptOutcome is how one attempt at one region ended. The values are ordered by priority: after several attempts,
 // the client gets the result with the greatest value.
-type outcome int
+type attemptOutcome int
 
 const (
-	outcomeNotSent           outcome = iota // nothing of the request was sent: no effect
-	outcomeNotReady                         // 503, the region is not ready; the request had no effect
-	outcomeOlderBuild                       // the request was not sent, because the region's older build would misinterpret it
-	outcomeNotCaughtUp                      // 503, the region is behind the required version vector; the request had no effect
-	outcomeUnavailable                      // 503 for another reason that may be specific to the region; the request had no effect
-	outcomeEscrowUnavailable                // 503, the region is healthy but holds too few stock units; the request had no effect
-	outcomeGatewayTimeout                   // 504: the request may have taken effect
-	outcomeBroken                           // a lost connection or a timeout: the request may have taken effect
+	outcomeNotSent           attemptOutcome = iota // nothing of the request was sent: no effect
+	outcomeNotReady                                // 503, the region is not ready; the request had no effect
+	outcomeOlderBuild                              // the request was not sent, because the region's older build would misinterpret it
+	outcomeNotCaughtUp                             // 503, the region is behind the required version vector; the request had no effect
+	outcomeUnavailable                             // 503 for another reason that may be specific to the region; the request had no effect
+	outcomeEscrowUnavailable                       // 503, the region is healthy but holds too few stock units; the request had no effect
+	outcomeGatewayTimeout                          // 504: the request may have taken effect
+	outcomeConnBroken                              // a lost connection or a timeout: the request may have taken effect
 	outcomeFinal
 )
 
 var outcomeNames = [...]string{
 	outcomeNotSent: "refused", outcomeNotReady: "not_ready", outcomeOlderBuild: "older_build", outcomeNotCaughtUp: "not_caught_up", outcomeUnavailable: "unavailable",
-	outcomeEscrowUnavailable: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", outcomeFinal: "answered",
+	outcomeEscrowUnavailable: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeConnBroken: "broken", outcomeFinal: "answered",
 }
 
-func (o outcome) String() string { return outcomeNames[o] }
+func (o attemptOutcome) String() string { return outcomeNames[o] }
 
 // mayRetry reports whether a request may be sent to another region after an attempt with the given outcome. After an
 // error response, only one more region is tried, because the cause often affects all regions, as an unreachable leader
 // does.
-func mayRetry(o outcome, safe bool, errorResponses int) bool {
+func mayRetry(o attemptOutcome, safe bool, errorResponses int) bool {
 	switch o {
 	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
 		return true
@@ -100,7 +100,7 @@ func mayRetry(o outcome, safe bool, errorResponses int) bool {
 		return errorResponses == 0
 	case outcomeGatewayTimeout:
 		return safe && errorResponses == 0
-	case outcomeBroken:
+	case outcomeConnBroken:
 		return safe
 	}
 	return false

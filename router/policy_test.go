@@ -6,34 +6,34 @@ import (
 )
 
 func TestChoose(t *testing.T) {
-	up, down, held := candidate{ready: true}, candidate{}, candidate{ready: true, heldDown: true}
-	drained := candidate{ready: true, drained: true}
-	far, near := candidate{ready: true, cost: 9}, candidate{ready: true, cost: 2}
+	up, down, held := candidateRegion{ready: true}, candidateRegion{}, candidateRegion{ready: true, heldDown: true}
+	drained := candidateRegion{ready: true, drained: true}
+	far, near := candidateRegion{ready: true, effectiveRTT: 9}, candidateRegion{ready: true, effectiveRTT: 2}
 	for name, c := range map[string]struct {
-		regions []candidate
+		regions []candidateRegion
 		tried   []int
 		want    int
 	}{
-		"nearest of all":               {[]candidate{up, up, up}, nil, 0},
-		"next when nearest is down":    {[]candidate{down, up, up}, nil, 1},
-		"next when nearest is held":    {[]candidate{held, up, up}, nil, 1},
-		"held rather than none":        {[]candidate{held, down, down}, nil, 0},
-		"nearest of the held":          {[]candidate{down, held, held}, nil, 1},
-		"far before held":              {[]candidate{held, down, up}, nil, 2},
-		"tried is passed over":         {[]candidate{up, up, up}, []int{0}, 1},
-		"tried twice":                  {[]candidate{up, up, up}, []int{1, 0}, 2},
-		"held after the tried":         {[]candidate{up, held, down}, []int{0}, 1},
-		"down and held is down":        {[]candidate{{heldDown: true}, down}, nil, -1},
-		"none ready":                   {[]candidate{down, down, down}, nil, -1},
-		"none left":                    {[]candidate{up, down, down}, []int{0}, -1},
-		"nearest by cost":              {[]candidate{far, near, up}, []int{2}, 1},
-		"held, however near":           {[]candidate{far, {ready: true, heldDown: true, cost: 1}}, nil, 0},
-		"nearest by cost of the held":  {[]candidate{held, {ready: true, heldDown: true, cost: -1}}, nil, 1},
-		"not the drained":              {[]candidate{drained, far, near}, nil, 2},
-		"drained rather than held":     {[]candidate{held, drained, down}, nil, 1},
-		"drained rather than none":     {[]candidate{drained, down, down}, nil, 0},
-		"drained and held comes last":  {[]candidate{{ready: true, drained: true, heldDown: true}, drained, down}, nil, 1},
-		"a world of no other region":   {[]candidate{up}, nil, 0},
+		"nearest of all":               {[]candidateRegion{up, up, up}, nil, 0},
+		"next when nearest is down":    {[]candidateRegion{down, up, up}, nil, 1},
+		"next when nearest is held":    {[]candidateRegion{held, up, up}, nil, 1},
+		"held rather than none":        {[]candidateRegion{held, down, down}, nil, 0},
+		"nearest of the held":          {[]candidateRegion{down, held, held}, nil, 1},
+		"far before held":              {[]candidateRegion{held, down, up}, nil, 2},
+		"tried is passed over":         {[]candidateRegion{up, up, up}, []int{0}, 1},
+		"tried twice":                  {[]candidateRegion{up, up, up}, []int{1, 0}, 2},
+		"held after the tried":         {[]candidateRegion{up, held, down}, []int{0}, 1},
+		"down and held is down":        {[]candidateRegion{{heldDown: true}, down}, nil, -1},
+		"none ready":                   {[]candidateRegion{down, down, down}, nil, -1},
+		"none left":                    {[]candidateRegion{up, down, down}, []int{0}, -1},
+		"nearest by cost":              {[]candidateRegion{far, near, up}, []int{2}, 1},
+		"held, however near":           {[]candidateRegion{far, {ready: true, heldDown: true, effectiveRTT: 1}}, nil, 0},
+		"nearest by cost of the held":  {[]candidateRegion{held, {ready: true, heldDown: true, effectiveRTT: -1}}, nil, 1},
+		"not the drained":              {[]candidateRegion{drained, far, near}, nil, 2},
+		"drained rather than held":     {[]candidateRegion{held, drained, down}, nil, 1},
+		"drained rather than none":     {[]candidateRegion{drained, down, down}, nil, 0},
+		"drained and held comes last":  {[]candidateRegion{{ready: true, drained: true, heldDown: true}, drained, down}, nil, 1},
+		"a world of no other region":   {[]candidateRegion{up}, nil, 0},
 		"a world before its first day": {nil, nil, -1},
 	} {
 		if got := chooseRegion(c.regions, c.tried); got != c.want {
@@ -45,7 +45,7 @@ func TestChoose(t *testing.T) {
 func TestMayRepeat(t *testing.T) {
 	const always, once, never = "always", "once", "never"
 	for _, c := range []struct {
-		o            outcome
+		o            attemptOutcome
 		reads, other string
 	}{
 		{outcomeNotSent, always, always},
@@ -55,7 +55,7 @@ func TestMayRepeat(t *testing.T) {
 		{outcomeUnavailable, once, once},
 		{outcomeEscrowUnavailable, once, once},
 		{outcomeGatewayTimeout, once, never},
-		{outcomeBroken, always, never},
+		{outcomeConnBroken, always, never},
 		{outcomeFinal, never, never},
 	} {
 		for safe, want := range map[bool]string{true: c.reads, false: c.other} {
@@ -99,8 +99,8 @@ func TestHealth(t *testing.T) {
 			if want := c < 'a'; h.ready != want {
 				t.Errorf("%s: ready %v after %s", name, h.ready, checks[:i+1])
 			}
-			if h.ready != (h.reason == "") {
-				t.Errorf("%s: ready %v, reason %q", name, h.ready, h.reason)
+			if h.ready != (h.notReadyReason == "") {
+				t.Errorf("%s: ready %v, reason %q", name, h.ready, h.notReadyReason)
 			}
 		}
 	}

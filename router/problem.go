@@ -12,17 +12,17 @@ import (
 
 // refusal is an error response that the router itself generates.
 type refusal struct {
-	status       int
-	name, detail string
+	status              int
+	problemType, detail string
 }
 
 // refuse writes the router's own error response as problem details (RFC 9457).
 func refuse(req *fasthttp.RequestCtx, r refusal) {
-	refuseWith(req, r.status, request.Problem{Status: r.status, Type: "/problems/" + r.name, Title: http.StatusText(r.status), Detail: r.detail})
+	writeProblem(req, r.status, request.Problem{Status: r.status, Type: "/problems/" + r.problemType, Title: http.StatusText(r.status), Detail: r.detail})
 }
 
-// refuseWith writes a problem response with an arbitrary JSON body.
-func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
+// writeProblem writes a problem response with an arbitrary JSON body.
+func writeProblem(req *fasthttp.RequestCtx, status int, problem any) {
 	writeJSON(req, problem)
 	req.SetContentType("application/problem+json")
 	req.SetStatusCode(status)

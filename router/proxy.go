@@ -22,21 +22,21 @@ type proxyRequest struct {
 	body                []byte
 	readOnly            bool
 	atomic              atomicity
-	guardedByClaim      bool          // the write commits at most once, even if it is sent to several regions
+	commitsAtMostOnce   bool          // the write commits at most once, even if it is sent to several regions
 	deadline            time.Time     // the time by which the response must begin
 	responseIdleTimeout time.Duration // the longest pause allowed while the region sends the body; a large batch pauses for each commit
 	preferredWait       time.Duration // the duration from the client's Prefer: wait header
 	preferredRegion     string        // the region to try next, if it is ready
-	tried               []int         // the indexes of the regions that were tried or are excluded
-	errorResponses      int           // the number of ready regions that responded with an error
-	overloaded          bool          // a region was skipped because too many requests to it are in flight
-	servedBy            int           // the index of the region that responded; -1 for the router itself
+	triedRegions        []int         // the indexes of the regions that were tried or are excluded
+	errorResponseCount  int           // the number of ready regions that responded with an error
+	upstreamOverloaded  bool          // a region was skipped because too many requests to it are in flight
+	servingRegionIndex  int           // the index of the region that responded; -1 for the router itself
 	streaming           bool          // the response body is sent after the handler has returned
 
-	wantsFeed   bool   // the request is a GET /changes
-	lastEventID []byte // the id of the last feed event sent to the client
-	credentials []byte // the client's Authorization header; kept only for /changes and /ticket
-	uri         []byte // the change feed's URI as the client sent it, which may contain a credential
+	isChangeFeed    bool   // the request is a GET /changes
+	lastEventID     []byte // the id of the last feed event sent to the client
+	credentials     []byte // the client's Authorization header; kept only for /changes and /ticket
+	originalFeedURI []byte // the change feed's URI as the client sent it, which may contain a credential
 }
 
 // proxy reads and checks the request, sends it to a region, and forwards the response.
@@ -46,10 +46,10 @@ func (f *proxyRequest) proxy() {
 		return
 	}
 	if f.path == "/ticket" && (f.req.IsGet() || f.req.IsHead()) {
-		f.serveTicket()
+		f.serveFeedAuthTicket()
 		return
 	}
-	if !f.checkPathPin() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
+	if !f.checkPathKeyResidency() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
 		return
 	}
 	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen stock, so a retry elsewhere would just hide the real error
@@ -66,10 +66,10 @@ func (f *proxyRequest) proxy() {
 	}
 	f.body, f.readOnly = body, isReadOnly(f.req.Method(), f.path)
 	if f.path == "/batch" && f.req.IsPost() {
-		f.atomic = atomicityOf(f.req.Request.Header.RequestURI())
+		f.atomic = parseAtomicity(f.req.Request.Header.RequestURI())
 	}
-	if f.checkAtomicPins() {
-		f.guardedByClaim = f.isGuardedByClaim()
+	if f.checkAtomicBatchResidency() {
+		f.commitsAtMostOnce = f.hasDeduplicatingClaim()
 		f.dispatch()
 	}
 }
@@ -88,16 +88,16 @@ func (f *proxyRequest) dispatch() {
 
 // disconnectCheckThreshold is the request duration above which the router checks whether the client has disconnected.
 // Clients are assumed not to time out sooner.
-const minClientTimeout = 100 * time.Millisecond
+const disconnectCheckThreshold = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *proxyRequest) finish() {
 	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
-	if took > minClientTimeout && !f.streaming && httpserver.ClientGone(f.req) {
+	if took > disconnectCheckThreshold && !f.streaming && httpserver.ClientGone(f.req) {
 		status = 0
 	}
 	f.traceResponse(status)
-	f.metrics.observeResponse(f.servedBy, status, took)
+	f.metrics.observeResponse(f.servingRegionIndex, status, took)
 	f.table.activeRequests.Add(-1)
 }
 
@@ -106,7 +106,7 @@ func (f *proxyRequest) finish() {
 func (f *proxyRequest) tryRegions() *response {
 	var best *response
 	for {
-		t, ok := f.table.pick(f.preferredRegion, f.tried)
+		t, ok := f.table.pickRegion(f.preferredRegion, f.triedRegions)
 		if !ok {
 			return best
 		}
@@ -114,25 +114,25 @@ func (f *proxyRequest) tryRegions() *response {
 			f.restrictToOwnRegion()
 			continue
 		}
-		if f.mustAvoid(t.name) {
-			f.tried = append(f.tried, t.index)
+		if f.wouldViolateResidency(t.name) {
+			f.triedRegions = append(f.triedRegions, t.index)
 			continue
 		}
 		a := f.attempt(t)
 		ended := a.outcome
-		again := mayRetry(ended, f.readOnly, f.errorResponses) || f.guardedByClaim && ended == outcomeBroken
+		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
 		if ended == outcomeEscrowUnavailable {
-			f.preferredRegion, again = parseProblem(a.buffered).Region, again && !f.hasOnlyRegionHeader()
+			f.preferredRegion, again = parseProblem(a.bufferedBody).Region, again && !f.clientRestrictsRegion()
 		}
 		best = f.selectResponse(best, a)
 		if !again || time.Until(f.deadline) < f.minTimeForRetry(ended) {
 			return best
 		}
 		f.metrics.retries[ended].Inc()
-		f.tried = append(f.tried, t.index)
+		f.triedRegions = append(f.triedRegions, t.index)
 		switch ended {
 		case outcomeNotCaughtUp, outcomeUnavailable, outcomeEscrowUnavailable, outcomeGatewayTimeout:
-			f.errorResponses++
+			f.errorResponseCount++
 		}
 	}
 }
@@ -140,9 +140,9 @@ func (f *proxyRequest) tryRegions() *response {
 // minTimeForRetry returns how much time must remain before the deadline for a retry to be worthwhile. A write that is
 // retried late under overload would probably time out. The client would then get an unknown outcome instead of a
 // definite refusal.
-func (f *proxyRequest) minTimeForRetry(ended outcome) time.Duration {
+func (f *proxyRequest) minTimeForRetry(ended attemptOutcome) time.Duration {
 	switch {
-	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.overloaded) && !f.readOnly:
+	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.upstreamOverloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
 	case ended == outcomeEscrowUnavailable: // the next region may also have to wait for stock units from its peers
 		return f.cfg.Timeout*2/3 + f.preferredWait
@@ -150,18 +150,18 @@ func (f *proxyRequest) minTimeForRetry(ended outcome) time.Duration {
 	return 0
 }
 
-// hasOnlyRegionHeader reports whether the client has restricted the request to one region with X-Only-Region.
-func (f *proxyRequest) hasOnlyRegionHeader() bool {
+// clientRestrictsRegion reports whether the client has restricted the request to one region with X-Only-Region.
+func (f *proxyRequest) clientRestrictsRegion() bool {
 	return len(f.req.Request.Header.Peek("X-Only-Region")) > 0
 }
 
 // selectResponse chooses between the best response so far and a new one, and releases the other. If an earlier attempt
 // may have committed the write, the new response is chosen only if it resolves that uncertainty.
 func (f *proxyRequest) selectResponse(best, a *response) *response {
-	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
+	if !f.commitsAtMostOnce || best == nil || best.outcome != outcomeConnBroken {
 		return betterResponse(best, a)
 	}
-	if a.outcome != outcomeFinal || !a.isConclusive() {
+	if a.outcome != outcomeFinal || !a.resolvesUnknownOutcome() {
 		a.release()
 		return best
 	}
@@ -188,16 +188,16 @@ func (f *proxyRequest) attempt(t destination) *response {
 	begun := time.Now()
 	a := f.responsePool.Get().(*response)
 	a.destination, a.upstream = t, t.upstream
-	if f.wantsFeed {
+	if f.isChangeFeed {
 		a.upstream = t.feedUpstream
 	}
 	err := a.fetch(f)
 	if err != nil {
-		a.outcome, f.overloaded = outcomeOfError(err), f.overloaded || errors.Is(err, errOverloaded)
+		a.outcome, f.upstreamOverloaded = outcomeOfError(err), f.upstreamOverloaded || errors.Is(err, errOverloaded)
 	} else {
 		a.outcome = a.classify()
 	}
-	if f.wantsFeed && err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound {
+	if f.isChangeFeed && err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound {
 		a.outcome = outcomeOlderBuild
 	}
 	f.updateHealth(a, err, begun)
@@ -207,21 +207,21 @@ func (f *proxyRequest) attempt(t destination) *response {
 func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 	switch a.outcome {
 	case outcomeFinal, outcomeEscrowUnavailable:
-		r.table.recordServed(a.index)
+		r.table.recordClientResponse(a.index)
 	case outcomeNotSent:
 		if errors.Is(err, errOverloaded) { // the router's own limit says nothing about the region's health
 			return
 		}
 		if v, reason := classifyFailure(err); v == checkRefused {
-			r.table.recordCheck(a.index, v, reason, begun)
+			r.table.recordHealthCheck(a.index, v, reason, begun)
 		} else {
 			r.checkers[a.index].checkNow() // one failed connection among thousands is inconclusive, so run a health check
 		}
 	case outcomeNotReady:
-		r.table.recordCheck(a.index, checkRefused, "responds with 503: "+errorDetail(a.buffered), begun)
+		r.table.recordHealthCheck(a.index, checkRefused, "responds with 503: "+errorDetail(a.bufferedBody), begun)
 	case outcomeNotCaughtUp:
-		r.table.abortMove(a.destination)
-	case outcomeBroken, outcomeUnavailable:
+		r.table.abortReroute(a.destination)
+	case outcomeConnBroken, outcomeUnavailable:
 		r.checkers[a.index].checkNow()
 	}
 }

@@ -269,7 +269,7 @@ func TestOwnRoutes(t *testing.T) {
 		t.Errorf("/healthz: %+v", got)
 	}
 	var st status
-	if got := s.do("GET", "/router/status", ""); json.Unmarshal([]byte(got.body), &st) != nil || st.Current != "us" ||
+	if got := s.do("GET", "/router/status", ""); json.Unmarshal([]byte(got.body), &st) != nil || st.CurrentRegion != "us" ||
 		len(st.Regions) != 3 || st.Regions[2].Region != "ap" || !st.Regions[0].Ready || st.Regions[0].LastCheck.IsZero() {
 		t.Errorf("/router/status: %s", got.body)
 	}

@@ -17,11 +17,11 @@ type readyResponse struct {
 // serveCachedReadiness responds to /readyz with the cached response of the current region's last successful health
 // check, and reports whether it did. A forwarded request would queue behind client requests, and a load balancer would
 // mistake a busy router for a dead one.
-func (f *proxyRequest) serveCachedReady() bool {
+func (f *proxyRequest) serveCachedReadiness() bool {
 	if f.path != readyPath || !f.req.IsGet() && !f.req.IsHead() {
 		return false
 	}
-	t, ok := f.table.pick("", nil)
+	t, ok := f.table.pickRegion("", nil)
 	if !ok {
 		return false
 	}

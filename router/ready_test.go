@@ -8,8 +8,8 @@ import (
 func TestReady_RespondsWhileClientsAreTurnedAway(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.Timeout = 100 * time.Millisecond })
 	for _, r := range s.router.table.regions {
-		for range cap(r.upstream.slots) {
-			r.upstream.slots <- struct{}{}
+		for range cap(r.upstream.requestSlots) {
+			r.upstream.requestSlots <- struct{}{}
 		}
 	}
 	s.problem(s.do("GET", "/counter/a", ""), 503, "busy")

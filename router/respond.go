@@ -14,10 +14,10 @@ func (f *proxyRequest) respond(a *response) {
 		refuse(f.req, f.notSentRefusal())
 	case outcomeOlderBuild:
 		refuse(f.req, f.olderBuildRefusal(a.name))
-	case outcomeBroken:
+	case outcomeConnBroken:
 		refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 	default:
-		f.servedBy = a.index
+		f.servingRegionIndex = a.index
 		f.recordResponseVector(a)
 		f.forwardResponse(a)
 		return
@@ -29,15 +29,15 @@ func (f *proxyRequest) respond(a *response) {
 // reads monotonic. It skips responses about unique names, including the 409 of an atomic batch. Their vector describes
 // the name's leader region, not the responding region.
 func (f *proxyRequest) recordResponseVector(a *response) {
-	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == allOrNone && a.resp.StatusCode() == fasthttp.StatusConflict
-	if v := a.vector(); v != nil && !owners {
-		f.table.recordSeen(a.destination, v)
+	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == atomicBatch && a.resp.StatusCode() == fasthttp.StatusConflict
+	if v := a.versionVector(); v != nil && !owners {
+		f.table.recordServedVector(a.destination, v)
 	}
 }
 
 // notSentRefusal returns the error response for a request that no region accepted.
 func (f *proxyRequest) notSentRefusal() refusal {
-	if f.overloaded {
+	if f.upstreamOverloaded {
 		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
 	}
 	return f.noRegionRefusal()

@@ -13,20 +13,20 @@ import (
 )
 
 // response is the result of one attempt at a region. It holds an HTTP response unless the outcome is outcomeNotSent,
-// outcomeOlderBuild or outcomeBroken. A body that fits the buffer is read completely before any of it is forwarded.
+// outcomeOlderBuild or outcomeConnBroken. A body that fits the buffer is read completely before any of it is forwarded.
 // Values are pooled.
 type response struct {
 	destination
 	upstream *upstream // the region's connection pool that was used: the one for requests or the one for feeds
-	outcome  outcome
+	outcome  attemptOutcome
 
-	request     []byte
-	resp        fasthttp.Response
-	buffer      []byte
-	buffered    []byte        // the filled part of buffer
-	conn        *conn         // the connection to the region; nil once it has been released
-	idleTimeout time.Duration // how long the region may stall while the body is being forwarded
-	pool        *sync.Pool
+	rawRequest   []byte
+	resp         fasthttp.Response
+	buffer       []byte
+	bufferedBody []byte        // the filled part of buffer
+	conn         *conn         // the connection to the region; nil once it has been released
+	idleTimeout  time.Duration // how long the region may stall while the body is being forwarded
+	pool         *sync.Pool
 }
 
 // fetch sends the client's request to the region, and reads as much of the response as fits the buffer.
@@ -37,17 +37,17 @@ func (a *response) fetch(f *proxyRequest) (err error) {
 	defer a.upstream.releaseBytes(len(f.body))
 	req := &f.req.Request.Header
 	if len(f.lastEventID) > 0 {
-		a.request = f.appendResumeRequest(a.request[:0], a.destination)
+		a.rawRequest = f.appendResumeRequest(a.rawRequest[:0], a.destination)
 	} else {
-		a.request = append(appendRequestHeaders(a.request[:0], req, len(f.body), a.destination), f.body...)
+		a.rawRequest = append(appendRequestHeaders(a.rawRequest[:0], req, len(f.body), a.destination), f.body...)
 	}
-	if a.conn, err = a.upstream.sendRequest(a.request, f.deadline, f.readOnly || f.guardedByClaim, f); err != nil {
+	if a.conn, err = a.upstream.sendRequest(a.rawRequest, f.deadline, f.readOnly || f.commitsAtMostOnce, f); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()
 	a.resp.Header.SetNoDefaultContentType(true)
 	err = a.conn.receive(&a.resp)
-	for err == nil && len(a.buffered) < len(a.buffer) && !(f.wantsFeed && a.isFeed()) {
+	for err == nil && len(a.bufferedBody) < len(a.buffer) && !(f.isChangeFeed && a.isFeed()) {
 		err = a.readMore()
 	}
 	if err == io.EOF && a.conn == nil {
@@ -64,8 +64,8 @@ func (a *response) readMore() error {
 	}
 	n, err := 0, io.EOF
 	if body := a.resp.BodyStream(); body != nil {
-		n, err = body.Read(a.buffer[len(a.buffered):])
-		a.buffered = a.buffer[:len(a.buffered)+n]
+		n, err = body.Read(a.buffer[len(a.bufferedBody):])
+		a.bufferedBody = a.buffer[:len(a.bufferedBody)+n]
 	}
 	if err == io.EOF && a.conn.sawEOF && a.resp.Header.ContentLength() == -1 {
 		return io.ErrUnexpectedEOF // the chunked body is truncated, which fasthttp does not report
@@ -87,13 +87,13 @@ func (a *response) readNextPart() error {
 
 // classify returns the outcome of the attempt from the HTTP response. A 503 without a problem+json body counts as a
 // broken connection: it comes from an intermediate proxy, so the request may have reached the region.
-func (a *response) classify() outcome {
+func (a *response) classify() attemptOutcome {
 	switch a.resp.StatusCode() {
 	case http.StatusServiceUnavailable:
 		if string(a.resp.Header.ContentType()) != "application/problem+json" {
-			return outcomeBroken
+			return outcomeConnBroken
 		}
-		switch p := parseProblem(a.buffered); p.Name() {
+		switch p := parseProblem(a.bufferedBody); p.Name() {
 		case "not-ready":
 			return outcomeNotReady
 		case "not-caught-up":
@@ -115,8 +115,8 @@ func (a *response) classify() outcome {
 	return outcomeFinal
 }
 
-// vector returns the version vector from the response's trailer or header, or nil.
-func (a *response) vector() []byte {
+// versionVector returns the version vector from the response's trailer or header, or nil.
+func (a *response) versionVector() []byte {
 	for name, value := range trailers(&a.resp.Header) {
 		if string(name) == versionVectorHeader {
 			return value
@@ -130,9 +130,9 @@ func (a *response) vector() []byte {
 func (a *response) release() {
 	a.releaseConn(false)
 	a.resp.Reset()
-	a.destination, a.upstream, a.buffered = destination{}, nil, nil
-	if cap(a.request) > 128<<10 {
-		a.request = nil
+	a.destination, a.upstream, a.bufferedBody = destination{}, nil, nil
+	if cap(a.rawRequest) > 128<<10 {
+		a.rawRequest = nil
 	}
 	a.pool.Put(a)
 }
@@ -146,12 +146,12 @@ func (a *response) releaseConn(whole bool) {
 }
 
 // outcomeOfError returns the outcome of an attempt that failed with err and has no response.
-func outcomeOfError(err error) outcome {
+func outcomeOfError(err error) attemptOutcome {
 	switch {
 	case errors.Is(err, errOlderBuild):
 		return outcomeOlderBuild
 	case errors.As(err, new(notSentError)), trust.IsCertRejected(err):
 		return outcomeNotSent
 	}
-	return outcomeBroken
+	return outcomeConnBroken
 }

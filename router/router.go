@@ -24,20 +24,20 @@ import (
 
 // Router forwards the requests of the clients in one location to the regions of one topology.
 type Router struct {
-	cfg          Config
-	table        *regionTable
-	checkers     []*healthChecker // one health checker per region, in the order of table.regions
-	metrics      *metrics
-	pages        map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
-	origins      httpserver.AllowedOrigins
-	routes       map[string]string // the route patterns of the regions' API, by path with "{}" in place of the key
-	tracer       *trace.Tracer
-	console      fasthttp.RequestHandler
-	responsePool sync.Pool // holds *response values
+	cfg            Config
+	table          *regionTable
+	checkers       []*healthChecker // one health checker per region, in the order of table.regions
+	metrics        *metrics
+	localHandlers  map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
+	allowedOrigins httpserver.AllowedOrigins
+	routePatterns  map[string]string // the route patterns of the regions' API, by path with "{}" in place of the key
+	tracer         *trace.Tracer
+	console        fasthttp.RequestHandler
+	responsePool   sync.Pool // holds *response values
 
 	// Serve sets the following fields.
 	loopbackOnly bool            // the router listens on a loopback address
-	refs         atomic.Int64    // the number of requests in progress, plus one while this is the current Router
+	refCount     atomic.Int64    // the number of requests in progress, plus one while this is the current Router
 	stopChecks   func()          // stops the health checks
 	stopStreams  func()          // stops the console and the feeds
 	streamsCtx   context.Context // canceled by stopStreams
@@ -47,19 +47,19 @@ type Router struct {
 // metrics in reg, labelled with the region, and serves the whole registry at /metrics.
 func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router, error) {
 	cfg = cfg.withDefaults()
-	if cfg.Policy != Static && cfg.Policy != Measured {
-		return nil, fmt.Errorf("router: unknown policy %q: use %s or %s", cfg.Policy, Static, Measured)
+	if cfg.Policy != StaticDistance && cfg.Policy != MeasuredDistance {
+		return nil, fmt.Errorf("router: unknown policy %q: use %s or %s", cfg.Policy, StaticDistance, MeasuredDistance)
 	}
 	if _, err := top.Region(cfg.Region); err != nil {
 		return nil, err
 	}
-	r := &Router{cfg: cfg, table: newRegionTable(cfg, top), origins: top.Origins, streamsCtx: context.Background()}
+	r := &Router{cfg: cfg, table: newRegionTable(cfg, top), allowedOrigins: top.Origins, streamsCtx: context.Background()}
 	labelled := prometheus.WrapRegistererWith(prometheus.Labels{"region": cfg.Region}, reg)
 	r.metrics = newMetrics(labelled, r.table.regions)
 	r.table.metrics = r.metrics
 	r.table.registerGauges(promauto.With(labelled))
-	r.routes, r.tracer = routesByShape(), trace.New(cfg.Log.With("router", cfg.Region))
-	r.pages, r.console = r.ownPages(reg), r.adaptHandler(cfg.Console)
+	r.routePatterns, r.tracer = routesByPathTemplate(), trace.New(cfg.Log.With("router", cfg.Region))
+	r.localHandlers, r.console = r.newLocalHandlers(reg), r.adaptHandler(cfg.Console)
 	r.responsePool.New = func() any { return &response{buffer: make([]byte, 32<<10), pool: &r.responsePool} }
 	for i := range r.table.regions {
 		r.checkers = append(r.checkers, newHealthChecker(r.table, i))
@@ -70,7 +70,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 // Handle serves the router's own routes and proxies all others.
 func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
-	defer r.origins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
+	defer r.allowedOrigins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
 	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	if trust.ShouldClose(httpserver.AcceptedConn(req)) {
 		defer req.SetConnectionClose() // deferred until the region's headers have been copied
@@ -93,15 +93,15 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 		return
 	}
 	if console && r.cfg.Console != nil {
-		if validateOwnRequest(req) {
+		if validateLocalRouteRequest(req) {
 			r.console(req) // not counted in the request metrics, because a console stream may last for hours
 		}
 		return
 	}
-	f := &proxyRequest{Router: r, req: req, path: path, startedAt: time.Now(), servedBy: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
+	f := &proxyRequest{Router: r, req: req, path: path, startedAt: time.Now(), servingRegionIndex: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
 	r.table.activeRequests.Add(1)
 	f.route(console)
-	if r.origins.IsPreflight(req) {
+	if r.allowedOrigins.IsPreflight(req) {
 		httpserver.AllowPreflight(req)
 	}
 	if !f.streaming {
@@ -121,11 +121,11 @@ func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 func (f *proxyRequest) route(console bool) {
 	defer f.recoverPanic(f.req, f.trace)
 	path := f.path
-	own := console || f.pages[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
+	own := console || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
 	switch {
-	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateOwnRequest(f.req):
+	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateLocalRouteRequest(f.req):
 	case !own:
-		if stale := f.wakeCheckers(); stale || !f.serveCachedReady() {
+		if stale := f.wakeCheckers(); stale || !f.serveCachedReadiness() {
 			f.proxy()
 		}
 	case strings.HasPrefix(path, drainPath):
@@ -134,7 +134,7 @@ func (f *proxyRequest) route(console bool) {
 		f.req.Response.Header.Set("Allow", "GET, HEAD")
 		refuse(f.req, refusal{405, "wrong-method", "This route of the router is only read. Use GET."})
 	default:
-		f.serveOwnRoute(f.req, path)
+		f.serveLocalRoute(f.req, path)
 	}
 }
 

@@ -40,12 +40,12 @@ func TestMemory_TheSameVectorAgain(t *testing.T) {
 	m.recordVector("eu", []byte("eu=5"))
 	m.discardVector("eu")
 	m.recordVector("eu", []byte("eu=5"))
-	if got := m.seen.requiredFor("us").String(); got != "eu=5" {
+	if got := m.vectorsSeenByClients.requiredFor("us").String(); got != "eu=5" {
 		t.Errorf("us must cover %q, want eu=5", got)
 	}
 	m.recordVector("us", []byte("eu=5,us=1")) // nothing is open any more
 	m.recordVector("eu", []byte("eu=5"))
-	if got := m.seen.requiredFor("us").String(); got != "eu=5" {
+	if got := m.vectorsSeenByClients.requiredFor("us").String(); got != "eu=5" {
 		t.Errorf("us must cover %q after a late response, want eu=5", got)
 	}
 }

@@ -54,14 +54,14 @@ type server struct {
 func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	previous := s.current
 	if previous != nil {
-		r.table.inherit(previous.table)
+		r.table.inheritState(previous.table)
 	}
 	r.checkAllRegions(ctx)
 	open, r.stopChecks = context.WithCancel(open)
 	ctx, r.stopStreams = context.WithCancel(ctx)
-	r.bindFeedsTo(ctx)
+	r.setFeedContext(ctx)
 	r.loopbackOnly = s.loopbackOnly
-	r.refs.Store(1)
+	r.refCount.Store(1)
 	s.group.Go(func() error { r.runCheckers(open); return nil })
 	s.group.Go(func() error { return r.cfg.Trust.WatchCredentialFiles(open) })
 	if r.cfg.Console != nil {
@@ -79,7 +79,7 @@ func (s *server) switchTo(ctx, open context.Context, r *Router) {
 func (s *server) handle(req *fasthttp.RequestCtx) {
 	s.mu.RLock()
 	r := s.current
-	r.refs.Add(1)
+	r.refCount.Add(1)
 	s.mu.RUnlock()
 	defer r.unref()
 	r.Handle(req)
@@ -91,17 +91,17 @@ func (s *server) accept(c net.Conn) net.Conn {
 	return s.current.cfg.Trust.Accept(c)
 }
 
-// busy reports whether requests are under way.
-func (s *server) busy() bool {
+// hasActiveRequests reports whether requests are under way.
+func (s *server) hasActiveRequests() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.current.refs.Load() > 1
+	return s.current.refCount.Load() > 1
 }
 
 // unref decrements the router's reference count, at the end of a request or when the router is replaced. At zero it
 // stops the health checks.
 func (r *Router) unref() {
-	if r.refs.Add(-1) == 0 {
+	if r.refCount.Add(-1) == 0 {
 		r.stopChecks()
 	}
 }
@@ -136,7 +136,7 @@ func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end fun
 		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: drainTimeout, MemoryBudget: httpserver.DefaultMemoryBudget, Log: cfg.Log,
 	}
 	return server.Run(ctx, ln, func() {
-		if s.busy() {
+		if s.hasActiveRequests() {
 			cfg.Log.Warn("stopped with requests under way", "waited", drainTimeout)
 		}
 		end()

@@ -104,7 +104,7 @@ func newStage(t *testing.T, adjust ...func(*Config)) *stage {
 		s.region[name] = a
 		top.Regions = append(top.Regions, topology.Region{Name: name, HTTP: a.server.Listener.Addr().String()})
 	}
-	cfg := Config{Region: "us", CheckInterval: 20 * time.Millisecond, CheckSlack: 5 * time.Second, HoldDown: time.Minute}
+	cfg := Config{Region: "us", CheckInterval: 20 * time.Millisecond, CheckTimeoutMargin: 5 * time.Second, HoldDown: time.Minute}
 	for _, f := range adjust {
 		f(&cfg)
 	}
@@ -180,7 +180,7 @@ func (s *stage) exchange(method, path, body string, header ...string) reply {
 	return reply{resp: resp, status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: string(text), err: err}
 }
 
-// servedBy fails the test unless the response is a 200 of that region.
+// servingRegionIndex fails the test unless the response is a 200 of that region.
 func (s *stage) servedBy(r reply, region string) {
 	s.t.Helper()
 	if got := r.header.Get("X-Served-By"); r.err != nil || r.status != 200 || got != region {
@@ -196,7 +196,7 @@ func (s *stage) problem(r reply, status int, name string) {
 	}
 }
 
-func (s *stage) current() string { return s.router.table.status().Current }
+func (s *stage) current() string { return s.router.table.status().CurrentRegion }
 
 // until polls for a condition that must come true.
 func (s *stage) until(what string, condition func() bool) {

@@ -12,43 +12,43 @@ import (
 
 // status is the response of /router/status.
 type status struct {
-	Region  string         `json:"region"`  // the region in which the router is located
-	Current string         `json:"current"` // the region to which clients are sent, or "none"
-	Policy  Policy         `json:"policy"`  // how distance is determined: static or measured
-	Regions []regionStatus `json:"regions"` // all regions, sorted by configured round-trip time
+	Region        string         `json:"region"`  // the region in which the router is located
+	CurrentRegion string         `json:"current"` // the region to which clients are sent, or "none"
+	Policy        Policy         `json:"policy"`  // how distance is determined: static or measured
+	Regions       []regionStatus `json:"regions"` // all regions, sorted by configured round-trip time
 
 	Problems []data.Problem `json:"problems,omitempty"`
 }
 
 type regionStatus struct {
-	Region         string    `json:"region"`
-	Address        string    `json:"address"`
-	Distance       float64   `json:"distance_seconds"` // the round-trip time according to the topology
-	RTT            float64   `json:"rtt_seconds"`      // the round-trip time of the last passed health check
-	SmoothedRTT    float64   `json:"smoothed_rtt_seconds"`
-	Ready          bool      `json:"ready"`
-	Reason         string    `json:"reason,omitempty"` // why the region is not ready
-	HeldDown       bool      `json:"held,omitempty"`   // the region is avoided, because it was recently too far behind to take over the clients
-	Drained        bool      `json:"drained"`
-	InFlight       int       `json:"requests_under_way"`
-	Failures       int       `json:"consecutive_failures"`
-	LastCheck      time.Time `json:"last_check"`
-	RequiredVector string    `json:"demanded,omitempty"` // the minimum version vector that the router adds to requests for this region
-	Outage         *outage   `json:"last_outage,omitempty"`
+	Region              string    `json:"region"`
+	Address             string    `json:"address"`
+	ConfiguredRTT       float64   `json:"distance_seconds"` // the round-trip time according to the topology
+	RTT                 float64   `json:"rtt_seconds"`      // the round-trip time of the last passed health check
+	SmoothedRTT         float64   `json:"smoothed_rtt_seconds"`
+	Ready               bool      `json:"ready"`
+	NotReadyReason      string    `json:"reason,omitempty"` // why the region is not ready
+	HeldDown            bool      `json:"held,omitempty"`   // the region is avoided, because it was recently too far behind to take over the clients
+	Drained             bool      `json:"drained"`
+	InFlight            int       `json:"requests_under_way"`
+	ConsecutiveFailures int       `json:"consecutive_failures"`
+	LastCheck           time.Time `json:"last_check"`
+	RequiredVector      string    `json:"demanded,omitempty"` // the minimum version vector that the router adds to requests for this region
+	Outage              *outage   `json:"last_outage,omitempty"`
 }
 
 func (w *regionTable) status() status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy, Problems: append(w.cfg.Reloads.Problems(), w.cfg.Trust.Problems()...)}
+	s := status{Region: w.cfg.Region, CurrentRegion: w.nameAt(w.currentIndex), Policy: w.cfg.Policy, Problems: append(w.cfg.TopologyReloads.Problems(), w.cfg.Trust.Problems()...)}
 	for _, r := range w.regions {
 		status := regionStatus{
-			Region: r.name, Address: r.addr, Distance: r.distance.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),
-			Ready: r.ready, Reason: r.reason, HeldDown: time.Now().Before(r.heldDownUntil),
-			Failures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.seen.requiredFor(r.name).String(),
-			Drained: w.drained[r.name], InFlight: len(r.upstream.slots),
+			Region: r.name, Address: r.addr, ConfiguredRTT: r.configuredRTT.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),
+			Ready: r.ready, NotReadyReason: r.notReadyReason, HeldDown: time.Now().Before(r.heldDownUntil),
+			ConsecutiveFailures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.vectorsSeenByClients.requiredFor(r.name).String(),
+			Drained: w.drainedRegions[r.name], InFlight: len(r.upstream.requestSlots),
 		}
-		if last := r.outage; !last.Lost.IsZero() {
+		if last := r.outage; !last.DetectedAt.IsZero() {
 			status.Outage = &last
 		}
 		s.Regions = append(s.Regions, status)
@@ -59,7 +59,7 @@ func (w *regionTable) status() status {
 func (r *Router) noRegionRefusal() refusal {
 	detail := "No region can take this request now, and it had no effect."
 	for _, s := range r.table.status().Regions {
-		reason := s.Reason
+		reason := s.NotReadyReason
 		if s.Ready {
 			reason = "is ready, but did not take it"
 		}

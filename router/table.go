@@ -14,12 +14,12 @@ import (
 
 // region holds the router's connections to one region, and that region's health.
 type region struct {
-	name         string
-	addr         string        // the address of the region, or of the simulated link to it
-	distance     time.Duration // the round-trip time according to the topology
-	upstream     *upstream
-	feedUpstream *upstream    // a separate connection pool for change feeds, so that they cannot starve ordinary requests
-	lastSuccess  atomic.Int64 // the time of the last successful response, in nanoseconds after regionTable.createdAt
+	name          string
+	addr          string        // the address of the region, or of the simulated link to it
+	configuredRTT time.Duration // the round-trip time according to the topology
+	upstream      *upstream
+	feedUpstream  *upstream    // a separate connection pool for change feeds, so that they cannot starve ordinary requests
+	lastSuccess   atomic.Int64 // the time of the last successful response, in nanoseconds after regionTable.createdAt
 
 	lastReadyResponse atomic.Pointer[readyResponse] // the response to the last passed health check
 
@@ -30,70 +30,70 @@ type region struct {
 // observedState is what the router has learned about a region from health checks and requests.
 type observedState struct {
 	health
-	rtt           time.Duration // the round-trip time of the last passed check
-	smoothedRTT   time.Duration // the smoothed round-trip time of all passed checks
-	heldDownUntil time.Time
-	outage        outage
-	pins          data.Pins // the region-pinned key prefixes, as reported by this region
+	rtt            time.Duration // the round-trip time of the last passed check
+	smoothedRTT    time.Duration // the smoothed round-trip time of all passed checks
+	heldDownUntil  time.Time
+	outage         outage
+	pinnedPrefixes data.Pins // the region-pinned key prefixes, as reported by this region
 }
 
 // regionTable holds the state of all regions of one topology, and the choice of the current region.
 type regionTable struct {
 	cfg            Config
 	topology       *topology.Topology
-	pins           atomic.Pointer[data.Pins] // the key prefixes that are pinned to a region, merged from the topology and all regions
+	pinnedPrefixes atomic.Pointer[data.Pins] // the key prefixes that are pinned to a region, merged from the topology and all regions
 	metrics        *metrics
 	createdAt      time.Time
 	lastRequest    atomic.Int64           // the time of the last client request, in nanoseconds after createdAt
 	activeRequests atomic.Int64           // the number of requests and feeds in progress
 	failedOverFrom atomic.Pointer[region] // the lost region during a failover; nil again once another region has served a client
 
-	*sharedState             // sharedState.mu also guards the following fields
-	regions        []*region // sorted by distance, starting with the router's own region
-	current        int       // the index of the region that gets new requests; -1 while none is ready
-	everChosen     bool      // distinguishes the first choice of a region at startup from a recovery after a total outage
-	removedRegions []string  // the regions of previous topologies that this topology lacks
+	*sharedState                  // sharedState.mu also guards the following fields
+	regions             []*region // sorted by distance, starting with the router's own region
+	currentIndex        int       // the index of the region that gets new requests; -1 while none is ready
+	hasEverChosenRegion bool      // distinguishes the first choice of a region at startup from a recovery after a total outage
+	removedRegions      []string  // the regions of previous topologies that this topology lacks
 }
 
 func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
-	w := &regionTable{cfg: cfg, topology: top, createdAt: time.Now(), sharedState: newSharedState(), current: -1}
+	w := &regionTable{cfg: cfg, topology: top, createdAt: time.Now(), sharedState: newSharedState(), currentIndex: -1}
 	for _, name := range top.RegionNames() {
 		r := &region{
 			name:          name,
 			addr:          top.Address(cfg.Region, name, topology.HTTP),
-			distance:      top.RoundTripTime(cfg.Region, name),
-			observedState: observedState{health: health{reason: "not checked yet"}},
+			configuredRTT: top.RoundTripTime(cfg.Region, name),
+			observedState: observedState{health: health{notReadyReason: "not checked yet"}},
 		}
-		r.upstream, r.feedUpstream = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)
-		r.feedUpstream.slots = make(chan struct{}, httpserver.MaxStreams)
+		r.upstream, r.feedUpstream = newUpstream(r.addr, r.configuredRTT+cfg.CheckTimeoutMargin), newUpstream(r.addr, r.configuredRTT+cfg.CheckTimeoutMargin)
+		r.feedUpstream.requestSlots = make(chan struct{}, httpserver.MaxStreams)
 		if cfg.Trust.TLSEnabled() {
 			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
-			r.upstream.useTLS(dial, r.distance)
-			r.feedUpstream.useTLS(dial, r.distance)
+			r.upstream.useTLS(dial, r.configuredRTT)
+			r.feedUpstream.useTLS(dial, r.configuredRTT)
 		}
 		w.regions = append(w.regions, r)
 	}
-	slices.SortStableFunc(w.regions, func(a, b *region) int { return cmp.Compare(a.distance, b.distance) })
-	w.mergePins()
+	slices.SortStableFunc(w.regions, func(a, b *region) int { return cmp.Compare(a.configuredRTT, b.configuredRTT) })
+	w.mergePinnedPrefixes()
 	return w
 }
 
 // destination is the region chosen for one attempt.
 type destination struct {
 	*region
-	index     int
-	isCurrent bool        // the region is the router's choice for all clients, not a fallback for this request only
-	minVector crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
+	index           int
+	isCurrentRegion bool        // the region is the router's choice for all clients, not a fallback for this request only
+	minVector       crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
 }
 
 // pickRegion chooses the region for the next attempt: the preferred region if that is ready, or else the current
 // region. If that choice was already tried, it takes the nearest ready region that was not. It returns false if no
 // region is left.
-func (w *regionTable) pick(preferred string, tried []int) (destination, bool) {
+func (w *regionTable) pickRegion(preferred string, tried []int) (destination, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	i := w.current
-	if j := w.index(preferred); j >= 0 && w.regions[j].ready {
+	i := w.currentIndex
+	if j := w.indexOf(preferred); j >= 0 && w.regions[j].ready {
 		i = j
 	}
 	if i < 0 || slices.Contains(tried, i) {
@@ -103,19 +103,19 @@ func (w *regionTable) pick(preferred string, tried []int) (destination, bool) {
 		return destination{}, false
 	}
 	r := w.regions[i]
-	return destination{region: r, index: i, isCurrent: i == w.current, minVector: w.seen.requiredFor(r.name)}, true
+	return destination{region: r, index: i, isCurrentRegion: i == w.currentIndex, minVector: w.vectorsSeenByClients.requiredFor(r.name)}, true
 }
 
 // recordRequest records the time of a client request, and reports whether the router had been idle for longer than
-// idleAfter.
+// routerIdleThreshold.
 func (w *regionTable) recordRequest(now time.Time) bool {
 	since := int64(now.Sub(w.createdAt))
-	return since-w.lastRequest.Swap(since) > int64(idleAfter)
+	return since-w.lastRequest.Swap(since) > int64(routerIdleThreshold)
 }
 
-// canCheckRarely reports whether region i is healthy and the router is idle.
-func (w *regionTable) canCheckRarely(i int) bool {
-	if w.activeRequests.Load() > 0 || time.Since(w.createdAt)-time.Duration(w.lastRequest.Load()) <= idleAfter {
+// canSlowHealthChecks reports whether region i is healthy and the router is idle.
+func (w *regionTable) canSlowHealthChecks(i int) bool {
+	if w.activeRequests.Load() > 0 || time.Since(w.createdAt)-time.Duration(w.lastRequest.Load()) <= routerIdleThreshold {
 		return false
 	}
 	w.mu.Lock()
@@ -123,20 +123,20 @@ func (w *regionTable) canCheckRarely(i int) bool {
 	return w.regions[i].ready && w.regions[i].failStreak == 0
 }
 
-// recordSeen records the version vector of a response from the current region. It must be called before the response is
+// recordServedVector records the version vector of a response from the current region. It must be called before the response is
 // sent, so that the client's next request takes the vector into account.
-func (w *regionTable) recordSeen(t destination, vector []byte) {
+func (w *regionTable) recordServedVector(t destination, vector []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if t.isCurrent && t.ready {
+	if t.isCurrentRegion && t.ready {
 		w.recordVector(t.name, vector)
 	}
 }
 
 // abortReroute cancels a planned switch of clients to a region that has not caught up with their earlier reads in time.
 // The region is then avoided for Config.HoldDown.
-func (w *regionTable) abortMove(t destination) {
-	if !t.isCurrent || t.minVector == nil {
+func (w *regionTable) abortReroute(t destination) {
+	if !t.isCurrentRegion || t.minVector == nil {
 		return
 	}
 	now := time.Now()
@@ -146,12 +146,12 @@ func (w *regionTable) abortMove(t destination) {
 	for _, name := range w.removedRegions {
 		w.discardVector(name) // stop waiting for a removed region's last writes, which may never arrive
 	}
-	w.updateCurrent(now)
+	w.updateCurrentRegion(now)
 }
 
 // recordHealthCheck updates the health of the region at index i from a health check, or from a failed client request.
 // start is when the check began. The result suspect is true if the region failed the check but still counts as ready.
-func (w *regionTable) recordCheck(i int, v checkResult, reason string, start time.Time) (suspect bool) {
+func (w *regionTable) recordHealthCheck(i int, v checkResult, reason string, start time.Time) (suspect bool) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -166,7 +166,7 @@ func (w *regionTable) recordCheck(i int, v checkResult, reason string, start tim
 	if r.ready != before.ready {
 		w.onReadyChange(r, i, v, now)
 	}
-	w.updateCurrent(now)
+	w.updateCurrentRegion(now)
 	return r.ready && v != checkPassed
 }
 
@@ -180,7 +180,7 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 		return
 	}
 	w.beginOutage(i, now)
-	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.reason)
+	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.notReadyReason)
 	w.discardVector(r.name)
 	r.feedUpstream.markUnreachable(true)
 	if v == checkNoResponse {
@@ -190,43 +190,43 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 
 // updateCurrentRegion switches all clients to the best ready region, if that has changed. It does nothing until each
 // region has had one health check.
-func (w *regionTable) updateCurrent(now time.Time) {
+func (w *regionTable) updateCurrentRegion(now time.Time) {
 	if slices.ContainsFunc(w.regions, func(r *region) bool { return r.lastCheck.IsZero() }) {
 		return
 	}
 	views := w.candidates(now)
-	from, to := w.current, chooseRegion(views, nil)
+	from, to := w.currentIndex, chooseRegion(views, nil)
 	if from == to {
 		return
 	}
-	kind := moveInitial
+	kind := rerouteAtStartup
 	switch {
 	case from >= 0:
-		kind = moveKind(from, to, views[from])
-	case w.everChosen:
-		kind = moveAfterOutage
+		kind = rerouteReason(from, to, views[from])
+	case w.hasEverChosenRegion:
+		kind = rerouteAfterOutage
 	}
-	w.current, w.everChosen = to, true
-	w.metrics.moves[kind].Inc()
-	w.cfg.Log.Info("clients rerouted", "kind", kind, "from", w.name(from), "to", w.name(to))
+	w.currentIndex, w.hasEverChosenRegion = to, true
+	w.metrics.reroutesByReason[kind].Inc()
+	w.cfg.Log.Info("clients rerouted", "kind", kind, "from", w.nameAt(from), "to", w.nameAt(to))
 }
 
-func (w *regionTable) candidates(now time.Time) []candidate {
-	views := make([]candidate, 0, 8)
+func (w *regionTable) candidates(now time.Time) []candidateRegion {
+	views := make([]candidateRegion, 0, 8)
 	for i, r := range w.regions {
-		cost := r.distance
-		if w.cfg.Policy == Measured {
+		cost := r.configuredRTT
+		if w.cfg.Policy == MeasuredDistance {
 			cost = r.smoothedRTT
-			if i == w.current {
-				cost -= switchMargin(cost)
+			if i == w.currentIndex {
+				cost -= hysteresisMargin(cost)
 			}
 		}
-		views = append(views, candidate{ready: r.ready, heldDown: now.Before(r.heldDownUntil), drained: w.drained[r.name], cost: cost})
+		views = append(views, candidateRegion{ready: r.ready, heldDown: now.Before(r.heldDownUntil), drained: w.drainedRegions[r.name], effectiveRTT: cost})
 	}
 	return views
 }
 
-func (w *regionTable) name(i int) string {
+func (w *regionTable) nameAt(i int) string {
 	if i < 0 {
 		return "none"
 	}

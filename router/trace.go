@@ -22,8 +22,8 @@ func (f *proxyRequest) traceResponse(status int) {
 		return
 	}
 	by := f.routeAttr(f.req) // if the router itself responded, the trace may not show the route yet
-	if f.servedBy >= 0 {
-		by = slog.String("by", f.table.regions[f.servedBy].name)
+	if f.servingRegionIndex >= 0 {
+		by = slog.String("by", f.table.regions[f.servingRegionIndex].name)
 	}
 	f.trace.LogResponse(status, by)
 }
@@ -31,5 +31,5 @@ func (f *proxyRequest) traceResponse(status int) {
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
 	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
-	return trace.RouteAttr(req.Method(), r.routes[pathShape(path)])
+	return trace.RouteAttr(req.Method(), r.routePatterns[pathTemplate(path)])
 }

@@ -43,14 +43,14 @@ var errConnClosed = io.EOF
 
 // upstream is a pool of connections to one region. Unlike http.Transport, it never resends a request by itself.
 type upstream struct {
-	addr          string
-	dial          trust.Dial          // opens connections; the health checks use it too, which keeps its DNS cache warm
-	slots         chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
-	dialSlots     chan struct{}       // a semaphore for connections that are being opened
-	maxCooldown   time.Duration       // the maximum pause after opening a connection, which limits the rate of TLS handshakes
-	connFreed     chan struct{}       // wakes a request that is waiting to dial when an existing connection becomes idle
-	bytesInFlight *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
-	format        atomic.Int64        // the newest data format that the region supports, from its last passed health check
+	addr            string
+	dial            trust.Dial          // opens connections; the health checks use it too, which keeps its DNS cache warm
+	requestSlots    chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
+	dialSlots       chan struct{}       // a semaphore for connections that are being opened
+	maxDialCooldown time.Duration       // the maximum pause after opening a connection, which limits the rate of TLS handshakes
+	connFreed       chan struct{}       // wakes a request that is waiting to dial when an existing connection becomes idle
+	bytesInFlight   *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
+	formatVersion   atomic.Int64        // the newest data format that the region supports, from its last passed health check
 
 	mu          sync.Mutex
 	unreachable bool
@@ -64,7 +64,7 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 		return socket.Dial(ctx, dialer, network, address)
 	}
 	return &upstream{
-		addr: addr, dial: connect, slots: make(chan struct{}, maxConns), dialSlots: make(chan struct{}, maxConns), connFreed: make(chan struct{}),
+		addr: addr, dial: connect, requestSlots: make(chan struct{}, maxConns), dialSlots: make(chan struct{}, maxConns), connFreed: make(chan struct{}),
 		bytesInFlight: semaphore.NewWeighted(maxInFlightBytes), conns: map[*conn]struct{}{},
 	}
 }
@@ -87,7 +87,7 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f 
 				continue // the region closed the pooled connection while it was idle
 			}
 		}
-		<-u.slots
+		<-u.requestSlots
 		return nil, notSentError{err}
 	}
 }
@@ -95,7 +95,7 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f 
 // send writes a request to the connection. An error means that no byte of the request was written.
 func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
 	if f != nil {
-		if err := f.checkFormat(u, c); err != nil {
+		if err := f.checkFormatSupported(u, c); err != nil {
 			return err
 		}
 	}
@@ -108,12 +108,12 @@ func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
 // acquireSlot waits for a request slot, for at most queueTimeout.
 func (u *upstream) acquireSlot(deadline time.Time) error {
 	select {
-	case u.slots <- struct{}{}:
+	case u.requestSlots <- struct{}{}:
 		return nil
 	default:
 	}
 	select {
-	case u.slots <- struct{}{}:
+	case u.requestSlots <- struct{}{}:
 		return nil
 	case <-time.After(min(queueTimeout, time.Until(deadline))):
 		return errOverloaded
@@ -146,7 +146,7 @@ func (u *upstream) releaseBytes(n int) {
 func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if c.retryable = false; !c.expired {
+	if c.requestRetryable = false; !c.roundTripAborted {
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the read will report
 	}
 }
@@ -155,7 +155,7 @@ func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 // connection can be reused: the response was read completely, and the region keeps the connection open.
 func (u *upstream) releaseConn(c *conn, clean bool) {
 	u.endRoundTrip(c, clean && c.reader.Buffered() == 0)
-	<-u.slots
+	<-u.requestSlots
 }
 
 // endRoundTrip returns the connection to the idle pool if keep is set and the region is reachable. Otherwise it closes
@@ -164,7 +164,7 @@ func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if !keep || u.unreachable {
-		u.drop(c)
+		u.dropConn(c)
 		return
 	}
 	c.idleSince = time.Now()
@@ -182,8 +182,8 @@ func (u *upstream) markUnreachable(all bool) {
 	u.mu.Lock()
 	u.unreachable = true
 	for c := range u.conns {
-		if all || c.retryable {
-			c.expire()
+		if all || c.requestRetryable {
+			c.abortRoundTrip()
 		}
 	}
 	u.mu.Unlock()
@@ -204,14 +204,14 @@ func (u *upstream) closeIdle(limit time.Duration) {
 	defer u.mu.Unlock()
 	n := 0
 	for n < len(u.idle) && !u.idle[n].idleSince.After(since) {
-		u.drop(u.idle[n])
+		u.dropConn(u.idle[n])
 		n++
 	}
 	u.idle = slices.Delete(u.idle, 0, n)
 }
 
 // dropConn closes the connection and removes it from the pool. The caller holds mu.
-func (u *upstream) drop(c *conn) {
+func (u *upstream) dropConn(c *conn) {
 	delete(u.conns, c)
 	c.Close()
 }

@@ -60,7 +60,7 @@ func (s *stage) gather(n int) {
 
 // All clients connect at once when a router starts. It is late then itself, and takes no region for dead.
 func TestUpstream_AllClientsAtOnce(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckSlack = 20*time.Millisecond, 100*time.Millisecond })
+	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckTimeoutMargin = 20*time.Millisecond, 100*time.Millisecond })
 	const clients = 1000
 	replies := make(chan reply, clients)
 	for range clients {
@@ -71,7 +71,7 @@ func TestUpstream_AllClientsAtOnce(t *testing.T) {
 			t.Fatalf("got %+v", got)
 		}
 	}
-	if n := testutil.ToFloat64(s.router.metrics.moves[moveFailover]); n > 0 {
+	if n := testutil.ToFloat64(s.router.metrics.reroutesByReason[rerouteFailover]); n > 0 {
 		t.Errorf("the clients moved %v times", n)
 	}
 }
@@ -248,7 +248,7 @@ func TestUpstream_OutlivesTheClient(t *testing.T) {
 	}
 	<-arrived
 	conn.Close()
-	time.Sleep(minClientTimeout)
+	time.Sleep(disconnectCheckThreshold)
 	close(left)
 	gone := s.router.metrics.requests[0][0]
 	s.until("it is counted", func() bool { return testutil.ToFloat64(gone) == 1 })
@@ -260,7 +260,7 @@ func TestUpstream_OutlivesTheClient(t *testing.T) {
 func TestUpstream_Bounds(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Second)
-	u.slots = make(chan struct{}, 1)
+	u.requestSlots = make(chan struct{}, 1)
 	ask := func(limit time.Duration) (*conn, error) {
 		c, err := u.sendRequest([]byte("GET / HTTP/1.1\r\nHost: h\r\n\r\n"), time.Now().Add(limit), false, nil)
 		if err == nil {
@@ -328,7 +328,7 @@ func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
 func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, func(c *Config) { c.Timeout = 2 * queueTimeout })
-	slots := s.router.table.regions[0].upstream.slots
+	slots := s.router.table.regions[0].upstream.requestSlots
 	for range cap(slots) {
 		slots <- struct{}{}
 	}

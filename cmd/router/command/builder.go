@@ -94,6 +94,6 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 		return nil, err
 	}
 	return router.New(router.Config{
-		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.cmd.String("policy"), top.Router.Policy)), Console: page, Reloads: p.reloads, Trust: own, Log: p.log,
+		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.cmd.String("policy"), top.Router.Policy)), Console: page, TopologyReloads: p.reloads, Trust: own, Log: p.log,
 	}, top, reg)
 }
