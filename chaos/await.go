@@ -45,9 +45,9 @@ func hasLag(s region.Status, matches func(log string) bool) bool {
 	return false
 }
 
-// Await returns an action that waits until a region reaches a state. The arguments in words name the region and the
+// AwaitState returns an action that waits until a region reaches a state. The arguments in words name the region and the
 // state, as in "eu ready". Reaching the timeout first is not an error.
-func (w *World) Await(words []string, timeout time.Duration) (Action, error) {
+func (w *World) AwaitState(words []string, timeout time.Duration) (Action, error) {
 	var names []string
 	for _, s := range awaitableStates() {
 		if names = append(names, s.name); len(words) != 2 || words[1] != s.name {
@@ -55,14 +55,14 @@ func (w *World) Await(words []string, timeout time.Duration) (Action, error) {
 		}
 		name, err := w.parseRegion(words[:1])
 		return Action{
-			Do:     func(ctx context.Context) error { return w.await(ctx, name, s, timeout) },
-			Effect: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, timeout),
+			Do:                func(ctx context.Context) error { return w.waitForState(ctx, name, s, timeout) },
+			EffectDescription: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, timeout),
 		}, err
 	}
 	return Action{}, usageErrorf("name a region and a state, such as %s ready: the states are %s", w.Topology.RegionNames()[0], strings.Join(names, ", "))
 }
 
-func (w *World) await(ctx context.Context, name string, want awaitableState, timeout time.Duration) error {
+func (w *World) waitForState(ctx context.Context, name string, want awaitableState, timeout time.Duration) error {
 	r, err := w.Topology.Region(name)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ func TestAwait(t *testing.T) {
 	} {
 		var progress strings.Builder
 		w.Progress = &progress
-		act, err := w.Await(words(c.region, c.state), 300*time.Millisecond)
+		act, err := w.AwaitState(words(c.region, c.state), 300*time.Millisecond)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -39,8 +39,8 @@ func TestWorld_PartitionIsInjectedAndHealed(t *testing.T) {
 		if c.words[0] == "eu" {
 			cure = "heal eu"
 		}
-		if fault.Effect != c.broken || fault.HealCommand != cure {
-			t.Errorf("it says %q, cured by %q; want %q, cured by %q", fault.Effect, fault.HealCommand, c.broken, cure)
+		if fault.EffectDescription != c.broken || fault.HealCommand != cure {
+			t.Errorf("it says %q, cured by %q; want %q, cured by %q", fault.EffectDescription, fault.HealCommand, c.broken, cure)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)
@@ -105,7 +105,7 @@ func inHealth(t *testing.T, w *chaos.World, h links.Health) []string {
 
 func TestWorld_LatencyIsInjectedAndHealed(t *testing.T) {
 	w := world(t)
-	fault, err := w.Latency(words("us", "eu", "300ms"), "20ms")
+	fault, err := w.LatencyFault(words("us", "eu", "300ms"), "20ms")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func TestWorld_LatencyIsInjectedAndHealed(t *testing.T) {
 		t.Errorf("%d links have the latency of the topology, want %d", got, want)
 	}
 	delete(w.Topology.RTT, "us-eu") // a file may have a jitter, and no distance
-	if fault, err = w.Latency(words("us", "eu", "300ms"), ""); err == nil {
+	if fault, err = w.LatencyFault(words("us", "eu", "300ms"), ""); err == nil {
 		err = fault.Heal(t.Context())
 	}
 	if err != nil {
@@ -140,13 +140,13 @@ func TestWorld_KillAndStart(t *testing.T) {
 		if err := fault.Heal(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if r := w.Status(t.Context()).Regions[1]; r.Error != "" || !r.Ready {
+		if r := w.Status(t.Context()).Regions[1]; r.StatusError != "" || !r.Ready {
 			t.Errorf("after the start eu is %+v, want it ready", r)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if r := w.Status(t.Context()).Regions[1]; r.Error == "" {
+		if r := w.Status(t.Context()).Regions[1]; r.StatusError == "" {
 			t.Errorf("after the kill eu is %+v, want it dead", r)
 		}
 	}
@@ -162,14 +162,14 @@ func TestWorld_DestroyAndStart(t *testing.T) {
 		if err := fault.Heal(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if r := w.Status(t.Context()).Regions[1]; r.Error != "" || r.NoData {
+		if r := w.Status(t.Context()).Regions[1]; r.StatusError != "" || r.HasNoDatabase {
 			t.Errorf("after the start eu is %+v, want it alive", r)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		s := w.Status(t.Context())
-		if r := s.Regions[1]; r.Error == "" || !r.NoData {
+		if r := s.Regions[1]; r.StatusError == "" || !r.HasNoDatabase {
 			t.Errorf("after the loss eu is %+v, want it dead and without data", r)
 		}
 		if picture, want := s.String(), "no data: destroyed"; !strings.Contains(picture, want) {
@@ -196,7 +196,7 @@ func TestWorld_StartOfARegionStartsItsPostgres(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if r := w.Status(t.Context()).Regions[1]; r.Error == "" || r.NoData {
+	if r := w.Status(t.Context()).Regions[1]; r.StatusError == "" || r.HasNoDatabase {
 		t.Errorf("after the kills eu is %+v, want it dead, with its data", r)
 	}
 	if err := region.Heal(t.Context()); err != nil {
@@ -284,22 +284,22 @@ func TestWorld_MisuseSaysWhatIsPossible(t *testing.T) {
 		{"the same region", "us has no link to itself: name two of us, eu, ap", fault(w.Partition(words("us", "us"), "refuse"))},
 		{"three regions", "name one pair", fault(w.Partition(words("us", "eu", "ap"), "refuse"))},
 		{"unknown mode", `unknown mode "melt": the modes are refuse and blackhole`, fault(w.Partition(words("us", "eu"), "melt"))},
-		{"no round trip", "such as us eu 300ms, or reset", fault(w.Latency(words("us", "eu"), ""))},
-		{"bad round trip", `"fast" is not a round trip`, fault(w.Latency(words("us", "eu", "fast"), ""))},
-		{"negative round trip", `"-1ms" is not a round trip`, fault(w.Latency(words("us", "eu", "-1ms"), ""))},
-		{"bad jitter", `"1h" is not a jitter`, fault(w.Latency(words("us", "eu", "1s"), "1h"))},
+		{"no round trip", "such as us eu 300ms, or reset", fault(w.LatencyFault(words("us", "eu"), ""))},
+		{"bad round trip", `"fast" is not a round trip`, fault(w.LatencyFault(words("us", "eu", "fast"), ""))},
+		{"negative round trip", `"-1ms" is not a round trip`, fault(w.LatencyFault(words("us", "eu", "-1ms"), ""))},
+		{"bad jitter", `"1h" is not a jitter`, fault(w.LatencyFault(words("us", "eu", "1s"), "1h"))},
 		{"no part", "the parts are us, eu, ap and postgres-us,", fault(w.Kill(nil))},
 		{"destroyed part", `"router-eu" is not one region: the regions are us, eu, ap`, fault(w.Destroy(words("router-eu")))},
 		{"destroyed nothing", `"" is not one region`, fault(w.Destroy(nil))},
-		{"no rate", "name a pair of us, eu, ap and a rate, such as us eu 512KB/s", fault(w.Bandwidth(words("eu")))},
-		{"bad rate", `"512KB" is not a rate: write 512KB/s`, fault(w.Bandwidth(words("us", "eu", "512KB")))},
-		{"rate of nothing", `"0KB/s" is not a rate`, fault(w.Bandwidth(words("us>eu", "0KB/s")))},
-		{"rate of no pair", `unknown region "mars"`, fault(w.Bandwidth(words("us>mars", "1MB/s")))},
-		{"stall of containers", "on the processes of `pangea up` only", fault(w.Stall(words("eu"), "write"))},
+		{"no rate", "name a pair of us, eu, ap and a rate, such as us eu 512KB/s", fault(w.BandwidthFault(words("eu")))},
+		{"bad rate", `"512KB" is not a rate: write 512KB/s`, fault(w.BandwidthFault(words("us", "eu", "512KB")))},
+		{"rate of nothing", `"0KB/s" is not a rate`, fault(w.BandwidthFault(words("us>eu", "0KB/s")))},
+		{"rate of no pair", `unknown region "mars"`, fault(w.BandwidthFault(words("us>mars", "1MB/s")))},
+		{"stall of containers", "on the processes of `pangea up` only", fault(w.StallCommits(words("eu"), "write"))},
 		{"harm of containers", "on the processes of `pangea up` only", fault(w.DamageStream(words("eu"), "cut"))},
-		{"no skew", "such as us -200ms", fault(w.Skew(words("eu")))},
-		{"bad skew", `"late" is not a duration`, fault(w.Skew(words("eu", "late")))},
-		{"skew of a part", "name one of us, eu, ap", fault(w.Skew(words("router-eu", "1s")))},
+		{"no skew", "such as us -200ms", fault(w.SkewClock(words("eu")))},
+		{"bad skew", `"late" is not a duration`, fault(w.SkewClock(words("eu", "late")))},
+		{"skew of a part", "name one of us, eu, ap", fault(w.SkewClock(words("router-eu", "1s")))},
 		{"paused nothing", `"" is not one part of the stack`, fault(w.Pause(nil))},
 		{"unknown part", `"postgres" is not one part of the stack`, fault(w.Kill(words("postgres")))},
 	}

@@ -10,20 +10,22 @@ type Fault struct {
 	Name              string // the command that injects the fault, such as "partition us>eu"
 	Inject            func(context.Context) error
 	Heal              func(context.Context) error
-	Effect            string // description of the fault's effect, for the user
+	EffectDescription string // description of the fault's effect, for the user
 	HealCommand       string // a command that heals this fault and possibly others, such as "heal us eu"
 	HealWaitsForReady bool   // whether Heal waits for a process to become ready, which needs working links
 }
 
 // Action is a parsed chaos command, ready to run.
 type Action struct {
-	Do     func(context.Context) error
-	Effect string // description of the result of Do, for the user
-	Fault  *Fault // the fault that Do injects; nil if it injects none
+	Do                func(context.Context) error
+	EffectDescription string // description of the result of Do, for the user
+	Fault             *Fault // the fault that Do injects; nil if it injects none
 }
 
 // InjectAction returns the action that injects f.
-func (f Fault) InjectAction() Action { return Action{Do: f.Inject, Effect: f.Effect, Fault: &f} }
+func (f Fault) InjectAction() Action {
+	return Action{Do: f.Inject, EffectDescription: f.EffectDescription, Fault: &f}
+}
 
 // UsageError reports an invalid command. Its text lists the valid choices.
 type UsageError struct{ Text string }

@@ -12,9 +12,9 @@ func (w *World) FillDisk(words []string) (Fault, error) {
 			if err := m.FreeDisk(region); err != nil {
 				return err
 			}
-			return w.start(ctx, regionPart(region))
+			return w.startAndWait(ctx, regionProcessName(region))
 		},
-		Effect:            "the disk of the database of " + region + " is full",
+		EffectDescription: "the disk of the database of " + region + " is full",
 		HealCommand:       "heal " + region + ", start " + region,
 		HealWaitsForReady: true,
 	}, err

@@ -22,9 +22,9 @@ func (w *World) DamageStream(words []string, mode string) (Fault, error) {
 		return Fault{}, usageErrorf("unknown mode %q: the modes are %s, %s, %s and %s", mode, DamageDelete, DamageTruncate, DamageCorrupt, DamageRollback)
 	}
 	region, m, err := w.parseLocalRegion(words)
-	return w.healedByStart(regionPart(region), Fault{
-		Name:   "harm " + region,
-		Inject: func(ctx context.Context) error { return m.DamageStream(ctx, region, how) },
-		Effect: region + " starts again, and its stream " + effect,
+	return w.withRestartAsHeal(regionProcessName(region), Fault{
+		Name:              "harm " + region,
+		Inject:            func(ctx context.Context) error { return m.DamageStream(ctx, region, how) },
+		EffectDescription: region + " starts again, and its stream " + effect,
 	}), err
 }

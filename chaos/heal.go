@@ -16,8 +16,8 @@ import (
 func (w *World) Heal(words []string) (Action, error) {
 	if len(words) == 0 {
 		return Action{
-			Do:     w.healAll,
-			Effect: "every link and every clock is as in topology.yaml, and no database is stalled; killed, paused or destroyed parts still need a start",
+			Do:                w.healAll,
+			EffectDescription: "every link and every clock is as in topology.yaml, and no database is stalled; killed, paused or destroyed parts still need a start",
 		}, nil
 	}
 	e, err := parseLinkSet(w.Topology, words)
@@ -27,9 +27,9 @@ func (w *World) Heal(words []string) (Action, error) {
 	links := func(ctx context.Context) error {
 		return e.forEachPair(func(a, b string) error { return w.Network.Restore(ctx, a, b) })
 	}
-	if !e.allPeers || e.region == region.Witness {
+	if !e.includesAllPeers || e.region == region.Witness {
 		a, b := e.endpointNames()
-		return Action{Do: links, Effect: fmt.Sprintf("no link between %s and %s is cut, slow or limited", a, b)}, nil
+		return Action{Do: links, EffectDescription: fmt.Sprintf("no link between %s and %s is cut, slow or limited", a, b)}, nil
 	}
 	return Action{
 		Do: func(ctx context.Context) error {
@@ -38,7 +38,7 @@ func (w *World) Heal(words []string) (Action, error) {
 			}
 			return w.healRegion(ctx, e.region)
 		},
-		Effect: fmt.Sprintf("every link and the clock of %s are as in topology.yaml, and its database is not stalled", e.region),
+		EffectDescription: fmt.Sprintf("every link and the clock of %s are as in topology.yaml, and its database is not stalled", e.region),
 	}, nil
 }
 
@@ -57,7 +57,7 @@ func (w *World) healAll(ctx context.Context) error {
 // healRegion removes a region's non-network faults: a full disk, stalled commits and clock skew.
 func (w *World) healRegion(ctx context.Context, region string) error {
 	if m, ok := w.Processes.(LocalProcesses); ok { // disk and commit faults exist only for local processes, not for containers
-		return errors.Join(m.FreeDisk(region), m.Unstall(ctx, region), w.unskew(ctx, region))
+		return errors.Join(m.FreeDisk(region), m.Unstall(ctx, region), w.resetClockSkew(ctx, region))
 	}
-	return w.unskew(ctx, region)
+	return w.resetClockSkew(ctx, region)
 }

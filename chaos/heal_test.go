@@ -18,10 +18,10 @@ func breakAll(t *testing.T, w *chaos.World) {
 	}
 	for _, read := range []func() (chaos.Fault, error){
 		func() (chaos.Fault, error) { return w.Partition(words("us", "eu"), "blackhole") },
-		func() (chaos.Fault, error) { return w.Latency(words("us", "eu", "300ms"), "") },
-		func() (chaos.Fault, error) { return w.Bandwidth(words("us>eu", "64KB/s")) },
-		func() (chaos.Fault, error) { return w.Bandwidth(words("ap", "2MB/s")) },
-		func() (chaos.Fault, error) { return w.Skew(words("eu", "-200ms")) },
+		func() (chaos.Fault, error) { return w.LatencyFault(words("us", "eu", "300ms"), "") },
+		func() (chaos.Fault, error) { return w.BandwidthFault(words("us>eu", "64KB/s")) },
+		func() (chaos.Fault, error) { return w.BandwidthFault(words("ap", "2MB/s")) },
+		func() (chaos.Fault, error) { return w.SkewClock(words("eu", "-200ms")) },
 		func() (chaos.Fault, error) { return w.Pause(words("postgres-eu")) },
 	} {
 		fault, err := read()
@@ -90,12 +90,12 @@ func TestBandwidth_IsHealedBothWays(t *testing.T) {
 		{"us eu 64KB/s", "heal us eu", "each connection between us and eu carries at most 64KB/s", 2},
 		{"us 64KB/s", "heal us", "each connection between us and all others carries at most 64KB/s", 4},
 	} {
-		fault, err := w.Bandwidth(strings.Fields(c.words))
+		fault, err := w.BandwidthFault(strings.Fields(c.words))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if fault.Effect != c.broken || fault.HealCommand != c.cure {
-			t.Errorf("%s says %q, cured by %q; want %q, cured by %q", c.words, fault.Effect, fault.HealCommand, c.broken, c.cure)
+		if fault.EffectDescription != c.broken || fault.HealCommand != c.cure {
+			t.Errorf("%s says %q, cured by %q; want %q, cured by %q", c.words, fault.EffectDescription, fault.HealCommand, c.broken, c.cure)
 		}
 		if err := fault.Inject(t.Context()); err != nil {
 			t.Fatal(err)
@@ -128,7 +128,7 @@ func TestPause_IsShownAndEndedByAStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	begun := time.Now()
-	if r := w.Status(t.Context()).Regions[1]; r.Process != chaos.Paused || r.Error == "" {
+	if r := w.Status(t.Context()).Regions[1]; r.Process != chaos.Paused || r.StatusError == "" {
 		t.Errorf("after the pause eu is %+v, want it paused", r)
 	}
 	if took := time.Since(begun); took > time.Second {

@@ -10,24 +10,24 @@ import (
 
 // linkSet selects the network links between one region and one or all of its peers.
 type linkSet struct {
-	region    string
-	peers     []string
-	allPeers  bool            // whether peers lists every other region
-	direction links.Direction // with OneWay, only the links that carry data from the region to its peers are selected
+	region           string
+	peers            []string
+	includesAllPeers bool            // whether peers lists every other region
+	direction        links.Direction // with OneWay, only the links that carry data from the region to its peers are selected
 }
 
 // parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
 func parseLinkSet(topo *topology.Topology, words []string) (linkSet, error) {
 	if ends := topo.LinkEndpointNames(); len(words) == 1 && slices.Contains(ends, words[0]) {
 		peers := slices.DeleteFunc(ends, func(name string) bool { return name == words[0] })
-		return linkSet{region: words[0], peers: peers, allPeers: true}, nil
+		return linkSet{region: words[0], peers: peers, includesAllPeers: true}, nil
 	}
-	a, b, direction, err := parsePair(topo, words)
+	a, b, direction, err := parseRegionPair(topo, words)
 	return linkSet{region: a, peers: []string{b}, direction: direction}, err
 }
 
-// parsePair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
-func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Direction, err error) {
+// parseRegionPair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
+func parseRegionPair(topo *topology.Topology, words []string) (a, b string, d links.Direction, err error) {
 	known := strings.Join(topo.LinkEndpointNames(), ", ")
 	switch len(words) {
 	case 1:
@@ -54,7 +54,7 @@ func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Di
 
 // endpointNames returns the names of the two sides of the links, for use in messages.
 func (e linkSet) endpointNames() (a, b string) {
-	if e.allPeers {
+	if e.includesAllPeers {
 		return e.region, "all others"
 	}
 	return e.region, e.peers[0]
@@ -62,7 +62,7 @@ func (e linkSet) endpointNames() (a, b string) {
 
 // healCommand returns the chaos command that removes all faults from the selected links.
 func (e linkSet) healCommand() string {
-	if e.allPeers {
+	if e.includesAllPeers {
 		return "heal " + e.region
 	}
 	return "heal " + e.region + " " + e.peers[0]
@@ -87,4 +87,4 @@ func (e linkSet) countLinks(topo *topology.Topology) int {
 	}))
 }
 
-func regionList(topo *topology.Topology) string { return strings.Join(topo.RegionNames(), ", ") }
+func joinRegionNames(topo *topology.Topology) string { return strings.Join(topo.RegionNames(), ", ") }

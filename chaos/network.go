@@ -36,19 +36,19 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 		Heal: func(ctx context.Context) error {
 			return e.forEachPair(func(a, b string) error { return w.Network.Heal(ctx, a, b) })
 		},
-		Effect:      broken,
-		HealCommand: e.healCommand(),
+		EffectDescription: broken,
+		HealCommand:       e.healCommand(),
 	}, nil
 }
 
-// Latency returns a fault that sets the round-trip time between two regions ("us eu 300ms"). jitter may be empty.
+// LatencyFault returns a fault that sets the round-trip time between two regions ("us eu 300ms"). jitter may be empty.
 // Healing restores the round-trip time of topology.yaml.
-func (w *World) Latency(words []string, jitter string) (Fault, error) {
+func (w *World) LatencyFault(words []string, jitter string) (Fault, error) {
 	if len(words) != 3 {
 		return Fault{}, usageErrorf("name two of %s and their round trip, such as %s %s 300ms, or reset",
-			regionList(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
+			joinRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
-	a, b, _, err := parsePair(w.Topology, words[:2])
+	a, b, _, err := parseRegionPair(w.Topology, words[:2])
 	if err != nil {
 		return Fault{}, err
 	}
@@ -62,7 +62,7 @@ func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	usual := w.Topology.RoundTripTime(a, b) // the configured round-trip time; it may be 0, so healing caps the jitter at this value
 	return Fault{
 		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
-		Effect: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
+		EffectDescription: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
 	}, nil
 }
 
@@ -81,19 +81,19 @@ func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, 
 	return d, j, nil
 }
 
-// Bandwidth returns a fault that limits the rate of each connection between two regions ("us eu 512KB/s"), in one
+// BandwidthFault returns a fault that limits the rate of each connection between two regions ("us eu 512KB/s"), in one
 // direction ("us>eu 512KB/s"), or of one region ("eu 512KB/s"). Healing removes the limit in both directions.
-func (w *World) Bandwidth(words []string) (Fault, error) {
+func (w *World) BandwidthFault(words []string) (Fault, error) {
 	if len(words) < 2 {
 		return Fault{}, usageErrorf("name a pair of %s and a rate, such as %s %s 512KB/s",
-			regionList(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
+			joinRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
 	last := len(words) - 1
 	e, err := parseLinkSet(w.Topology, words[:last])
 	if err != nil {
 		return Fault{}, err
 	}
-	rate, err := parseRate(words[last])
+	rate, err := parseBandwidth(words[last])
 	if err != nil {
 		return Fault{}, err
 	}
@@ -103,18 +103,18 @@ func (w *World) Bandwidth(words []string) (Fault, error) {
 		}
 	}
 	a, b := e.endpointNames()
-	broken := fmt.Sprintf("each connection between %s and %s carries at most %s", a, b, formatRate(rate))
+	broken := fmt.Sprintf("each connection between %s and %s carries at most %s", a, b, formatBandwidth(rate))
 	if e.direction == links.OneWay {
-		broken = fmt.Sprintf("each connection carries at most %s from %s to %s", formatRate(rate), a, b)
+		broken = fmt.Sprintf("each connection carries at most %s from %s to %s", formatBandwidth(rate), a, b)
 	}
 	return Fault{
 		Name: "bandwidth " + strings.Join(words, " "), Inject: limit(e.direction, rate), Heal: limit(links.BothWays, 0),
-		Effect: broken, HealCommand: e.healCommand(),
+		EffectDescription: broken, HealCommand: e.healCommand(),
 	}, nil
 }
 
-// parseRate parses a rate such as "2MB/s" and returns it in kilobytes per second.
-func parseRate(word string) (int64, error) {
+// parseBandwidth parses a rate such as "2MB/s" and returns it in kilobytes per second.
+func parseBandwidth(word string) (int64, error) {
 	size, perSecond := strings.CutSuffix(word, "/s")
 	bytes, err := humanize.ParseBytes(size)
 	if err != nil || !perSecond || bytes < 1000 || bytes > 1e12 {
@@ -123,7 +123,7 @@ func parseRate(word string) (int64, error) {
 	return int64(bytes / 1000), nil
 }
 
-func formatRate(kilobytes int64) string {
+func formatBandwidth(kilobytes int64) string {
 	if kilobytes%1000 == 0 {
 		return fmt.Sprintf("%dMB/s", kilobytes/1000)
 	}

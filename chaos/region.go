@@ -17,20 +17,20 @@ import (
 // RegionStatus combines the state of a region's processes with the region's /status response.
 type RegionStatus struct {
 	Name           string        `json:"name"`
-	Process        PartState     `json:"process"`
-	Postgres       PartState     `json:"postgres"`
-	Router         PartState     `json:"router"`
+	Process        ProcessState  `json:"process"`
+	Postgres       ProcessState  `json:"postgres"`
+	Router         ProcessState  `json:"router"`
 	ClockOffset    time.Duration `json:"clock_ahead_ns"` // how far the region's clock is ahead: the injected skew if any, or else the measured offset
 	Ready          bool          `json:"ready"`
-	Reason         string        `json:"reason,omitempty"` // why the region is not ready
-	Error          string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
-	Vector         string        `json:"version_vector"`
+	NotReadyReason string        `json:"reason,omitempty"` // why the region is not ready
+	StatusError    string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
+	VersionVector  string        `json:"version_vector"`
 	MissingEntries crdt.Vector   `json:"lacks"` // per replication log, how many entries this region is behind the most advanced region
 
-	NoData   bool          `json:"-"` // the region has no database: it was destroyed or never started
-	Isolated bool          `json:"-"` // the region is ready although it has reached no peer
-	Skew     time.Duration `json:"-"` // the injected clock skew
-	applied  crdt.Vector
+	HasNoDatabase     bool          `json:"-"` // the region has no database: it was destroyed or never started
+	ReadyWithoutPeers bool          `json:"-"` // the region is ready although it has reached no peer
+	InjectedClockSkew time.Duration `json:"-"` // the injected clock skew
+	appliedVector     crdt.Vector
 }
 
 // statusTimeout bounds a /status request, because a paused process accepts connections but never responds.
@@ -46,21 +46,23 @@ func (w *World) fetchStatus(ctx context.Context, r topology.Region) (response re
 func (w *World) fetchRegionStatus(ctx context.Context, r topology.Region) RegionStatus {
 	response, err := w.fetchStatus(ctx, r)
 	if err != nil {
-		return RegionStatus{Name: r.Name, Error: request.RootCause(err).Error()}
+		return RegionStatus{Name: r.Name, StatusError: request.RootCause(err).Error()}
 	}
 	s := RegionStatus{
-		Name: r.Name, Ready: response.Ready, Reason: notReadyReason(response), Isolated: response.Isolated,
-		Skew: seconds(response.Clock.SkewSeconds),
+		Name: r.Name, Ready: response.Ready, NotReadyReason: notReadyReason(response), ReadyWithoutPeers: response.Isolated,
+		InjectedClockSkew: secondsToDuration(response.Clock.SkewSeconds),
 	}
-	s.ClockOffset = cmp.Or(s.Skew, seconds(response.Clock.SecondsAheadOfMedian).Round(time.Second))
-	if s.applied, err = crdt.ParseVector(response.Vector); err != nil {
-		s.Error = err.Error()
+	s.ClockOffset = cmp.Or(s.InjectedClockSkew, secondsToDuration(response.Clock.SecondsAheadOfMedian).Round(time.Second))
+	if s.appliedVector, err = crdt.ParseVector(response.Vector); err != nil {
+		s.StatusError = err.Error()
 	}
-	s.Vector = s.applied.String()
+	s.VersionVector = s.appliedVector.String()
 	return s
 }
 
-func seconds(s float64) time.Duration { return time.Duration(math.Round(s * float64(time.Second))) }
+func secondsToDuration(s float64) time.Duration {
+	return time.Duration(math.Round(s * float64(time.Second)))
+}
 
 // notReadyReason returns the region's explanation of why it is not ready. If the region is installing a snapshot, the
 // progress is appended.

@@ -15,24 +15,24 @@ import (
 // String renders s as two tables, one of regions and one of links.
 func (s Status) String() string {
 	if s.LinksError != "" {
-		return s.drawRegions() + "\n\nlinks unknown: " + s.LinksError + "\n"
+		return s.renderRegionTable() + "\n\nlinks unknown: " + s.LinksError + "\n"
 	}
-	return s.drawRegions() + "\n\n" + s.drawLinks() + "\n"
+	return s.renderRegionTable() + "\n\n" + s.renderLinkTable() + "\n"
 }
 
-func (s Status) drawRegions() string {
+func (s Status) renderRegionTable() string {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"region", "process", "postgres", "router", "clock", "ready", "entries it lacks", "vector"})
 	for _, r := range s.Regions {
 		row := table.Row{r.Name, r.Process, r.Postgres, r.Router}
 		switch {
-		case r.NoData:
+		case r.HasNoDatabase:
 			row = append(row, "", "no data: destroyed, or never started")
-		case r.Error != "":
-			row = append(row, "", text.WrapSoft("no: "+r.Error, 40))
+		case r.StatusError != "":
+			row = append(row, "", text.WrapSoft("no: "+r.StatusError, 40))
 		default:
-			row = append(row, formatOffset(r.ClockOffset), r.readiness(), r.lag(), r.Vector)
+			row = append(row, formatClockOffset(r.ClockOffset), r.formatReadiness(), r.formatLag(), r.VersionVector)
 		}
 		t.AppendRow(row)
 	}
@@ -42,17 +42,17 @@ func (s Status) drawRegions() string {
 	return t.Render()
 }
 
-func (r RegionStatus) readiness() string {
+func (r RegionStatus) formatReadiness() string {
 	switch {
 	case !r.Ready:
-		return text.WrapSoft(strings.TrimSuffix("no: "+r.Reason, ": "), 40)
-	case r.Isolated:
+		return text.WrapSoft(strings.TrimSuffix("no: "+r.NotReadyReason, ": "), 40)
+	case r.ReadyWithoutPeers:
 		return "yes, isolated"
 	}
 	return "yes"
 }
 
-func (r RegionStatus) lag() string {
+func (r RegionStatus) formatLag() string {
 	var parts []string
 	for _, o := range r.MissingEntries.Origins() {
 		parts = append(parts, fmt.Sprintf("%d of %s", r.MissingEntries[o], o))
@@ -60,7 +60,7 @@ func (r RegionStatus) lag() string {
 	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
-func (s Status) drawLinks() string {
+func (s Status) renderLinkTable() string {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"data", "dialed as", "round trip", "limit", "state"})
@@ -69,8 +69,8 @@ func (s Status) drawLinks() string {
 		if l.NATS.Health == links.Missing {
 			rtt = ""
 		}
-		if l.Limit > 0 {
-			limit = formatRate(l.Limit)
+		if l.BandwidthLimitKBps > 0 {
+			limit = formatBandwidth(l.BandwidthLimitKBps)
 		}
 		if state != string(links.Healthy) {
 			state = "✂ " + state

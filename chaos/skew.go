@@ -8,15 +8,15 @@ import (
 )
 
 const (
-	skewTimeout      = 3 * time.Second // how long to wait for a region to apply a new clock skew; it checks several times a second
+	skewApplyTimeout = 3 * time.Second // how long to wait for a region to apply a new clock skew; it checks several times a second
 	skewPollInterval = 50 * time.Millisecond
 )
 
-// Skew returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
+// SkewClock returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
 // region. Healing restores the offset configured in topology.yaml.
-func (w *World) Skew(words []string) (Fault, error) {
+func (w *World) SkewClock(words []string) (Fault, error) {
 	if len(words) != 2 || !slices.Contains(w.Topology.RegionNames(), words[0]) {
-		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", regionList(w.Topology), w.Topology.RegionNames()[0])
+		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", joinRegionNames(w.Topology), w.Topology.RegionNames()[0])
 	}
 	region := words[0]
 	by, err := time.ParseDuration(words[1])
@@ -31,13 +31,13 @@ func (w *World) Skew(words []string) (Fault, error) {
 			}
 			return w.awaitSkew(ctx, region, by)
 		},
-		Heal:        func(ctx context.Context) error { return w.unskew(ctx, region) },
-		Effect:      fmt.Sprintf("the clock of %s is %s", region, formatOffset(by)),
-		HealCommand: "heal " + region,
+		Heal:              func(ctx context.Context) error { return w.resetClockSkew(ctx, region) },
+		EffectDescription: fmt.Sprintf("the clock of %s is %s", region, formatClockOffset(by)),
+		HealCommand:       "heal " + region,
 	}, nil
 }
 
-func (w *World) unskew(ctx context.Context, region string) error {
+func (w *World) resetClockSkew(ctx context.Context, region string) error {
 	if err := w.Processes.Unskew(region); err != nil {
 		return err
 	}
@@ -51,24 +51,24 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
+	ctx, cancel := context.WithTimeout(ctx, skewApplyTimeout)
 	defer cancel()
 	for {
-		if w.Processes.Paused(regionPart(region)) {
+		if w.Processes.Paused(regionProcessName(region)) {
 			return nil
 		}
 		s := w.fetchRegionStatus(ctx, r)
-		if s.Error != "" && ctx.Err() == nil || s.Error == "" && s.Skew == want {
+		if s.StatusError != "" && ctx.Err() == nil || s.StatusError == "" && s.InjectedClockSkew == want {
 			return nil
 		}
 		if err := Sleep(ctx, skewPollInterval); err != nil {
-			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewTimeout, err)
+			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewApplyTimeout, err)
 		}
 	}
 }
 
-// formatOffset describes a clock offset, for example as "2s ahead".
-func formatOffset(by time.Duration) string {
+// formatClockOffset describes a clock offset, for example as "2s ahead".
+func formatClockOffset(by time.Duration) string {
 	switch {
 	case by > 0:
 		return by.String() + " ahead"

@@ -13,31 +13,31 @@ const progressInterval = time.Second
 
 // Start returns an action that starts or resumes a process with its existing data, and waits until it is ready.
 func (w *World) Start(words []string) (Action, error) {
-	part, err := w.parsePart(words)
-	return Action{Do: func(ctx context.Context) error { return w.start(ctx, part) }, Effect: part + " is up"}, err
+	part, err := w.parseProcessName(words)
+	return Action{Do: func(ctx context.Context) error { return w.startAndWait(ctx, part) }, EffectDescription: part + " is up"}, err
 }
 
-// Launch is like Start, but its action does not wait for the process to become ready.
-func (w *World) Launch(words []string) (Action, error) {
+// StartWithoutWaiting is like Start, but its action does not wait for the process to become ready.
+func (w *World) StartWithoutWaiting(words []string) (Action, error) {
 	m, err := w.localProcesses()
 	if err != nil {
 		return Action{}, err
 	}
-	part, err := w.parsePart(words)
+	part, err := w.parseProcessName(words)
 	return Action{
-		Do:     func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.Launch) },
-		Effect: part + " runs, and may not serve yet",
+		Do:                func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.Launch) },
+		EffectDescription: part + " runs, and may not serve yet",
 	}, err
 }
 
-func (w *World) start(ctx context.Context, part string) error {
-	return w.startWithPostgres(ctx, part, w.startOne)
+func (w *World) startAndWait(ctx context.Context, part string) error {
+	return w.startWithPostgres(ctx, part, w.startWithProgress)
 }
 
 // startWithPostgres calls the start function for the named process. If that process is a region with a local database,
 // the region's Postgres is started first.
 func (w *World) startWithPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
-	if r, ok := w.regionOf(part); ok && !r.HasExternalDatabase() {
+	if r, ok := w.regionOfProcess(part); ok && !r.HasExternalDatabase() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
 			return err
 		}
@@ -45,8 +45,8 @@ func (w *World) startWithPostgres(ctx context.Context, part string, start func(c
 	return start(ctx, part)
 }
 
-// startOne starts one process and prints a progress line every second until the process is ready.
-func (w *World) startOne(ctx context.Context, part string) error {
+// startWithProgress starts one process and prints a progress line every second until the process is ready.
+func (w *World) startWithProgress(ctx context.Context, part string) error {
 	started := make(chan error, 1)
 	go func() { started <- w.Processes.Start(ctx, part) }()
 	tick := time.NewTicker(progressInterval)
@@ -64,16 +64,16 @@ func (w *World) startOne(ctx context.Context, part string) error {
 // notReadySuffix returns ": " and the reason why a region is not ready, to append to a progress line. It returns "" if
 // the named process is not a region or gives no reason.
 func (w *World) notReadySuffix(ctx context.Context, part string) string {
-	if r, ok := w.regionOf(part); ok {
-		if s := w.fetchRegionStatus(ctx, r); s.Reason != "" {
-			return ": " + s.Reason
+	if r, ok := w.regionOfProcess(part); ok {
+		if s := w.fetchRegionStatus(ctx, r); s.NotReadyReason != "" {
+			return ": " + s.NotReadyReason
 		}
 	}
 	return ""
 }
 
-// regionOf returns the region for a process name such as "region-eu", and false for other processes.
-func (w *World) regionOf(part string) (topology.Region, bool) {
+// regionOfProcess returns the region for a process name such as "region-eu", and false for other processes.
+func (w *World) regionOfProcess(part string) (topology.Region, bool) {
 	name, _ := strings.CutPrefix(part, "region-")
 	r, err := w.Topology.Region(name)
 	return r, err == nil

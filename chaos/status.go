@@ -17,30 +17,30 @@ import (
 // Status is a snapshot of the state of all regions and links.
 type Status struct {
 	Regions    []RegionStatus `json:"regions"`
-	Witness    PartState      `json:"witness,omitempty"` // state of the tie-breaking voter's process; empty if the topology has none
+	Witness    ProcessState   `json:"witness,omitempty"` // state of the tie-breaking voter's process; empty if the topology has none
 	Links      []LinkStatus   `json:"links"`
 	LinksError string         `json:"links_error,omitempty"` // the error from querying toxiproxy; Links is then empty
 }
 
-// PartState is the state of a process.
-type PartState string
+// ProcessState is the state of a process.
+type ProcessState string
 
 const (
-	Up       PartState = "up"
-	Paused   PartState = "paused"  // suspended by SIGSTOP
-	Stalled  PartState = "stalled" // a database whose commits hang
-	Dead     PartState = "dead"
-	External PartState = "external" // a database that is not part of the stack
+	Up                ProcessState = "up"
+	Paused            ProcessState = "paused"  // suspended by SIGSTOP
+	CommitsStalled    ProcessState = "stalled" // a database whose commits hang
+	Dead              ProcessState = "dead"
+	ExternallyManaged ProcessState = "external" // a database that is not part of the stack
 )
 
 // LinkStatus describes the NATS and HTTP links that carry data from region From to region To. Region To dials them.
 type LinkStatus struct {
-	From   string        `json:"from"`
-	To     string        `json:"to"`
-	State  string        `json:"state"` // one health value if the NATS and HTTP links agree, or else both, as in "nats healthy, http refused"
-	RTT    time.Duration `json:"rtt_ns"`
-	Jitter time.Duration `json:"jitter_ns"`
-	Limit  int64         `json:"limit_kb_per_s,omitempty"` // bandwidth limit per connection in KB/s; 0 means unlimited
+	From               string        `json:"from"`
+	To                 string        `json:"to"`
+	State              string        `json:"state"` // one health value if the NATS and HTTP links agree, or else both, as in "nats healthy, http refused"
+	RTT                time.Duration `json:"rtt_ns"`
+	Jitter             time.Duration `json:"jitter_ns"`
+	BandwidthLimitKBps int64         `json:"limit_kb_per_s,omitempty"` // bandwidth limit per connection in KB/s; 0 means unlimited
 
 	NATS links.LinkState `json:"-"`
 	HTTP links.LinkState `json:"-"`
@@ -54,7 +54,7 @@ func (w *World) Status(ctx context.Context) Status {
 		asking.Go(func() { s.Regions[i] = w.inspectRegion(ctx, r) })
 	}
 	if slices.Contains(w.Processes.PartNames(), region.Witness) {
-		s.Witness = w.stateOf(region.Witness)
+		s.Witness = w.processState(region.Witness)
 	}
 	states, err := w.Network.Status(ctx)
 	if err != nil {
@@ -68,23 +68,23 @@ func (w *World) Status(ctx context.Context) Status {
 
 // inspectRegion returns the status of r. The process states are filled in even if the region does not respond.
 func (w *World) inspectRegion(ctx context.Context, r topology.Region) RegionStatus {
-	s := RegionStatus{Name: r.Name, Error: "paused: resume it with start"}
-	process := w.stateOf(regionPart(r.Name))
+	s := RegionStatus{Name: r.Name, StatusError: "paused: resume it with start"}
+	process := w.processState(regionProcessName(r.Name))
 	if process != Paused {
 		s = w.fetchRegionStatus(ctx, r)
 	}
-	s.Process, s.Postgres, s.Router = process, w.stateOf("postgres-"+r.Name), w.stateOf("router-"+r.Name)
+	s.Process, s.Postgres, s.Router = process, w.processState("postgres-"+r.Name), w.processState("router-"+r.Name)
 	if r.HasExternalDatabase() {
-		s.Postgres = External
+		s.Postgres = ExternallyManaged
 	}
 	if m, err := w.localProcesses(); err == nil && s.Postgres == Up && m.Stalled(r.Name) {
-		s.Postgres = Stalled
+		s.Postgres = CommitsStalled
 	}
-	s.NoData = s.Error != "" && !w.Processes.HasData(r.Name)
+	s.HasNoDatabase = s.StatusError != "" && !w.Processes.HasData(r.Name)
 	return s
 }
 
-func (w *World) stateOf(part string) PartState {
+func (w *World) processState(part string) ProcessState {
 	switch {
 	case !w.Processes.Alive(part):
 		return Dead
@@ -98,12 +98,12 @@ func (w *World) stateOf(part string) PartState {
 func setMissingEntries(regions []RegionStatus) {
 	heads := crdt.Vector{}
 	for _, r := range regions {
-		heads.Join(r.applied)
+		heads.Join(r.appliedVector)
 	}
 	for i := range regions {
 		regions[i].MissingEntries = crdt.Vector{}
 		for o, seq := range heads {
-			if have := regions[i].applied[o]; have < seq {
+			if have := regions[i].appliedVector[o]; have < seq {
 				regions[i].MissingEntries[o] = seq - have
 			}
 		}
@@ -118,12 +118,12 @@ func groupByDirection(states []links.LinkState) []LinkStatus {
 		if nats.Protocol != topology.NATS {
 			continue
 		}
-		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, Limit: nats.DownstreamLimit, NATS: nats}
+		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, BandwidthLimitKBps: nats.DownstreamLimit, NATS: nats}
 		for _, http := range states {
 			if http.Protocol != topology.HTTP || http.Dialer != nats.Dialer || http.Target != nats.Target {
 				continue
 			}
-			l.HTTP, l.Limit = http, max(nats.DownstreamLimit, http.DownstreamLimit)
+			l.HTTP, l.BandwidthLimitKBps = http, max(nats.DownstreamLimit, http.DownstreamLimit)
 			if nats.Health != http.Health {
 				l.State = fmt.Sprintf("nats %s, http %s", nats.Health, http.Health)
 			}

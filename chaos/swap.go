@@ -18,8 +18,8 @@ func (w *World) SwapBuild(words []string) (Fault, error) {
 			if err := m.SwapBuild(ctx, region, ""); err != nil {
 				return err
 			}
-			return w.start(ctx, regionPart(region))
+			return w.startAndWait(ctx, regionProcessName(region))
 		},
-		Effect: region + says, HealCommand: "swap " + region, HealWaitsForReady: true,
+		EffectDescription: region + says, HealCommand: "swap " + region, HealWaitsForReady: true,
 	}, err
 }

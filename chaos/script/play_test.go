@@ -179,7 +179,7 @@ func playAndFail(t *testing.T, w *chaos.World) {
 
 // The clock stands beside the others' until it is healed, whatever happens to the process.
 func skewOverAKill(t *testing.T, w *chaos.World) {
-	skew, err := w.Skew([]string{"eu", "-1.5s"})
+	skew, err := w.SkewClock([]string{"eu", "-1.5s"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,7 +192,7 @@ func skewOverAKill(t *testing.T, w *chaos.World) {
 			t.Fatal(err)
 		}
 	}
-	if got, want := w.Status(t.Context()).Regions[1].Skew, -1500*time.Millisecond; got != want {
+	if got, want := w.Status(t.Context()).Regions[1].InjectedClockSkew, -1500*time.Millisecond; got != want {
 		t.Errorf("after the kill and the start the clock is skewed by %v, want %v", got, want)
 	}
 	if err := skew.Heal(t.Context()); err != nil {
@@ -205,12 +205,12 @@ func whole(t *testing.T, w *chaos.World) {
 	t.Helper()
 	s := w.Status(t.Context())
 	for _, r := range s.Regions {
-		if r.Error != "" || !r.Ready || r.Process != chaos.Up || r.Postgres != chaos.Up || r.Router != chaos.Up || r.Skew != 0 {
+		if r.StatusError != "" || !r.Ready || r.Process != chaos.Up || r.Postgres != chaos.Up || r.Router != chaos.Up || r.InjectedClockSkew != 0 {
 			t.Errorf("%+v is not whole", r)
 		}
 	}
 	for _, l := range s.Links {
-		if usual := w.Topology.RoundTripTime(l.From, l.To); l.State != "healthy" || l.Limit != 0 || l.NATS.RTT != usual || l.HTTP.RTT != usual {
+		if usual := w.Topology.RoundTripTime(l.From, l.To); l.State != "healthy" || l.BandwidthLimitKBps != 0 || l.NATS.RTT != usual || l.HTTP.RTT != usual {
 			t.Errorf("%+v is not whole", l)
 		}
 	}

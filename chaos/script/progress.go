@@ -66,7 +66,7 @@ func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
 func (sh *progressDisplay) printStep(i int) {
 	sh.clear()
 	step := sh.scenario.Steps[i]
-	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.startedAt).Seconds(), step.Command, step.action.Effect)
+	fmt.Fprintf(sh.out, "%6.1fs  %s: %s\n", time.Since(sh.startedAt).Seconds(), step.Command, step.action.EffectDescription)
 }
 
 func (sh *progressDisplay) clear() {

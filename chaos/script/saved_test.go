@@ -86,7 +86,7 @@ func logged(t *testing.T, s *stack.Stack, text string) int {
 
 // saveWhileStalled: a save ends no stall.
 func saveWhileStalled(t *testing.T, w *chaos.World, s *stack.Stack) {
-	stall, err := w.Stall([]string{"eu"}, "write")
+	stall, err := w.StallCommits([]string{"eu"}, "write")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -117,7 +117,7 @@ func (s *Scenario) String() string {
 		width = max(width, len(step.Command))
 	}
 	for _, step := range s.Steps {
-		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.action.Effect)
+		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.action.EffectDescription)
 	}
 	return b.String()
 }

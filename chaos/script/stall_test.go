@@ -17,14 +17,14 @@ import (
 // Commits of eu hang, and reads do not; healing ends it, also if the database was killed meanwhile.
 func stallEach(t *testing.T, w *chaos.World) {
 	for mode, least := range map[string]time.Duration{"write": responseTimeout, "answer": responseTimeout, "slow": 100 * time.Millisecond} {
-		fault, err := w.Stall([]string{"eu"}, mode)
+		fault, err := w.StallCommits([]string{"eu"}, mode)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for range 2 {
 			do(t, fault.Inject)
 		}
-		if got := w.Status(t.Context()).Regions[1].Postgres; got != chaos.Stalled {
+		if got := w.Status(t.Context()).Regions[1].Postgres; got != chaos.CommitsStalled {
 			t.Errorf("%s: the database is %q, want it stalled", mode, got)
 		}
 		regiontest.Eventually(t, 5*time.Second, func() string { // Postgres reads its settings in its own time

@@ -34,14 +34,14 @@ func verbs() []verb {
 	return []verb{
 		{"partition", "A B | 'A>B' | A", "cut the links between two regions, in one direction, or of one region", []cli.Flag{mode}, faultParserWithMode((*chaos.World).Partition)},
 		{"latency", "A B RTT | reset", "set the round trip between two regions", []cli.Flag{jitter}, parseLatency},
-		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, faultParser((*chaos.World).Bandwidth)},
-		{"skew", "REGION TIME", "set a region's clock ahead, or behind by -200ms", nil, faultParser((*chaos.World).Skew)},
-		{"stall", "REGION", "block the commits of a region's database; reads continue", []cli.Flag{hang}, faultParserWithMode((*chaos.World).Stall)},
+		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, faultParser((*chaos.World).BandwidthFault)},
+		{"skew", "REGION TIME", "set a region's clock ahead, or behind by -200ms", nil, faultParser((*chaos.World).SkewClock)},
+		{"stall", "REGION", "block the commits of a region's database; reads continue", []cli.Flag{hang}, faultParserWithMode((*chaos.World).StallCommits)},
 		{"heal", "[A B | A]", "undo all changes to links, clocks and commits: of two regions, of one, or of all", nil, actionParser((*chaos.World).Heal)},
 		{"kill", "PART", "kill -9 a region, or its database, or its router", nil, faultParser((*chaos.World).Kill)},
 		{"pause", "PART", "suspend a process (kill -STOP): it keeps its connections and does not respond", nil, faultParser((*chaos.World).Pause)},
 		{"destroy", "REGION", "kill a region and its Postgres, and delete their data", nil, faultParser((*chaos.World).Destroy)},
-		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, actionParser((*chaos.World).Save)},
+		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, actionParser((*chaos.World).SaveDisks)},
 		{"restore", "REGION", "restore the saved database while the region runs", []cli.Flag{machine}, parseRestore},
 		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultParserWithMode((*chaos.World).DamageStream)},
 		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, faultParser((*chaos.World).FillDisk)},
@@ -74,22 +74,22 @@ func actionParser(read func(*chaos.World, []string) (chaos.Action, error)) argsP
 
 func parseLatency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if len(words) == 1 && words[0] == "reset" {
-		return chaos.Action{Do: w.Network.ResetLatency, Effect: "every link has the round trip of the topology"}, nil
+		return chaos.Action{Do: w.Network.ResetLatency, EffectDescription: "every link has the round trip of the topology"}, nil
 	}
-	return injectAction(w.Latency(words, c.String("jitter")))
+	return injectAction(w.LatencyFault(words, c.String("jitter")))
 }
 
 func parseRestore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-	return injectAction(w.Restore(words, c.Bool("machine")))
+	return injectAction(w.RestoreDisks(words, c.Bool("machine")))
 }
 
 func parseAwait(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-	return w.Await(words, c.Duration("within"))
+	return w.AwaitState(words, c.Duration("within"))
 }
 
 func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if c.Bool("now") {
-		return w.Launch(words)
+		return w.StartWithoutWaiting(words)
 	}
 	return w.Start(words)
 }

@@ -17,7 +17,7 @@ import (
 func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
 	cut, err := t.Chaos().Partition([]string{partitionedRegion}, "refuse")
 	kill, err2 := t.Chaos().Kill([]string{killedRegion})
-	restore, err3 := t.Chaos().Restore([]string{restoredRegion}, true)
+	restore, err3 := t.Chaos().RestoreDisks([]string{restoredRegion}, true)
 	if err := errors.Join(err, err2, err3); err != nil {
 		return err
 	}

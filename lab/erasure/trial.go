@@ -21,7 +21,7 @@ func (t *trial) measure(ctx context.Context) error {
 		return err
 	}
 	t.Conflicts[0] = t.countConflictMarkers(before)
-	save, err := t.Chaos().Save([]string{restoredRegion})
+	save, err := t.Chaos().SaveDisks([]string{restoredRegion})
 	if err != nil {
 		return err
 	}

@@ -127,11 +127,11 @@ func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 	case 2:
 		return s.Chaos().Partition(region, string(links.Blackhole))
 	}
-	save, err := s.Chaos().Save(region)
+	save, err := s.Chaos().SaveDisks(region)
 	if err != nil {
 		return chaos.Fault{}, err
 	}
-	restore, err := s.Chaos().Restore(region, i%8 == 3)
+	restore, err := s.Chaos().RestoreDisks(region, i%8 == 3)
 	return restore, errors.Join(err, save.Do(ctx))
 }
 

@@ -97,7 +97,7 @@ func (t *trial) destroy(ctx context.Context) error {
 
 // restore backs up the home region, writes, and restores the backup, which loses those writes.
 func (t *trial) restore(ctx context.Context) error {
-	save, err := t.Chaos().Save([]string{home})
+	save, err := t.Chaos().SaveDisks([]string{home})
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (t *trial) restore(ctx context.Context) error {
 	}
 	from := t.clients.markers.count()
 	t.write()
-	fault, err := t.Chaos().Restore([]string{home}, true)
+	fault, err := t.Chaos().RestoreDisks([]string{home}, true)
 	t.clients.markers.markLostFrom(from)
 	return t.writeDuringFault(ctx, fault, err, nil)
 }

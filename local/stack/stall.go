@@ -25,9 +25,9 @@ func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) 
 		return fmt.Errorf("%s does not run, so its commits cannot hang: start it first", part)
 	}
 	switch mode {
-	case chaos.StallResponse:
+	case chaos.StallCommitResponse:
 		return s.overridePostgresSettings(ctx, r, "synchronous_standby_names = 'nobody'\n")
-	case chaos.StallSlow:
+	case chaos.StallSlowCommits:
 		return s.overridePostgresSettings(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds
 	}
 	return s.pauseWriterBackend(ctx, region)

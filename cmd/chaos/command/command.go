@@ -79,7 +79,7 @@ func runAction(ctx context.Context, c *cli.Command, act chaos.Action) error {
 	if err := act.Do(ctx); err != nil {
 		return err
 	}
-	line := act.Effect
+	line := act.EffectDescription
 	if act.Fault != nil {
 		line += ". Heal with: pangea chaos " + act.Fault.HealCommand
 	}
