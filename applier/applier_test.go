@@ -32,7 +32,7 @@ func TestApplier_LosesNothingOverACutLink(t *testing.T) {
 			w.publish(t, 10)
 		}
 	}()
-	for _, mode := range []links.Mode{links.Refuse, links.Refuse, links.Blackhole} {
+	for _, mode := range []links.PartitionMode{links.Refuse, links.Refuse, links.Blackhole} {
 		w.awaitGrowth(t, 500)
 		check(t, w.links.Partition(t.Context(), "us", "eu", links.BothWays, mode))
 		before := w.us.head()

@@ -25,7 +25,7 @@ func (w *World) Heal(words []string) (Action, error) {
 		return Action{}, err
 	}
 	links := func(ctx context.Context) error {
-		return e.forEachPair(func(a, b string) error { return w.Network.Restore(ctx, a, b) })
+		return e.forEachPair(func(a, b string) error { return w.Network.ClearFaults(ctx, a, b) })
 	}
 	if !e.includesAllPeers || e.region == region.Witness {
 		a, b := e.endpointNames()
@@ -43,7 +43,7 @@ func (w *World) Heal(words []string) (Action, error) {
 }
 
 func (w *World) healAll(ctx context.Context) error {
-	if err := w.Network.RestoreAll(ctx); err != nil {
+	if err := w.Network.ClearAllFaults(ctx); err != nil {
 		return err
 	}
 	for _, name := range w.Topology.RegionNames() {

@@ -18,8 +18,8 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 	if err != nil {
 		return Fault{}, err
 	}
-	m := links.Mode(mode)
-	health, ok := map[links.Mode]links.Health{links.Refuse: links.Refused, links.Blackhole: links.Blackholed}[m]
+	m := links.PartitionMode(mode)
+	health, ok := map[links.PartitionMode]links.Health{links.Refuse: links.Refused, links.Blackhole: links.Blackholed}[m]
 	if !ok {
 		return Fault{}, usageErrorf("unknown mode %q: the modes are %s and %s", mode, links.Refuse, links.Blackhole)
 	}

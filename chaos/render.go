@@ -66,7 +66,7 @@ func (s Status) renderLinkTable() string {
 	t.AppendHeader(table.Row{"data", "dialed as", "round trip", "limit", "state"})
 	for _, l := range s.Links {
 		rtt, limit, state := fmt.Sprintf("%v ± %v", l.RTT, l.Jitter), "", l.State
-		if l.NATS.Health == links.Missing {
+		if l.NATS.Health == links.ProxyMissing {
 			rtt = ""
 		}
 		if l.BandwidthLimitKBps > 0 {

@@ -118,12 +118,12 @@ func groupByDirection(states []links.LinkState) []LinkStatus {
 		if nats.Protocol != topology.NATS {
 			continue
 		}
-		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, BandwidthLimitKBps: nats.DownstreamLimit, NATS: nats}
+		l := LinkStatus{From: nats.Target, To: nats.Dialer, State: string(nats.Health), RTT: nats.RTT, Jitter: nats.Jitter, BandwidthLimitKBps: nats.DownstreamLimitKBps, NATS: nats}
 		for _, http := range states {
 			if http.Protocol != topology.HTTP || http.Dialer != nats.Dialer || http.Target != nats.Target {
 				continue
 			}
-			l.HTTP, l.BandwidthLimitKBps = http, max(nats.DownstreamLimit, http.DownstreamLimit)
+			l.HTTP, l.BandwidthLimitKBps = http, max(nats.DownstreamLimitKBps, http.DownstreamLimitKBps)
 			if nats.Health != http.Health {
 				l.State = fmt.Sprintf("nats %s, http %s", nats.Health, http.Health)
 			}

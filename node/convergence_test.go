@@ -115,8 +115,8 @@ func (f *faults) direction() links.Direction {
 	return []links.Direction{links.BothWays, links.OneWay}[f.chance.IntN(2)]
 }
 
-func (f *faults) mode() links.Mode {
-	return []links.Mode{links.Refuse, links.Blackhole}[f.chance.IntN(2)]
+func (f *faults) mode() links.PartitionMode {
+	return []links.PartitionMode{links.Refuse, links.Blackhole}[f.chance.IntN(2)]
 }
 
 // restart starts the region that is down, or stops one.

@@ -128,7 +128,7 @@ func TestNetwork_PartitionCutsOnlyTheStatedLinks(t *testing.T) {
 	cases := []struct {
 		name      string
 		direction links.Direction
-		mode      links.Mode
+		mode      links.PartitionMode
 		health    links.Health
 		want      []string
 	}{
@@ -159,7 +159,7 @@ func TestNetwork_PartitionCutsOnlyTheStatedLinks(t *testing.T) {
 func TestNetwork_CutChangesMode(t *testing.T) {
 	n, _ := serve(t)
 	for _, c := range []struct {
-		mode links.Mode
+		mode links.PartitionMode
 		want links.Health
 	}{{links.Refuse, links.Refused}, {links.Blackhole, links.Blackholed}, {links.Refuse, links.Refused}} {
 		if err := n.Partition(t.Context(), "us", "eu", links.BothWays, c.mode); err != nil {
@@ -197,15 +197,15 @@ func TestNetwork_LimitSlowsWhatOneSends(t *testing.T) {
 		t.Errorf("%d bytes at %d KB/s took %v, want at least %v", 8*responses, rate, took, least)
 	}
 	for name, want := range map[string][2]int64{"eu_us_nats": {0, rate}, "eu_us_http": {0, rate}, "us_eu_nats": {rate, 0}, "us_ap_nats": {0, 0}} {
-		if s := find(t, n, name); s.UpstreamLimit != want[0] || s.DownstreamLimit != want[1] {
-			t.Errorf("%s carries at most %d up and %d down, want %v", name, s.UpstreamLimit, s.DownstreamLimit, want)
+		if s := find(t, n, name); s.UpstreamLimitKBps != want[0] || s.DownstreamLimitKBps != want[1] {
+			t.Errorf("%s carries at most %d up and %d down, want %v", name, s.UpstreamLimitKBps, s.DownstreamLimitKBps, want)
 		}
 	}
-	if err := n.Restore(t.Context(), "eu", "us"); err != nil {
+	if err := n.ClearFaults(t.Context(), "eu", "us"); err != nil {
 		t.Fatal(err)
 	}
-	if s := find(t, n, "eu_us_nats"); s.UpstreamLimit != 0 || s.DownstreamLimit != 0 {
-		t.Errorf("restored, it carries at most %d up and %d down", s.UpstreamLimit, s.DownstreamLimit)
+	if s := find(t, n, "eu_us_nats"); s.UpstreamLimitKBps != 0 || s.DownstreamLimitKBps != 0 {
+		t.Errorf("restored, it carries at most %d up and %d down", s.UpstreamLimitKBps, s.DownstreamLimitKBps)
 	}
 }
 
@@ -224,14 +224,14 @@ func TestNetwork_RestoreLeavesNothing(t *testing.T) {
 		if diff := cmp.Diff(before, status(t, n)); diff == "" {
 			t.Fatal("nothing was broken")
 		}
-		if err := errors.Join(n.Restore(t.Context(), "us", "eu"), n.Restore(t.Context(), "ap", "us")); err != nil {
+		if err := errors.Join(n.ClearFaults(t.Context(), "us", "eu"), n.ClearFaults(t.Context(), "ap", "us")); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(before, status(t, n)); diff != "" {
 			t.Errorf("restored links differ (-before +after):\n%s", diff)
 		}
 	}
-	if err := errors.Join(n.LimitBandwidth(t.Context(), "us", "ap", links.OneWay, 100), n.RestoreAll(t.Context())); err != nil {
+	if err := errors.Join(n.LimitBandwidth(t.Context(), "us", "ap", links.OneWay, 100), n.ClearAllFaults(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, status(t, n)); diff != "" {
@@ -279,7 +279,7 @@ func TestNetwork_FaultsUnderTraffic(t *testing.T) {
 	var faults sync.WaitGroup
 	for _, pair := range [][2]string{{"us", "eu"}, {"us", "ap"}, {"eu", "ap"}} {
 		faults.Go(func() {
-			for _, mode := range []links.Mode{links.Refuse, links.Blackhole, links.Refuse} {
+			for _, mode := range []links.PartitionMode{links.Refuse, links.Blackhole, links.Refuse} {
 				err := errors.Join(
 					n.Partition(ctx, pair[0], pair[1], links.OneWay, mode),
 					n.SetLatency(ctx, pair[0], pair[1], 10*time.Millisecond, 2*time.Millisecond),

@@ -28,7 +28,7 @@ func Open(topo *topology.Topology) *Network {
 
 // EnsureLinks creates every link of the topology that is missing or incompletely configured.
 func (n *Network) EnsureLinks(ctx context.Context) error {
-	proxies, err := n.proxies()
+	proxies, err := n.fetchProxies()
 	if err != nil {
 		return err
 	}
@@ -45,20 +45,20 @@ func (n *Network) EnsureLinks(ctx context.Context) error {
 		if p != nil {
 			_ = p.Delete() // if the deletion fails, createProxy below returns an error
 		}
-		if err := n.create(l); err != nil {
+		if err := n.createProxy(l); err != nil {
 			return fmt.Errorf("create link %s: %w", l.Name(), err)
 		}
 	}
 	return nil
 }
 
-// maintainInterval is how often MaintainLinks recreates missing links. Toxiproxy loses its links when it restarts, so
+// linkCheckInterval is how often MaintainLinks recreates missing links. Toxiproxy loses its links when it restarts, so
 // this bounds the resulting outage.
-const maintainInterval = time.Second
+const linkCheckInterval = time.Second
 
-// Remove deletes the named links and closes their connections.
-func (n *Network) Remove(ctx context.Context, names []string) error {
-	proxies, err := n.proxies()
+// RemoveLinks deletes the named links and closes their connections.
+func (n *Network) RemoveLinks(ctx context.Context, names []string) error {
+	proxies, err := n.fetchProxies()
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (n *Network) Remove(ctx context.Context, names []string) error {
 // MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
 func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
 	printed := ""
-	_ = poll.Until(ctx, maintainInterval, func() (bool, error) { // the only possible error is the cancellation of ctx
+	_ = poll.Until(ctx, linkCheckInterval, func() (bool, error) { // the only possible error is the cancellation of ctx
 		state := "every link is laid"
 		if err := n.EnsureLinks(ctx); err != nil {
 			state = err.Error()
@@ -90,8 +90,8 @@ func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// create adds the toxiproxy proxy for the link l. It enables the proxy only after setting its latency.
-func (n *Network) create(l topology.Link) error {
+// createProxy adds the toxiproxy proxy for the link l. It enables the proxy only after setting its latency.
+func (n *Network) createProxy(l topology.Link) error {
 	if l.Listen == "" {
 		return errors.New("topology.yaml gives it no listener")
 	}
@@ -106,8 +106,8 @@ func (n *Network) create(l topology.Link) error {
 	return p.Enable()
 }
 
-// forEachBetween calls do for each link between regions a and b.
-func (n *Network) forEachBetween(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
+// forEachLinkBetween calls do for each link between regions a and b.
+func (n *Network) forEachLinkBetween(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	for _, name := range []string{a, b} {
 		if known := n.topo.LinkEndpointNames(); !slices.Contains(known, name) {
 			return fmt.Errorf("unknown region %q: topology.yaml has %v", name, known)
@@ -124,7 +124,7 @@ func (n *Network) forEachBetween(ctx context.Context, a, b string, do func(topol
 
 // forEachLink calls do with each link and its proxy, and stops at the first error.
 func (n *Network) forEachLink(ctx context.Context, links []topology.Link, do func(topology.Link, *toxiproxy.Proxy) error) error {
-	proxies, err := n.proxies()
+	proxies, err := n.fetchProxies()
 	if err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (n *Network) forEachLink(ctx context.Context, links []topology.Link, do fun
 	return nil
 }
 
-func (n *Network) proxies() (map[string]*toxiproxy.Proxy, error) {
+func (n *Network) fetchProxies() (map[string]*toxiproxy.Proxy, error) {
 	proxies, err := n.client.Proxies()
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
 		return nil, fmt.Errorf("toxiproxy is not responding on %s: run `pangea up` (%w)", n.topo.Links.ToxiproxyAPI, transport.Err)

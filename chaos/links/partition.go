@@ -18,21 +18,21 @@ const (
 	OneWay                    // the first region's data does not reach the second
 )
 
-// Mode selects how a partitioned link fails: by refusing connections, or by silently dropping bytes.
-type Mode string
+// PartitionMode selects how a partitioned link fails: by refusing connections, or by silently dropping bytes.
+type PartitionMode string
 
 const (
-	Refuse    Mode = "refuse"    // connections are closed, and new ones refused
-	Blackhole Mode = "blackhole" // connections stay open and are accepted, but bytes are dropped
+	Refuse    PartitionMode = "refuse"    // connections are closed, and new ones refused
+	Blackhole PartitionMode = "blackhole" // connections stay open and are accepted, but bytes are dropped
 )
 
 // Partition cuts the links between regions a and b. With OneWay it only stops data from flowing from region a to region
 // b. Regions pull data, so those are the links that region b dials.
-func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mode) error {
+func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m PartitionMode) error {
 	if m != Refuse && m != Blackhole {
 		return fmt.Errorf("unknown mode %q: use %s or %s", m, Refuse, Blackhole)
 	}
-	return n.forEachBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
+	return n.forEachLinkBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
 		switch {
 		case d == OneWay && l.Dialer != b:
 			return nil
@@ -45,13 +45,13 @@ func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mod
 
 // Heal ends any partition between regions a and b. It closes connections that were blackholed.
 func (n *Network) Heal(ctx context.Context, a, b string) error {
-	return n.forEachBetween(ctx, a, b, heal)
+	return n.forEachLinkBetween(ctx, a, b, endPartition)
 }
 
 // blackhole makes the proxy drop all bytes while it accepts connections. A disabled proxy is enabled only after the
 // dropping is set up, so that nothing gets through.
 func blackhole(p *toxiproxy.Proxy) error {
-	for _, name := range []string{blackholeUp, blackholeDown} {
+	for _, name := range []string{upstreamBlackholeToxic, downstreamBlackholeToxic} {
 		if hasToxic(p, name) {
 			continue
 		}
@@ -60,35 +60,35 @@ func blackhole(p *toxiproxy.Proxy) error {
 			return err
 		}
 	}
-	return enable(p)
+	return enableProxy(p)
 }
 
-func heal(_ topology.Link, p *toxiproxy.Proxy) error {
-	if err := errors.Join(removeToxic(p, blackholeUp), removeToxic(p, blackholeDown)); err != nil {
+func endPartition(_ topology.Link, p *toxiproxy.Proxy) error {
+	if err := errors.Join(removeToxic(p, upstreamBlackholeToxic), removeToxic(p, downstreamBlackholeToxic)); err != nil {
 		return err
 	}
-	return enable(p)
+	return enableProxy(p)
 }
 
-func enable(p *toxiproxy.Proxy) error {
+func enableProxy(p *toxiproxy.Proxy) error {
 	if p.Enabled {
 		return nil
 	}
 	return p.Enable()
 }
 
-// Restore removes all partitions, added latency and bandwidth limits between regions a and b.
-func (n *Network) Restore(ctx context.Context, a, b string) error {
-	return n.forEachBetween(ctx, a, b, n.restore)
+// ClearFaults removes all partitions, added latency and bandwidth limits between regions a and b.
+func (n *Network) ClearFaults(ctx context.Context, a, b string) error {
+	return n.forEachLinkBetween(ctx, a, b, n.clearLinkFaults)
 }
 
-// RestoreAll removes all injected faults from all links.
-func (n *Network) RestoreAll(ctx context.Context) error {
-	return n.forEachLink(ctx, n.topo.AllLinks(), n.restore)
+// ClearAllFaults removes all injected faults from all links.
+func (n *Network) ClearAllFaults(ctx context.Context) error {
+	return n.forEachLink(ctx, n.topo.AllLinks(), n.clearLinkFaults)
 }
 
-// restore removes all faults from one link. It ends a partition last, so that traffic resumes with the configured
+// clearLinkFaults removes all faults from one link. It ends a partition last, so that traffic resumes with the configured
 // latency already in place.
-func (n *Network) restore(l topology.Link, p *toxiproxy.Proxy) error {
-	return errors.Join(removeToxic(p, limitUp), removeToxic(p, limitDown), n.resetLatency(l, p), heal(l, p))
+func (n *Network) clearLinkFaults(l topology.Link, p *toxiproxy.Proxy) error {
+	return errors.Join(removeToxic(p, upstreamBandwidthToxic), removeToxic(p, downstreamBandwidthToxic), n.resetLatency(l, p), endPartition(l, p))
 }

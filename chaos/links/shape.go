@@ -16,7 +16,7 @@ func (n *Network) SetLatency(ctx context.Context, a, b string, rtt, jitter time.
 	if rtt < 0 || jitter < 0 || jitter > rtt {
 		return fmt.Errorf("round trip %v with jitter %v: want 0 <= jitter <= round trip", rtt, jitter)
 	}
-	return n.forEachBetween(ctx, a, b, func(_ topology.Link, p *toxiproxy.Proxy) error { return setLatency(p, rtt, jitter) })
+	return n.forEachLinkBetween(ctx, a, b, func(_ topology.Link, p *toxiproxy.Proxy) error { return setLatency(p, rtt, jitter) })
 }
 
 // ResetLatency restores the configured round-trip time of every link.
@@ -34,8 +34,8 @@ func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
 	return errors.Join(
-		replaceToxic(p, latencyUp, "latency", toxiproxy.Attributes{"latency": up, "jitter": upJitter}),
-		replaceToxic(p, latencyDown, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
+		replaceToxic(p, upstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": up, "jitter": upJitter}),
+		replaceToxic(p, downstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
 }
 
 // LimitBandwidth limits each connection from region a to region b to the given rate, in kilobytes (1,000 bytes) per
@@ -46,14 +46,14 @@ func (n *Network) LimitBandwidth(ctx context.Context, a, b string, d Direction, 
 	if rate < 0 {
 		return fmt.Errorf("a limit of %d KB/s: want 0 or more", rate)
 	}
-	return n.forEachBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
+	return n.forEachLinkBetween(ctx, a, b, func(l topology.Link, p *toxiproxy.Proxy) error {
 		if d == BothWays || l.Dialer == a {
-			if err := setRateLimit(p, limitUp, rate); err != nil {
+			if err := setRateLimit(p, upstreamBandwidthToxic, rate); err != nil {
 				return err
 			}
 		}
 		if d == BothWays || l.Target == a {
-			return setRateLimit(p, limitDown, rate)
+			return setRateLimit(p, downstreamBandwidthToxic, rate)
 		}
 		return nil
 	})

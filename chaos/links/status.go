@@ -13,18 +13,18 @@ import (
 type Health string
 
 const (
-	Healthy    Health = "healthy"
-	Refused    Health = "refused"
-	Blackholed Health = "blackholed"
-	Missing    Health = "missing" // toxiproxy does not know the link
+	Healthy      Health = "healthy"
+	Refused      Health = "refused"
+	Blackholed   Health = "blackholed"
+	ProxyMissing Health = "missing" // toxiproxy does not know the link
 )
 
 // LinkState is the state of one link.
 type LinkState struct {
-	topology.Link                                // Link.Listen holds the address that the proxy actually listens on
-	RTT, Jitter                    time.Duration // the injected round-trip time and its jitter
-	UpstreamLimit, DownstreamLimit int64         // bandwidth limits to and from the target, in KB/s; 0 means unlimited
-	Health                         Health
+	topology.Link                                        // Link.Listen holds the address that the proxy actually listens on
+	RTT, Jitter                            time.Duration // the injected round-trip time and its jitter
+	UpstreamLimitKBps, DownstreamLimitKBps int64         // bandwidth limits to and from the target, in KB/s; 0 means unlimited
+	Health                                 Health
 }
 
 // Status returns the state of every link, ordered by name.
@@ -32,7 +32,7 @@ func (n *Network) Status(ctx context.Context) ([]LinkState, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	proxies, err := n.proxies()
+	proxies, err := n.fetchProxies()
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (n *Network) Status(ctx context.Context) ([]LinkState, error) {
 
 func linkState(l topology.Link, p *toxiproxy.Proxy) LinkState {
 	if p == nil {
-		return LinkState{Link: l, Health: Missing}
+		return LinkState{Link: l, Health: ProxyMissing}
 	}
 	s := LinkState{Link: l, Health: Healthy}
 	s.Listen = p.Listen
@@ -56,14 +56,14 @@ func linkState(l topology.Link, p *toxiproxy.Proxy) LinkState {
 			return n
 		}
 		switch t.Name {
-		case latencyUp, latencyDown:
+		case upstreamLatencyToxic, downstreamLatencyToxic:
 			s.RTT += time.Duration(number("latency")) * time.Millisecond
 			s.Jitter += time.Duration(number("jitter")) * time.Millisecond
-		case limitUp:
-			s.UpstreamLimit = int64(number("rate"))
-		case limitDown:
-			s.DownstreamLimit = int64(number("rate"))
-		case blackholeUp, blackholeDown:
+		case upstreamBandwidthToxic:
+			s.UpstreamLimitKBps = int64(number("rate"))
+		case downstreamBandwidthToxic:
+			s.DownstreamLimitKBps = int64(number("rate"))
+		case upstreamBlackholeToxic, downstreamBlackholeToxic:
 			s.Health = Blackholed
 		}
 	}

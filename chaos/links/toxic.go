@@ -10,12 +10,12 @@ import (
 // Names of a link's toxics, which are toxiproxy's fault filters. An upstream toxic affects the bytes that the dialing
 // region sends, and a downstream toxic the bytes that it receives.
 const (
-	latencyUp     = "latency_up"
-	latencyDown   = "latency_down"
-	limitUp       = "limit_up"
-	limitDown     = "limit_down"
-	blackholeUp   = "blackhole_up"
-	blackholeDown = "blackhole_down"
+	upstreamLatencyToxic     = "latency_up"
+	downstreamLatencyToxic   = "latency_down"
+	upstreamBandwidthToxic   = "limit_up"
+	downstreamBandwidthToxic = "limit_down"
+	upstreamBlackholeToxic   = "blackhole_up"
+	downstreamBlackholeToxic = "blackhole_down"
 )
 
 func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {

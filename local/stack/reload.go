@@ -71,7 +71,7 @@ func (s *Stack) updateLinks(ctx context.Context, previous map[string]string) err
 		}
 	}
 	network := links.Open(s.topo)
-	if err := network.Remove(ctx, changed); err != nil {
+	if err := network.RemoveLinks(ctx, changed); err != nil {
 		return err
 	}
 	return network.EnsureLinks(ctx)

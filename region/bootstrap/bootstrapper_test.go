@@ -95,7 +95,7 @@ func mute(ctx context.Context, _ io.Writer) error { <-ctx.Done(); return ctx.Err
 // A link that is cut with half of the snapshot across it ends the attempt, whether the
 // connection breaks or the bytes just vanish.
 func TestBootstrapper_LinkIsCut(t *testing.T) {
-	for _, mode := range []links.Mode{links.Refuse, links.Blackhole} {
+	for _, mode := range []links.PartitionMode{links.Refuse, links.Blackhole} {
 		t.Run(string(mode), func(t *testing.T) {
 			t.Parallel()
 			sent, cut := make(chan struct{}), make(chan struct{})
