@@ -37,7 +37,7 @@ func FuzzScenario(f *testing.F) {
 		}
 		var written strings.Builder
 		for _, step := range read.Steps {
-			fmt.Fprintln(&written, "at", step.At, step.Command)
+			fmt.Fprintln(&written, "at", step.StartOffset, step.Command)
 		}
 		read.Title = ""
 		if again, err := script.Parse("a", written.String(), w); err != nil || again.String() != read.String() || strings.Contains(read.String(), " \n") {

@@ -14,8 +14,8 @@ import (
 // healTimeout bounds the healing of faults after a scenario. It is long because a region may have to catch up.
 const healTimeout = 5 * time.Minute
 
-// ErrNotRecovered means that a process did not become ready again after a scenario.
-var ErrNotRecovered = errors.New("a part does not serve again")
+// ErrProcessNotRecovered means that a process did not become ready again after a scenario.
+var ErrProcessNotRecovered = errors.New("a part does not serve again")
 
 // Play runs the steps in order, with their times divided by speed, and prints each to out. It always heals the injected
 // faults before it returns. Cancellation of ctx is reported as an error.
@@ -44,9 +44,9 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 		case err != nil && s.ContinueOnError:
 			fmt.Fprintf(out, "left out: %s: %v\n", step.Command, err)
 		case err != nil:
-			return fmt.Errorf("%s: %s: %w", step.location, step.Command, err)
+			return fmt.Errorf("%s: %s: %w", step.fileAndLine, step.Command, err)
 		default:
-			s.Steps[i].Done = true
+			s.Steps[i].Succeeded = true
 			show.printStep(i)
 		}
 	}
@@ -66,7 +66,7 @@ func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
 			}
 			err := f.Heal(ctx)
 			if err != nil && f.HealWaitsForReady {
-				err = fmt.Errorf("%w: %w", ErrNotRecovered, err)
+				err = fmt.Errorf("%w: %w", ErrProcessNotRecovered, err)
 			}
 			if err != nil {
 				failed = append(failed, fmt.Errorf("repair it with `pangea chaos %s`: %w", f.HealCommand, err))

@@ -17,15 +17,15 @@ const redrawInterval = 200 * time.Millisecond
 
 // progressDisplay prints each finished step and, on a terminal, a countdown to the next step.
 type progressDisplay struct {
-	scenario  *Scenario
-	speed     float64
-	out       io.Writer
-	startedAt time.Time
-	bar       *progressbar.ProgressBar // nil unless out is a terminal
+	scenario      *Scenario
+	playbackSpeed float64
+	out           io.Writer
+	startedAt     time.Time
+	bar           *progressbar.ProgressBar // nil unless out is a terminal
 }
 
 func newProgressDisplay(out io.Writer, s *Scenario, speed float64) *progressDisplay {
-	sh := &progressDisplay{scenario: s, speed: speed, out: out, startedAt: time.Now()}
+	sh := &progressDisplay{scenario: s, playbackSpeed: speed, out: out, startedAt: time.Now()}
 	if s.Title != "" {
 		fmt.Fprintln(out, s.Title)
 	}
@@ -39,7 +39,7 @@ func newProgressDisplay(out io.Writer, s *Scenario, speed float64) *progressDisp
 
 // stepOffset returns the time from the start of the scenario to step i, adjusted for the playback speed.
 func (sh *progressDisplay) stepOffset(i int) time.Duration {
-	return time.Duration(float64(sh.scenario.Steps[i].At) / sh.speed)
+	return time.Duration(float64(sh.scenario.Steps[i].StartOffset) / sh.playbackSpeed)
 }
 
 // waitForStep waits until step i is due.

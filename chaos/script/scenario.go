@@ -14,20 +14,20 @@ import (
 
 // Scenario is a parsed and validated scenario file.
 type Scenario struct {
-	Title           string    // the first comment in the file
-	Load            string    // arguments of the file's "load" line, which configure the client load during "pangea nemesis"
-	Steps           []Step    // the steps in chronological order
-	ContinueOnError bool      // whether Play continues after a step fails
-	EndedAt         time.Time // when Play finished the last step, before healing began
+	Title             string    // the first comment in the file
+	LoadGeneratorArgs string    // arguments of the file's "load" line, which configure the client load during "pangea nemesis"
+	Steps             []Step    // the steps in chronological order
+	ContinueOnError   bool      // whether Play continues after a step fails
+	EndedAt           time.Time // when Play finished the last step, before healing began
 }
 
 // Step is one timed command of a scenario.
 type Step struct {
-	At       time.Duration // time since the start of the scenario
-	Command  string        // the command text, with white space normalized
-	Done     bool          // whether Play has run the step successfully
-	action   chaos.Action
-	location string // file:line
+	StartOffset time.Duration // time since the start of the scenario
+	Command     string        // the command text, with white space normalized
+	Succeeded   bool          // whether Play has run the step successfully
+	action      chaos.Action
+	fileAndLine string // file:line
 }
 
 // Load parses the scenario file at path and checks its region and process names against the stack w. It runs nothing.
@@ -71,7 +71,7 @@ func (s *Scenario) parseLine(w *chaos.World, place, text string) error {
 		return nil
 	}
 	if words[0] == "load" {
-		s.Load = strings.Join(words[1:], " ")
+		s.LoadGeneratorArgs = strings.Join(words[1:], " ")
 		return nil
 	}
 	if words[0] != "at" || len(words) < 3 {
@@ -81,14 +81,14 @@ func (s *Scenario) parseLine(w *chaos.World, place, text string) error {
 	if err != nil || at < 0 {
 		return fmt.Errorf("%q is not a duration: write it as 30s or 1m30s, from 0s on", words[1])
 	}
-	if n := len(s.Steps); n > 0 && at < s.Steps[n-1].At {
-		return fmt.Errorf("%v comes after %v: write the steps in the order of their times", at, s.Steps[n-1].At)
+	if n := len(s.Steps); n > 0 && at < s.Steps[n-1].StartOffset {
+		return fmt.Errorf("%v comes after %v: write the steps in the order of their times", at, s.Steps[n-1].StartOffset)
 	}
 	act, err := parseCommand(w, words[2:])
 	if err != nil {
 		return err
 	}
-	s.Steps = append(s.Steps, Step{At: at, Command: strings.Join(words[2:], " "), action: act, location: place})
+	s.Steps = append(s.Steps, Step{StartOffset: at, Command: strings.Join(words[2:], " "), action: act, fileAndLine: place})
 	return nil
 }
 
@@ -117,7 +117,7 @@ func (s *Scenario) String() string {
 		width = max(width, len(step.Command))
 	}
 	for _, step := range s.Steps {
-		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.At, width, step.Command, step.action.EffectDescription)
+		fmt.Fprintf(&b, "%6s  %-*s  %s\n", step.StartOffset, width, step.Command, step.action.EffectDescription)
 	}
 	return b.String()
 }

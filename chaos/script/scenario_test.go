@@ -82,7 +82,7 @@ at 90s pause postgres-eu`), w)
  1m30s  skew eu -200ms                     the clock of eu is 200ms behind
  1m30s  pause postgres-eu                  postgres-eu is suspended (kill -STOP)
 `
-	if got, end := s.String(), s.Steps[len(s.Steps)-1].At; got != want || end != 90*time.Second {
+	if got, end := s.String(), s.Steps[len(s.Steps)-1].StartOffset; got != want || end != 90*time.Second {
 		t.Errorf("got %v\n%s\nwant\n%s", end, got, want)
 	}
 }

@@ -14,16 +14,16 @@ import (
 // argsParser turns the arguments and flags of a chaos subcommand into an action.
 type argsParser func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error)
 
-// verb defines one chaos subcommand, such as "partition".
-type verb struct {
+// subcommand defines one chaos subcommand, such as "partition".
+type subcommand struct {
 	name, argsUsage, usage string
 	flags                  []cli.Flag
 	parse                  argsParser
 }
 
-// verbs returns the table of chaos subcommands. It builds a new table on each call, because flag objects keep their
+// subcommands returns the table of chaos subcommands. It builds a new table on each call, because flag objects keep their
 // parsed values.
-func verbs() []verb {
+func subcommands() []subcommand {
 	mode := &cli.StringFlag{Name: "mode", Usage: "refuse: connections are closed and refused; blackhole: they stay open, and bytes are dropped", Value: "refuse"}
 	hang := &cli.StringFlag{Name: "mode", Usage: "write: nothing is committed; answer: commits are durable, but not acknowledged; slow: each commit takes 100 ms more", Value: "write"}
 	jitter := &cli.StringFlag{Name: "jitter", Usage: "random variation of the round-trip time (default: the topology's)"}
@@ -31,7 +31,7 @@ func verbs() []verb {
 	damage := &cli.StringFlag{Name: "mode", Usage: "delete: remove the stream; cut: truncate it; garble: corrupt a byte; old: restore the saved copy", Value: "delete"}
 	within := &cli.DurationFlag{Name: "within", Usage: "stop waiting after this `TIME`", Value: 10 * time.Second}
 	now := &cli.BoolFlag{Name: "now", Usage: "do not wait until the process is ready"}
-	return []verb{
+	return []subcommand{
 		{"partition", "A B | 'A>B' | A", "cut the links between two regions, in one direction, or of one region", []cli.Flag{mode}, faultParserWithMode((*chaos.World).Partition)},
 		{"latency", "A B RTT | reset", "set the round trip between two regions", []cli.Flag{jitter}, parseLatency},
 		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, faultParser((*chaos.World).BandwidthFault)},
@@ -98,7 +98,7 @@ func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, e
 // world callback, parses its arguments into an action, and passes the action to the handle callback.
 func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), handle func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
-	for _, v := range verbs() {
+	for _, v := range subcommands() {
 		commands = append(commands, &cli.Command{
 			Name: v.name, Usage: v.usage, Flags: v.flags,
 			UsageText: strings.TrimSpace("chaos " + v.name + " " + v.argsUsage),
@@ -120,7 +120,7 @@ func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), h
 
 // WithShortUsageErrors makes root report an unknown verb or flag in one sentence instead of a page of help.
 func WithShortUsageErrors(root *cli.Command) *cli.Command {
-	root.Action = rejectUnknownVerb
+	root.Action = rejectUnknownSubcommand
 	for _, c := range append(root.Commands, root) {
 		c.HideHelpCommand = true
 		c.OnUsageError = func(_ context.Context, c *cli.Command, err error, _ bool) error {
@@ -130,7 +130,7 @@ func WithShortUsageErrors(root *cli.Command) *cli.Command {
 	return root
 }
 
-func rejectUnknownVerb(_ context.Context, root *cli.Command) error {
+func rejectUnknownSubcommand(_ context.Context, root *cli.Command) error {
 	var names []string
 	for _, c := range root.Commands {
 		names = append(names, c.Name)

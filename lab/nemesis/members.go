@@ -87,7 +87,7 @@ func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 			} else {
 				fmt.Fprintf(m.world.Out(), "%.1fs  %s: done\n", time.Since(begun).Seconds(), s.command)
 			}
-			m.done = append(m.done, script.Step{Command: s.command, Done: err == nil})
+			m.done = append(m.done, script.Step{Command: s.command, Succeeded: err == nil})
 		}
 	}()
 	return func() error {

@@ -48,7 +48,7 @@ func (p plan) sort() {
 func countFaults(steps []script.Step) map[string]int {
 	count := map[string]int{}
 	for _, s := range steps {
-		if s.Done && !isRepair(strings.Fields(s.Command)) {
+		if s.Succeeded && !isRepair(strings.Fields(s.Command)) {
 			count[faultKind(s.Command)]++
 		}
 	}

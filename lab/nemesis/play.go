@@ -137,7 +137,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
 		if err = end(); err != nil {
-			err = fmt.Errorf("%w: %w", script.ErrNotRecovered, err)
+			err = fmt.Errorf("%w: %w", script.ErrProcessNotRecovered, err)
 		}
 		s.EndedAt = time.Now()
 	}
@@ -147,7 +147,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 		return ctx.Err()
 	case op.violation != nil:
 		return op.violation
-	case errors.Is(err, script.ErrNotRecovered):
+	case errors.Is(err, script.ErrProcessNotRecovered):
 		return o.fail("a region serves again", err.Error())
 	case err != nil:
 		return err
@@ -226,12 +226,12 @@ func parse(name, text string, s *stack.Stack) (p plan, err error) {
 		return p, err
 	}
 	p.title = scenario.Title
-	if p.load, err = parseLoad(scenario.Load); err != nil {
+	if p.load, err = parseLoad(scenario.LoadGeneratorArgs); err != nil {
 		return p, err
 	}
 	for _, line := range scenario.Steps {
 		if !nothing {
-			p.steps = append(p.steps, step{line.At, line.Command})
+			p.steps = append(p.steps, step{line.StartOffset, line.Command})
 		}
 	}
 	p.sort()
