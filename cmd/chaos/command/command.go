@@ -66,7 +66,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "root", Usage: "`DIR` with topology.yaml, where the stack runs", Value: "."},
 			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as toxiproxy or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 		},
-		Commands: append(script.Commands(openWorld, runAction), playCommand(), statusCommand(), layCommand()),
+		Commands: append(script.Commands(openWorld, runAction), playCommand(), statusCommand(), createLinksCommand()),
 	}
 	for _, c := range root.Commands {
 		c.ShellComplete = stack.CompleteNames
@@ -121,7 +121,7 @@ func statusCommand() *cli.Command {
 	}
 }
 
-func layCommand() *cli.Command {
+func createLinksCommand() *cli.Command {
 	return &cli.Command{
 		Name: "lay", Usage: "create missing links in toxiproxy, with their latency", UsageText: "chaos lay",
 		Flags: []cli.Flag{&cli.BoolFlag{Name: "keep", Usage: "repeat it until stopped, as a restarted toxiproxy has no links"}},
