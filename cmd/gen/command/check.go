@@ -60,7 +60,7 @@ func checkCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to read from instead of the regions; repeatable"},
 			caFlag(),
 			program.JSONFlag(),
-			outFlag(),
+			outputDirFlag(),
 			topologyFlag(),
 		},
 		Action: runCheck,
@@ -71,7 +71,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 	if cmd.IsSet("out") && cmd.Args().Present() {
 		return errors.New("-out is where results are looked for if no RUN is named: leave out one of the two")
 	}
-	regions, err := targets(cmd)
+	regions, err := endpointsFromFlags(cmd)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 		}
 		regions = gen.Regions(top)
 	}
-	recorded := slices.ContainsFunc(cmd.Args().Slice(), isHistory)
+	recorded := slices.ContainsFunc(cmd.Args().Slice(), isHistoryPath)
 	switch {
 	case recorded && cmd.NArg() > 1:
 		return errors.New("a history is checked alone: name one")
@@ -94,7 +94,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 
 // checkCounters compares the counter values in the regions with the totals saved by earlier runs.
 func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint) error {
-	sums, err := readTallies(cmd)
+	sums, err := readCounterTotals(cmd)
 	if err != nil {
 		return err
 	}
@@ -113,8 +113,8 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 	return nil
 }
 
-// readTallies merges the counter totals of the result files given as arguments, or else of all result files in -out.
-func readTallies(cmd *cli.Command) (*measure.Tally, error) {
+// readCounterTotals merges the counter totals of the result files given as arguments, or else of all result files in -out.
+func readCounterTotals(cmd *cli.Command) (*measure.Tally, error) {
 	files := cmd.Args().Slice()
 	if len(files) == 0 {
 		var err error

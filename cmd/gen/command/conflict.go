@@ -73,7 +73,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 	}
 	report.Print(os.Stdout)
 	if file := cmd.String("json"); file != "" {
-		if err := writeLines(file, report.Verdicts); err != nil {
+		if err := writeJSONLines(file, report.Verdicts); err != nil {
 			return err
 		}
 	}
@@ -101,7 +101,7 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	return cfg, nil
 }
 
-func writeLines[T any](path string, lines []T) error {
+func writeJSONLines[T any](path string, lines []T) error {
 	f, err := os.Create(path)
 	if err != nil {
 		return fmt.Errorf("write the pairs: %w", err)

@@ -20,7 +20,7 @@ func topologyFlag() cli.Flag {
 	return &cli.StringFlag{Name: "topology", Value: "topology.yaml", Usage: "the description of the world"}
 }
 
-func outFlag() cli.Flag {
+func outputDirFlag() cli.Flag {
 	return &cli.StringFlag{Name: "out", Value: ".pangea/gen", Usage: "folder of the results of runs"}
 }
 
@@ -31,12 +31,12 @@ func caFlag() cli.Flag {
 	}
 }
 
-// targets returns one endpoint for each -target URL.
-func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
+// endpointsFromFlags returns one endpoint for each -target URL.
+func endpointsFromFlags(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	for _, url := range cmd.StringSlice("target") {
 		e := gen.Endpoint{Name: url, URL: url}
 		if strings.HasPrefix(strings.ToLower(url), "https:") {
-			if e.Credentials, err = credentials(cmd); err != nil {
+			if e.Credentials, err = loadCredentials(cmd); err != nil {
 				return nil, err
 			}
 		}
@@ -45,10 +45,10 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	return list, nil
 }
 
-// credentials returns the TLS configuration and bearer token for an https target. If the token comes from the
+// loadCredentials returns the TLS configuration and bearer token for an https target. If the token comes from the
 // credentials directory named in topology.yaml, only that directory's CA is trusted, so the token cannot leak to other
 // servers.
-func credentials(cmd *cli.Command) (*trust.CLIAccess, error) {
+func loadCredentials(cmd *cli.Command) (*trust.CLIAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenEnvVar))
 	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.TrustPath != "" {
 		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.MostPrivilegedToken(top.TrustDir()))

@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 )
 
-// isHistory reports whether path names the folder or history file of a recorded run.
-func isHistory(path string) bool {
+// isHistoryPath reports whether path names the folder or history file of a recorded run.
+func isHistoryPath(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir() || filepath.Ext(path) == filepath.Ext(history.HistoryFile)
 }

@@ -99,7 +99,7 @@ func runCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to send to instead of the routers; repeatable"},
 			caFlag(),
 			program.JSONFlag(),
-			outFlag(),
+			outputDirFlag(),
 			topologyFlag(),
 		},
 		Action: run,
@@ -107,7 +107,7 @@ func runCommand() *cli.Command {
 }
 
 func run(ctx context.Context, cmd *cli.Command) error {
-	cfg, err := config(cmd)
+	cfg, err := configFromFlags(cmd)
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func limitCPUUse() {
 	}
 }
 
-func config(cmd *cli.Command) (gen.Config, error) {
+func configFromFlags(cmd *cli.Command) (gen.Config, error) {
 	if cmd.Args().Present() {
 		return gen.Config{}, fmt.Errorf("%q is not a flag: see gen run --help", cmd.Args().First())
 	}
@@ -174,14 +174,14 @@ func config(cmd *cli.Command) (gen.Config, error) {
 		Sessions: cmd.Int("sessions"), HopProbability: cmd.Float("hop"), SendMinVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
 		MaxInFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
 	}
-	cfg.Workload.Prefix = cmp.Or(cfg.Workload.Prefix, defaultPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
+	cfg.Workload.Prefix = cmp.Or(cfg.Workload.Prefix, defaultKeyPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
 	err = setEndpoints(&cfg, cmd)
 	return cfg, err
 }
 
-// defaultPrefix returns the default key prefix. Recorded runs get a separate prefix, because the history checker would
+// defaultKeyPrefix returns the default key prefix. Recorded runs get a separate prefix, because the history checker would
 // report the writes of other runs as violations.
-func defaultPrefix(seed uint64, recorded bool) string {
+func defaultKeyPrefix(seed uint64, recorded bool) string {
 	if recorded {
 		return fmt.Sprintf("r%d-", seed)
 	}
@@ -191,7 +191,7 @@ func defaultPrefix(seed uint64, recorded bool) string {
 // setEndpoints sets the endpoints in cfg that receive the operations, and the regions that are polled for replication
 // lag.
 func setEndpoints(cfg *gen.Config, cmd *cli.Command) error {
-	if named, err := targets(cmd); err != nil || len(named) > 0 {
+	if named, err := endpointsFromFlags(cmd); err != nil || len(named) > 0 {
 		cfg.Targets = named
 		return err
 	}

@@ -27,7 +27,7 @@ func parse(t *testing.T, args []string) (cfg gen.Config) {
 	t.Helper()
 	command := runCommand()
 	command.Action = func(_ context.Context, cmd *cli.Command) (err error) {
-		cfg, err = config(cmd)
+		cfg, err = configFromFlags(cmd)
 		return err
 	}
 	if err := command.Run(t.Context(), append([]string{"run", "-target", "http://127.0.0.1:1"}, args...)); err != nil {
