@@ -78,7 +78,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), Logger: log,
 	}
-	if err := checkExposure(ctx, cfg, data); err != nil {
+	if err := checkPlaintextExposure(ctx, cfg, data); err != nil {
 		return err
 	}
 	n, err := node.New(ctx, cfg)
@@ -91,18 +91,18 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	}
 	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.DatabaseAddress())
 	program.NotifySystemd(log)
-	return run(ctx, n)
+	return runNode(ctx, n)
 }
 
-// resignTimeout bounds how long a stopping region waits for other regions to take over as leader for its handles
+// leadershipTransferTimeout bounds how long a stopping region waits for other regions to take over as leader for its handles
 // (unique names).
-const resignTimeout = 2 * time.Second
+const leadershipTransferTimeout = 2 * time.Second
 
-func run(ctx context.Context, n *node.Node) error {
+func runNode(ctx context.Context, n *node.Node) error {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	defer context.AfterFunc(ctx, func() {
-		leaving, cancel := context.WithTimeout(running, resignTimeout)
+		leaving, cancel := context.WithTimeout(running, leadershipTransferTimeout)
 		defer cancel()
 		n.Resign(leaving)
 		stop()

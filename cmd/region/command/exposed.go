@@ -17,12 +17,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// checkExposure guards against serving other machines without TLS and credentials by accident. It rejects such a
+// checkPlaintextExposure guards against serving other machines without TLS and credentials by accident. It rejects such a
 // configuration if the deployment is new, or if this region has used TLS before.
 //
 // An existing deployment without TLS only gets a warning, so that it can keep running and add regions (I16). "insecure:
 // true" in topology.yaml disables the check.
-func checkExposure(ctx context.Context, cfg node.Config, data string) error {
+func checkPlaintextExposure(ctx context.Context, cfg node.Config, data string) error {
 	exposed := cfg.Topology.FirstUnprotectedAddress()
 	if exposed == "" {
 		return nil
@@ -30,7 +30,7 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 	if _, err := os.Stat(filepath.Join(data, tlsMarkerFile)); err == nil {
 		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.InsecureExposureAdvice)
 	}
-	if founded, err := worldHasRun(ctx, cfg); err != nil {
+	if founded, err := anyRegionHasRun(ctx, cfg); err != nil {
 		return err
 	} else if !founded {
 		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.InsecureExposureAdvice)
@@ -52,9 +52,9 @@ func writeTLSMarker(world *topology.Topology, data string) error {
 	return os.WriteFile(filepath.Join(data, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
-// worldHasRun reports whether this region or any peer has run before. An existing stream directory or a responding peer
+// anyRegionHasRun reports whether this region or any peer has run before. An existing stream directory or a responding peer
 // proves that. Otherwise it checks whether the database is initialized, and waits for the database if necessary.
-func worldHasRun(ctx context.Context, cfg node.Config) (bool, error) {
+func anyRegionHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil
 	}
