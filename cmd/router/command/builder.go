@@ -22,12 +22,12 @@ import (
 
 // routerBuilder builds a router for each version of topology.yaml. It holds the state that outlives a reload.
 type routerBuilder struct {
-	cmd                 *cli.Command
-	region              topology.Region // the region's configuration at startup
-	address             net.Addr        // the address of the client listener
-	log                 *slog.Logger
-	reloads             *topology.ReloadFeed
-	requiredCredentials bool // whether any router built so far has required credentials
+	cmd                     *cli.Command
+	region                  topology.Region // the region's configuration at startup
+	listenAddress           net.Addr        // the address of the client listener
+	log                     *slog.Logger
+	reloads                 *topology.ReloadFeed
+	everRequiredCredentials bool // whether any router built so far has required credentials
 }
 
 // watchReloads builds a router for each reloaded topology.yaml and sends it on next, until ctx is done.
@@ -63,7 +63,7 @@ func (p *routerBuilder) rebuild(top *topology.Topology) (*router.Router, error) 
 		return nil, fmt.Errorf("the router address of %s is %s in %s, and this router listens on %s: to move it, restart it",
 			region.Name, next, p.cmd.String("topology"), now)
 	}
-	if exposed := top.FirstUnprotectedAddress(); exposed != "" && p.requiredCredentials {
+	if exposed := top.FirstUnprotectedAddress(); exposed != "" && p.everRequiredCredentials {
 		return nil, fmt.Errorf("anybody could use %s: write the key trust again, or insecure: true", exposed)
 	}
 	return p.build(top)
@@ -80,14 +80,14 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 		return nil, err
 	}
 	program.WarnIfExposed(p.log, top)
-	p.requiredCredentials = p.requiredCredentials || own.TLSRequired()
+	p.everRequiredCredentials = p.everRequiredCredentials || own.TLSRequired()
 	shown := console.Config{
-		Title: "router " + p.region.Name, Region: p.region.Name, FetchProxyLinks: linkStatusFetcher(top), ListenAddr: p.address, Trust: own,
+		Title: "router " + p.region.Name, Region: p.region.Name, FetchProxyLinks: linkStatusFetcher(top), ListenAddr: p.listenAddress, Trust: own,
 		ChaosProgram: p.cmd.String("console-faults"), StackDir: filepath.Dir(p.cmd.String("topology")), Log: p.log,
 		PinnedPrefixes: func() region.Pins { return r.Pins() }, // the router r is assigned on return, before the console can call this function
 	}
 	if shown.ChaosProgram != "" {
-		shown.GenerateLoad = demoLoad(top)
+		shown.GenerateLoad = demoLoadRunner(top)
 	}
 	page, err := console.New(shown, top)
 	if err != nil {

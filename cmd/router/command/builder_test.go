@@ -243,7 +243,7 @@ func TestRouter_WarnsOfAWorldWithoutTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said strings.Builder
-		p := &routerBuilder{cmd: New(), region: top.Regions[0], address: &net.TCPAddr{}, log: slog.New(slog.NewTextHandler(&said, nil))}
+		p := &routerBuilder{cmd: New(), region: top.Regions[0], listenAddress: &net.TCPAddr{}, log: slog.New(slog.NewTextHandler(&said, nil))}
 		if _, err := p.build(top); err != nil || strings.Contains(said.String(), "no TLS") != warns {
 			t.Errorf("%s: the log says %q: %v", text, &said, err)
 		}

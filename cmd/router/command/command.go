@@ -75,7 +75,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	defer ln.Close()
-	p := &routerBuilder{cmd: c, region: region, address: ln.Addr(), log: log, reloads: reloads}
+	p := &routerBuilder{cmd: c, region: region, listenAddress: ln.Addr(), log: log, reloads: reloads}
 	r, err := p.build(top)
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	log.Info("serving", "address", ln.Addr())
 	program.NotifySystemd(log)
 	next := make(chan *router.Router)
-	return runAll(ctx,
+	return runConcurrently(ctx,
 		func(ctx context.Context) error { return router.Serve(ctx, ln, r, next) },
 		func(ctx context.Context) error { return p.watchReloads(ctx, next) })
 }
@@ -100,8 +100,8 @@ func listen(region topology.Region, file string) (net.Listener, error) {
 	return ln, nil
 }
 
-// runAll runs the actors concurrently and waits for them. The first error cancels the others, and is returned.
-func runAll(ctx context.Context, actors ...func(context.Context) error) error {
+// runConcurrently runs the actors concurrently and waits for them. The first error cancels the others, and is returned.
+func runConcurrently(ctx context.Context, actors ...func(context.Context) error) error {
 	g, running := errgroup.WithContext(ctx)
 	for _, actor := range actors {
 		g.Go(func() error { return actor(running) })

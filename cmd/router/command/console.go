@@ -50,7 +50,7 @@ func serveConsoleOnly(ctx context.Context, c *cli.Command, address string, log *
 	server := &http.Server{Handler: consoleHandler(page), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	log.Info("serving the console", "address", ln.Addr())
 	program.NotifySystemd(log)
-	return runAll(ctx, page.Run, own.WatchCredentialFiles,
+	return runConcurrently(ctx, page.Run, own.WatchCredentialFiles,
 		func(context.Context) error { return own.Serve(server, ln) },
 		func(ctx context.Context) error {
 			<-ctx.Done() // cancellation also makes the console close its event streams

@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// demoLoad returns the function behind the console's load button. It sends a light load to all routers, with few enough
+// demoLoadRunner returns the function behind the console's load button. It sends a light load to all routers, with few enough
 // keys that writes on the two sides of a partition conflict.
-func demoLoad(top *topology.Topology) func(context.Context) error {
+func demoLoadRunner(top *topology.Topology) func(context.Context) error {
 	return func(ctx context.Context) error {
 		mix, err := workload.ParseMix(workload.DefaultMix)
 		if err != nil {
