@@ -42,7 +42,7 @@ func run(ctx context.Context, c *cli.Command) error {
 		fmt.Fprintf(c.Root().Writer, "toxiproxy-server version %s\n", toxiproxy.Version)
 		return nil
 	}
-	log := logger()
+	log := newLogger()
 	metrics := toxiproxy.NewMetricsContainer(prometheus.NewRegistry())
 	if c.Bool("proxy-metrics") {
 		metrics.ProxyMetrics = collectors.NewProxyMetricCollectors()
@@ -67,8 +67,8 @@ func run(ctx context.Context, c *cli.Command) error {
 	return nil
 }
 
-// logger returns a logger with the level in $LOG_LEVEL. By default it logs everything.
-func logger() zerolog.Logger {
+// newLogger returns a logger with the level in $LOG_LEVEL. By default it logs everything.
+func newLogger() zerolog.Logger {
 	log := zerolog.New(os.Stdout).With().Timestamp().Logger()
 	level, err := zerolog.ParseLevel(cmp.Or(os.Getenv("LOG_LEVEL"), "trace"))
 	if err != nil {
