@@ -18,7 +18,7 @@ const grafanaProfileEnv = "COMPOSE_PROFILES=boards"
 // dockerCommand returns a command that runs docker with args in the root of the checkout.
 func (s *Stack) dockerCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "docker", args...)
-	cmd.Dir = s.root
+	cmd.Dir = s.rootDir
 	cmd.Env = append([]string{grafanaProfileEnv}, os.Environ()...) // a value in the caller's environment comes later and takes precedence
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	return cmd
@@ -26,11 +26,11 @@ func (s *Stack) dockerCommand(ctx context.Context, args ...string) *exec.Cmd {
 
 // composeArgs prefixes args with the docker arguments that select this checkout's Compose file.
 func (s *Stack) composeArgs(args ...string) []string {
-	return append([]string{"compose", "--file", filepath.Join(s.root, "compose", "compose.yaml")}, args...)
+	return append([]string{"compose", "--file", filepath.Join(s.rootDir, "compose", "compose.yaml")}, args...)
 }
 
-// streamCompose runs docker compose with its output connected to out and errs.
-func (s *Stack) streamCompose(ctx context.Context, out, errs io.Writer, args ...string) error {
+// runComposeStreaming runs docker compose with its output connected to out and errs.
+func (s *Stack) runComposeStreaming(ctx context.Context, out, errs io.Writer, args ...string) error {
 	if err := s.checkDocker(ctx); err != nil {
 		return err
 	}

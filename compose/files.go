@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 )
 
-// CheckMounts returns an error if a mounted file is not readable by the containers' users, as happens with a strict
+// CheckMountsReadable returns an error if a mounted file is not readable by the containers' users, as happens with a strict
 // umask.
-func (s *Stack) CheckMounts() error {
+func (s *Stack) CheckMountsReadable() error {
 	for _, mounted := range []string{"topology.yaml", "local/postgres/tuning.conf", "compose/prometheus.yml", "dashboards/prometheus", "dashboards/provisioning", "dashboards/grafana"} {
-		err := filepath.WalkDir(filepath.Join(s.root, mounted), func(path string, _ fs.DirEntry, err error) error {
+		err := filepath.WalkDir(filepath.Join(s.rootDir, mounted), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil {
 				return err
 			}
@@ -22,7 +22,7 @@ func (s *Stack) CheckMounts() error {
 				return err
 			}
 			if info.Mode()&0o004 == 0 || info.IsDir() && info.Mode()&0o001 == 0 {
-				return fmt.Errorf("containers have users of their own, who may not read %s: allow it with `chmod -R o+rX %s`", path, s.root)
+				return fmt.Errorf("containers have users of their own, who may not read %s: allow it with `chmod -R o+rX %s`", path, s.rootDir)
 			}
 			return nil
 		})
@@ -33,9 +33,9 @@ func (s *Stack) CheckMounts() error {
 	return nil
 }
 
-// makeClockDir creates the directory for clock skew files, which would belong to root if Docker created it.
-func (s *Stack) makeClockDir() error {
-	dir := filepath.Join(s.root, ".pangea", "clock")
+// makeClockSkewDir creates the directory for clock skew files, which would belong to root if Docker created it.
+func (s *Stack) makeClockSkewDir() error {
+	dir := filepath.Join(s.rootDir, ".pangea", "clock")
 	err := os.MkdirAll(dir, 0o755)
 	if err == nil {
 		err = os.Chmod(dir, 0o755) // override the umask: regions read the directory as another user
@@ -49,7 +49,7 @@ func (s *Stack) makeClockDir() error {
 // MakeSecrets creates missing passwords in compose/secrets: one for each database, and one for
 // Grafana's administrator.
 func (s *Stack) MakeSecrets() error {
-	dir := filepath.Join(s.root, "compose", "secrets")
+	dir := filepath.Join(s.rootDir, "compose", "secrets")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the directory of secrets: %w", err)
 	}

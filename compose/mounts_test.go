@@ -31,13 +31,13 @@ func TestCheckMounts_NamesWhatOthersMayNotRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := stack.CheckMounts(); err != nil {
+	if err := stack.CheckMountsReadable(); err != nil {
 		t.Fatal(err)
 	}
 	for _, path := range mounted {
 		path = filepath.Join(root, path)
 		mode(t, path, func(m fs.FileMode) fs.FileMode { return m &^ 0o007 })
-		if err := stack.CheckMounts(); err == nil || !strings.Contains(err.Error(), path) {
+		if err := stack.CheckMountsReadable(); err == nil || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s is private: %v", path, err)
 		}
 		mode(t, path, func(m fs.FileMode) fs.FileMode { return m | 0o005 })

@@ -17,8 +17,8 @@ const dockerTimeout = 20 * time.Second
 // snapshot.
 const startTimeout = 15 * time.Minute
 
-// project is the prefix of all containers, networks and volumes, as in compose.yaml.
-const project = "pangea"
+// composeProjectName is the prefix of all containers, networks and volumes, as in compose.yaml.
+const composeProjectName = "pangea"
 
 // PartNames returns the services that faults can target, in starting order. The names match those of the local stack.
 func (s *Stack) PartNames() []string {
@@ -31,8 +31,8 @@ func (s *Stack) PartNames() []string {
 	return names
 }
 
-// Exists reports whether this checkout has containers, running or not.
-func (s *Stack) Exists(ctx context.Context) bool {
+// HasContainers reports whether this checkout has containers, running or not.
+func (s *Stack) HasContainers(ctx context.Context) bool {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return false
 	}
@@ -43,7 +43,7 @@ func (s *Stack) Exists(ctx context.Context) bool {
 // Kill sends SIGKILL to the named container, which Docker does not restart. Killing a dead container is not an error.
 func (s *Stack) Kill(part string) error {
 	state, err := s.containerState(part)
-	if err != nil || !alive(state) {
+	if err != nil || !isAliveState(state) {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
@@ -114,7 +114,7 @@ func (s *Stack) healthCheckArgs(ctx context.Context, part string) ([]string, err
 // Alive reports whether the named container is running or paused. It returns false if Docker does not respond.
 func (s *Stack) Alive(part string) bool {
 	state, _ := s.containerState(part)
-	return alive(state)
+	return isAliveState(state)
 }
 
 // Paused reports whether the named container is suspended.
@@ -123,7 +123,7 @@ func (s *Stack) Paused(part string) bool {
 	return state == "paused"
 }
 
-func alive(state string) bool {
+func isAliveState(state string) bool {
 	return state == "running" || state == "restarting" || state == "paused"
 }
 
@@ -133,7 +133,7 @@ func (s *Stack) containerState(part string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
 	return s.runDocker(ctx, "ps", "--all", "--format", "{{.State}}",
-		"--filter", "label=com.docker.compose.project="+project, "--filter", "label=com.docker.compose.service="+part)
+		"--filter", "label=com.docker.compose.project="+composeProjectName, "--filter", "label=com.docker.compose.service="+part)
 }
 
 // Destroy kills a region and its Postgres, and deletes their containers and volumes.
@@ -150,7 +150,7 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 	if _, err := s.runCompose(ctx, append([]string{"rm", "--force"}, parts...)...); err != nil {
 		return err
 	}
-	for _, volume := range volumes(region) {
+	for _, volume := range regionVolumeNames(region) {
 		if _, err := s.runDocker(ctx, "volume", "rm", "--force", volume); err != nil {
 			return fmt.Errorf("remove the data of %s: %w", region, err)
 		}
@@ -162,11 +162,11 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 func (s *Stack) HasData(region string) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	_, err := s.runDocker(ctx, "volume", "inspect", volumes(region)[0])
+	_, err := s.runDocker(ctx, "volume", "inspect", regionVolumeNames(region)[0])
 	return err == nil
 }
 
-// volumes returns the names of a region's database volume and stream volume, in that order.
-func volumes(region string) []string {
-	return []string{project + "_postgres-" + region, project + "_stream-" + region}
+// regionVolumeNames returns the names of a region's database volume and stream volume, in that order.
+func regionVolumeNames(region string) []string {
+	return []string{composeProjectName + "_postgres-" + region, composeProjectName + "_stream-" + region}
 }

@@ -15,7 +15,7 @@ import (
 func (s *Stack) Pids() (map[string]int, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	ids, err := s.runDocker(ctx, "ps", "--quiet", "--filter", "label=com.docker.compose.project="+project)
+	ids, err := s.runDocker(ctx, "ps", "--quiet", "--filter", "label=com.docker.compose.project="+composeProjectName)
 	if err != nil || ids == "" {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 
 // Stack controls the Docker Compose containers that run Pangea from one source checkout.
 type Stack struct {
-	root string
-	topo *topology.Topology
+	rootDir string
+	topo    *topology.Topology
 }
 
 // Open reads topology.yaml in root and returns its Stack. It does not contact Docker.
@@ -26,7 +26,7 @@ func Open(root string) (*Stack, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Stack{root: root, topo: topo}, nil
+	return &Stack{rootDir: root, topo: topo}, nil
 }
 
 // Up builds Pangea's image, starts the containers that are not running, and waits until all are healthy.
@@ -34,12 +34,12 @@ func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
 	if s.topo.TrustPath != "" {
 		return errors.New("topology.yaml has the key trust, and the containers have no certificates: take the key out, or run this world with `pangea up`")
 	}
-	for _, prepare := range []func() error{s.CheckMounts, s.MakeSecrets, s.makeClockDir} {
+	for _, prepare := range []func() error{s.CheckMountsReadable, s.MakeSecrets, s.makeClockSkewDir} {
 		if err := prepare(); err != nil {
 			return err
 		}
 	}
-	return s.streamCompose(ctx, out, errs, "up", "--detach", "--build", "--wait")
+	return s.runComposeStreaming(ctx, out, errs, "up", "--detach", "--build", "--wait")
 }
 
 // Down stops and removes the containers, and with deleteData their volumes.
@@ -48,5 +48,5 @@ func (s *Stack) Down(ctx context.Context, deleteData bool, out, errs io.Writer) 
 	if deleteData {
 		args = append(args, "--volumes")
 	}
-	return s.streamCompose(ctx, out, errs, args...)
+	return s.runComposeStreaming(ctx, out, errs, args...)
 }

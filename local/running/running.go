@@ -28,7 +28,7 @@ func Detect(ctx context.Context, local *stack.Stack, root string) (Processes, er
 	if err != nil {
 		return nil, err
 	}
-	if containers.Exists(ctx) {
+	if containers.HasContainers(ctx) {
 		return containerProcesses{containers, local}, nil
 	}
 	return local, nil
