@@ -81,9 +81,9 @@ func (w *world) load(t *testing.T, ctx context.Context) <-chan *gen.Result {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 100_000, Zipf: 1.1, Mix: mix, Reads: 30},
-		Rate:     100, Duration: 10 * time.Minute, // it is stopped before
-		Targets: gen.Routers(w.Topology),
+		Workload:     workload.Config{Seed: 1, Keys: 100_000, Zipf: 1.1, Mix: mix, Reads: 30},
+		OpsPerSecond: 100, Duration: 10 * time.Minute, // it is stopped before
+		Targets: gen.RouterEndpoints(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func (w *world) conflicts(t *testing.T) {
 	t.Helper()
 	c, err := conflict.New(conflict.Config{
 		Seed: 1, Class: workload.Profile, Pairs: 300, Rate: 50,
-		Regions: gen.Regions(w.Topology),
+		Regions: gen.RegionEndpoints(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)

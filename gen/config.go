@@ -15,8 +15,8 @@ import (
 type Config struct {
 	Workload workload.Config `json:"workload"`
 
-	// Rate is the number of operations scheduled per second. It is required.
-	Rate float64 `json:"rate"`
+	// OpsPerSecond is the number of operations scheduled per second. It is required.
+	OpsPerSecond float64 `json:"rate"`
 
 	// Duration is how long operations are scheduled. It is required.
 	Duration time.Duration `json:"duration_ns"`
@@ -25,17 +25,17 @@ type Config struct {
 	// OtherTargetProbability diverts it.
 	Targets []Endpoint `json:"places"`
 
-	// Sessions is the number of simulated clients per target. Operations are assigned round-robin, and a session does
+	// SessionsPerTarget is the number of simulated clients per target. Operations are assigned round-robin, and a session does
 	// not wait for its previous response. Defaults to 10.
-	Sessions int `json:"sessions"`
+	SessionsPerTarget int `json:"sessions"`
 
-	// HopProbability is the probability that a simulated client sends an operation to a target other than its usual
+	// OtherTargetProbability is the probability that a simulated client sends an operation to a target other than its usual
 	// one. The random seed determines which operations are diverted.
-	HopProbability float64 `json:"hop,omitempty"`
+	OtherTargetProbability float64 `json:"hop,omitempty"`
 
-	// SendMinVector makes each session send the highest version vector that it has seen, so that no region responds
+	// SendMinVersionVector makes each session send the highest version vector that it has seen, so that no region responds
 	// with older data.
-	SendMinVector bool `json:"vector,omitempty"`
+	SendMinVersionVector bool `json:"vector,omitempty"`
 
 	// VaryReadRoutes spreads reads over the API's read routes. Half then use list requests, a quarter POST /read, and a
 	// quarter a plain GET.
@@ -44,9 +44,9 @@ type Config struct {
 	// Regions are polled for their replication lag during the run. Defaults to none.
 	Regions []Endpoint `json:"regions"`
 
-	// Ack is the X-Ack header of writes, which says where a write must be stored before it is acknowledged: local, peer
+	// AckLevel is the X-Ack header of writes, which says where a write must be stored before it is acknowledged: local, peer
 	// or all. If it is empty, the regions use peer for handles (unique names) and local otherwise.
-	Ack string `json:"ack,omitempty"`
+	AckLevel string `json:"ack,omitempty"`
 
 	// MaxInFlight limits the operations that await a response. Defaults to 10,000.
 	MaxInFlight int `json:"in_flight"`
@@ -54,10 +54,10 @@ type Config struct {
 	// Timeout limits each request, counted from when it is sent. Defaults to 5 s.
 	Timeout time.Duration `json:"timeout_ns"`
 
-	// RetryFor is how long a write with an unknown outcome is retried with the same Idempotency-Key. Defaults to no
+	// RetryWindow is how long a write with an unknown outcome is retried with the same Idempotency-Key. Defaults to no
 	// retries. A region that loses its database also loses its idempotency keys, and may then apply a retry a second
 	// time.
-	RetryFor time.Duration `json:"repeat_ns,omitempty"`
+	RetryWindow time.Duration `json:"repeat_ns,omitempty"`
 
 	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
@@ -69,42 +69,42 @@ type Config struct {
 const keyRotationPeriod = 15 * time.Second
 
 func (c Config) withDefaults() Config {
-	c.Sessions = cmp.Or(c.Sessions, 10)
+	c.SessionsPerTarget = cmp.Or(c.SessionsPerTarget, 10)
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
 	if w := &c.Workload; w.Deletions+w.Expiries+w.Atomic > 0 {
-		w.OpsPerKeyRotation = cmp.Or(w.OpsPerKeyRotation, uint64(c.Rate*keyRotationPeriod.Seconds()))
+		w.OpsPerKeyRotation = cmp.Or(w.OpsPerKeyRotation, uint64(c.OpsPerSecond*keyRotationPeriod.Seconds()))
 	}
 	return c
 }
 
 func (c Config) validate() error {
 	switch {
-	case !(c.Rate > 0) || c.Rate > 1e6:
-		return fmt.Errorf("rate: %v operations per second: want more than 0, at most a million", c.Rate)
+	case !(c.OpsPerSecond > 0) || c.OpsPerSecond > 1e6:
+		return fmt.Errorf("rate: %v operations per second: want more than 0, at most a million", c.OpsPerSecond)
 	case c.Duration <= 0:
 		return fmt.Errorf("duration: %v: want more than 0", c.Duration)
-	case c.operations() == 0:
-		return fmt.Errorf("duration: no operation is due within %v at %v per second", c.Duration, c.Rate)
-	case !slices.Contains([]string{"", "local", "peer", "all"}, c.Ack):
-		return fmt.Errorf("ack: %q: want local, peer or all", c.Ack)
+	case c.operationCount() == 0:
+		return fmt.Errorf("duration: no operation is due within %v at %v per second", c.Duration, c.OpsPerSecond)
+	case !slices.Contains([]string{"", "local", "peer", "all"}, c.AckLevel):
+		return fmt.Errorf("ack: %q: want local, peer or all", c.AckLevel)
 	case len(c.Targets) == 0:
 		return errors.New("no router to send to: name one with -target, or a topology that has some")
-	case c.Sessions < 0:
-		return fmt.Errorf("sessions: %d: want at least 1", c.Sessions)
-	case !(c.HopProbability >= 0 && c.HopProbability <= 1):
-		return fmt.Errorf("hop: %v: want a probability of 0 to 1", c.HopProbability)
-	case c.HopProbability > 0 && len(c.Targets) < 2:
+	case c.SessionsPerTarget < 0:
+		return fmt.Errorf("sessions: %d: want at least 1", c.SessionsPerTarget)
+	case !(c.OtherTargetProbability >= 0 && c.OtherTargetProbability <= 1):
+		return fmt.Errorf("hop: %v: want a probability of 0 to 1", c.OtherTargetProbability)
+	case c.OtherTargetProbability > 0 && len(c.Targets) < 2:
 		return errors.New("hop: a client needs a second place to go to")
 	case c.MaxInFlight < 0:
 		return fmt.Errorf("in flight: %d: want at least 1", c.MaxInFlight)
 	case c.Timeout < 0:
 		return fmt.Errorf("timeout: %v: want more than 0", c.Timeout)
-	case c.RetryFor < 0:
-		return fmt.Errorf("repeat: %v: want at least 0", c.RetryFor)
+	case c.RetryWindow < 0:
+		return fmt.Errorf("repeat: %v: want at least 0", c.RetryWindow)
 	}
 	return nil
 }
 
-// operations returns the number of operations scheduled in the run.
-func (c Config) operations() uint64 { return uint64(c.Rate * c.Duration.Seconds()) }
+// operationCount returns the number of operations scheduled in the run.
+func (c Config) operationCount() uint64 { return uint64(c.OpsPerSecond * c.Duration.Seconds()) }

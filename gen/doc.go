@@ -6,7 +6,7 @@
 //	                                                    └▶ history: all of it, if it is recorded
 //
 // Guarantees: the load is an open loop. Each operation is scheduled by the rate alone, regardless of earlier responses,
-// and its latency counts from its scheduled time. An operation is sent once, except under Config.RetryFor and for
+// and its latency counts from its scheduled time. An operation is sent once, except under Config.RetryWindow and for
 // batches that claim handles. Delays in the generator itself are reported separately.
 //
 // Failure handling: a failed operation is counted, and never fails the run. A cancelled run stops sending, waits for

@@ -24,13 +24,13 @@ func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
 	return client.NewWithCredentials(e.URL, timeout, *e.Credentials)
 }
 
-// Regions returns the endpoints of the regions themselves, which bypass the routers.
-func Regions(world *topology.Topology) []Endpoint {
+// RegionEndpoints returns the endpoints of the regions themselves, which bypass the routers.
+func RegionEndpoints(world *topology.Topology) []Endpoint {
 	return endpoints(world, func(r topology.Region) string { return r.HTTP })
 }
 
-// Routers returns the endpoint of each region's router.
-func Routers(world *topology.Topology) []Endpoint {
+// RouterEndpoints returns the endpoint of each region's router.
+func RouterEndpoints(world *topology.Topology) []Endpoint {
 	return endpoints(world, func(r topology.Region) string { return r.Router })
 }
 

@@ -18,25 +18,25 @@ func TestSampler_DistinguishesRisingFromFlat(t *testing.T) {
 			"us":{"entries":0,"writes":0,"seconds":0}}}`, asked, 10*asked, 0.1*float64(asked))
 	}))
 	defer us.Close()
-	s, err := newSampler([]Endpoint{{Name: "us", URL: us.URL}, {Name: "dead", URL: "http://127.0.0.1:1"}})
+	s, err := newLagSampler([]Endpoint{{Name: "us", URL: us.URL}, {Name: "dead", URL: "http://127.0.0.1:1"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range 9 {
-		s.sample()
+		s.pollRegions()
 	}
 	for _, c := range s.regions {
 		c.Close()
 	}
-	report := s.report()
+	report := s.buildReport()
 	if len(report.Links) != 2 {
 		t.Fatalf("got %+v, want two links", report.Links)
 	}
 	ap, eu := report.Links[0], report.Links[1]
-	if ap.Rising || ap.LastThird.Entries != 3 || ap.Max.Writes != 90 {
+	if ap.IsRising || ap.LastThirdMean.Entries != 3 || ap.MaxBacklog.Writes != 90 {
 		t.Errorf("ap: got %+v, want a flat lag of 3 entries", ap)
 	}
-	if !eu.Rising || eu.FirstThird.Writes != 20 || eu.LastThird.Writes != 80 || eu.Max.Writes != 90 {
+	if !eu.IsRising || eu.FirstThirdMean.Writes != 20 || eu.LastThirdMean.Writes != 80 || eu.MaxBacklog.Writes != 90 {
 		t.Errorf("eu: got %+v, want it rising from 20 to 80 writes", eu)
 	}
 	var out strings.Builder

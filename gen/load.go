@@ -17,21 +17,21 @@ import (
 
 // Load is one run of the generator. It cannot be reused.
 type Load struct {
-	cfg      Config
-	workload *workload.Workload
-	clients  []*client.Client // one client per target
-	picker   *targetPicker
-	sessions []session
-	lag      *sampler
-	recorder *measure.Recorder // set by Run
-	history  *history.Writer   // nil unless the run is recorded
+	cfg        Config
+	workload   *workload.Workload
+	clients    []*client.Client // one client per target
+	picker     *targetPicker
+	sessions   []clientSession
+	lagSampler *lagSampler
+	recorder   *measure.Recorder // set by Run
+	history    *history.Writer   // nil unless the run is recorded
 
-	firstSession int // offset of this load's session numbers in a history shared with other loads
+	firstSessionID int // offset of this load's session numbers in a history shared with other loads
 
-	senders   *senderPool
-	bodies    sync.Pool // pool of *bytes.Buffer for response bodies
-	saturated uint64    // number of operations that had to wait because all sender goroutines were busy
-	blocked   time.Duration
+	senders                *senderPool
+	bodyBufferPool         sync.Pool // pool of *bytes.Buffer for response bodies
+	opsDelayedBySaturation uint64    // number of operations that had to wait because all sender goroutines were busy
+	senderWaitTime         time.Duration
 }
 
 // New validates cfg and returns a Load. It sends no requests.
@@ -40,9 +40,9 @@ func New(cfg Config) (*Load, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	l := &Load{cfg: cfg, picker: newTargetPicker(cfg), sessions: make([]session, cfg.Sessions*len(cfg.Targets))}
+	l := &Load{cfg: cfg, picker: newTargetPicker(cfg), sessions: make([]clientSession, cfg.SessionsPerTarget*len(cfg.Targets))}
 	l.senders = newSenderPool(cfg.MaxInFlight, l.send)
-	l.bodies.New = func() any { return new(bytes.Buffer) }
+	l.bodyBufferPool.New = func() any { return new(bytes.Buffer) }
 	var err error
 	if l.workload, err = workload.New(cfg.Workload); err != nil {
 		return nil, err
@@ -54,36 +54,36 @@ func New(cfg Config) (*Load, error) {
 		}
 		l.clients = append(l.clients, c)
 	}
-	l.lag, err = newSampler(cfg.Regions)
+	l.lagSampler, err = newLagSampler(cfg.Regions)
 	return l, err
 }
 
 // Run sends the load and returns its result. Cancelling ctx ends the run early, and the result then covers the
 // operations sent so far.
 func (l *Load) Run(ctx context.Context) *Result {
-	l.connect()
+	l.preconnect()
 	start, before := time.Now(), cpuTime()
-	l.recorder = measure.NewRecorder(start, names(l.cfg.Targets))
+	l.recorder = measure.NewRecorder(start, endpointNames(l.cfg.Targets))
 	stopWatching := l.startMonitoring(ctx, start)
-	Pace(ctx, start, l.cfg.Rate, l.cfg.operations(), func(i uint64, due time.Time) {
+	SendAtRate(ctx, start, l.cfg.OpsPerSecond, l.cfg.operationCount(), func(i uint64, due time.Time) {
 		l.dispatch(ctx, l.workload.At(i), due)
 	})
 	elapsed, backlog := time.Since(start), l.senders.inFlightCount()
-	l.senders.finish() // wait for the requests in flight, so that the result includes every outcome
+	l.senders.closeAndWait() // wait for the requests in flight, so that the result includes every outcome
 	stopWatching()
 	for _, c := range l.clients {
 		c.Close()
 	}
-	report := l.recorder.Report(l.cfg.Rate, start, elapsed)
-	report.Pacing.Saturated, report.Pacing.Blocked, report.Pacing.Backlog = l.saturated, l.blocked, backlog
+	report := l.recorder.Report(l.cfg.OpsPerSecond, start, elapsed)
+	report.Pacing.Saturated, report.Pacing.Blocked, report.Pacing.Backlog = l.opsDelayedBySaturation, l.senderWaitTime, backlog
 	return &Result{
-		Config: l.cfg, Started: start, Elapsed: elapsed, CPU: cpuTime() - before, Machine: ThisMachine(),
-		Report: report, Lag: l.lag.report(), Tally: l.recorder.Tally(),
+		Config: l.cfg, StartedAt: start, Elapsed: elapsed, GeneratorCPUTime: cpuTime() - before, Machine: ThisMachine(),
+		Report: report, Lag: l.lagSampler.buildReport(), CounterTally: l.recorder.Tally(),
 	}
 }
 
-// connect opens TLS connections before the measurement starts, because a running application would already have them.
-func (l *Load) connect() {
+// preconnect opens TLS connections before the measurement starts, because a running application would already have them.
+func (l *Load) preconnect() {
 	const each, within = 32, time.Second
 	var places sync.WaitGroup
 	for _, c := range l.clients {
@@ -98,7 +98,7 @@ func (l *Load) startMonitoring(ctx context.Context, start time.Time) (stop func(
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var wg sync.WaitGroup
 	wg.Go(func() { l.showProgress(ctx, start) })
-	wg.Go(func() { l.lag.run(ctx) })
+	wg.Go(func() { l.lagSampler.run(ctx) })
 	return func() {
 		cancel()
 		wg.Wait()
@@ -107,66 +107,66 @@ func (l *Load) startMonitoring(ctx context.Context, start time.Time) (stop func(
 
 // dispatch hands op to a sender, and blocks if all senders are busy.
 func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
-	o := job{op: op, due: due}
-	o.session, o.target = l.picker.pick(op.Index)
+	o := scheduledOp{op: op, scheduledAt: due}
+	o.sessionIndex, o.targetIndex = l.picker.pick(op.Index)
 	if l.senders.trySubmit(o) {
 		return
 	}
-	l.saturated++
+	l.opsDelayedBySaturation++
 	waiting := time.Now()
 	l.senders.submit(ctx, o)
-	l.blocked += time.Since(waiting)
+	l.senderWaitTime += time.Since(waiting)
 }
 
 // send sends one operation. If it is an atomic batch that claims handles (unique names) and its outcome is unknown,
 // send retries it once at the next target.
-func (l *Load) send(o job) {
-	if l.attempt(o) != measure.Unknown {
+func (l *Load) send(o scheduledOp) {
+	if l.sendAndRecord(o) != measure.Unknown {
 		return
 	}
 	if again, is := o.op.RetryBatch(); is {
-		o.op, o.target = again, (o.target+1)%len(l.clients)
-		l.attempt(o)
+		o.op, o.targetIndex = again, (o.targetIndex+1)%len(l.clients)
+		l.sendAndRecord(o)
 	}
 }
 
-// attempt sends one operation and records its outcome.
-func (l *Load) attempt(o job) measure.Outcome {
+// sendAndRecord sends one operation and records its outcome.
+func (l *Load) sendAndRecord(o scheduledOp) measure.Outcome {
 	if o.op.NeedsCurrentText() {
-		l.prepareEdit(&o)
+		l.prepareTextEdit(&o)
 	}
 	o.op.SetExpiryAndCondition(time.Now())
 	request := &o.op.Request
-	request.Ack = l.cfg.Ack
-	session := &l.sessions[o.session]
+	request.Ack = l.cfg.AckLevel
+	session := &l.sessions[o.sessionIndex]
 	var body *bytes.Buffer // nil unless the response body is needed
-	if l.history != nil || l.cfg.SendMinVector {
-		body = l.bodies.Get().(*bytes.Buffer)
-		defer l.bodies.Put(body)
+	if l.history != nil || l.cfg.SendMinVersionVector {
+		body = l.bodyBufferPool.Get().(*bytes.Buffer)
+		defer l.bodyBufferPool.Put(body)
 		body.Reset()
 	}
-	if l.cfg.SendMinVector {
-		request.MinVector = session.vector()
+	if l.cfg.SendMinVersionVector {
+		request.MinVector = session.minVectorHeader()
 	}
-	s := measure.Sample{Op: o.op, Target: o.target, Due: o.due, Sent: time.Now()}
+	s := measure.Sample{Op: o.op, Target: o.targetIndex, Due: o.scheduledAt, Sent: time.Now()}
 	s.Response, s.Err = l.sendWithRetries(o, body)
 	s.Done = time.Now()
-	if l.cfg.SendMinVector && s.Err == nil {
+	if l.cfg.SendMinVersionVector && s.Err == nil {
 		session.observeResponse(body.Bytes())
 	}
 	l.recorder.Record(s)
 	if l.history != nil {
 		l.history.Record(&history.Call{
-			Sample: s, Session: l.firstSession + o.session, Target: l.cfg.Targets[o.target].Name, Body: body.Bytes(),
+			Sample: s, Session: l.firstSessionID + o.sessionIndex, Target: l.cfg.Targets[o.targetIndex].Name, Body: body.Bytes(),
 		})
 	}
 	return measure.OutcomeOf(o.op.Kind, s.Response.Status, s.Err)
 }
 
-// prepareEdit reads the text record that the operation will edit, and rewrites the edit to apply to the version read.
+// prepareTextEdit reads the text record that the operation will edit, and rewrites the edit to apply to the version read.
 // The read counts towards the operation's latency.
-func (l *Load) prepareEdit(o *job) {
-	seen, err := l.clients[o.target].Call(request.Read(o.op.Class.String(), o.op.Key))
+func (l *Load) prepareTextEdit(o *scheduledOp) {
+	seen, err := l.clients[o.targetIndex].Call(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
 		o.op.Revise(seen.Text, seen.Vector)
 	}
@@ -174,12 +174,12 @@ func (l *Load) prepareEdit(o *job) {
 
 // readViaRotatingRoute sends a read through one of the API's read routes, and converts the response to that of a single
 // GET.
-func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Response, error) {
+func (l *Load) readViaRotatingRoute(o scheduledOp, body *bytes.Buffer) (client.Response, error) {
 	// Targets and routes are both chosen round-robin. Dividing the index by the number of targets makes every target
 	// see every route.
 	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind)
 	var whole bytes.Buffer
-	response, err := l.clients[o.target].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
+	response, err := l.clients[o.targetIndex].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
 	status, single := route.ConvertResponse(response.Status, whole.Bytes(), o.op.Class, o.op.Key)
 	if response.Status = status; body != nil {
 		body.Write(single)
@@ -188,12 +188,12 @@ func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Response,
 }
 
 // sendOnce sends the request of an operation once.
-func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Response, error) {
+func (l *Load) sendOnce(o *scheduledOp, body *bytes.Buffer) (client.Response, error) {
 	if o.op.Lines == nil {
-		return l.clients[o.target].Do(o.op.Request, body)
+		return l.clients[o.targetIndex].Do(o.op.Request, body)
 	}
 	var lines bytes.Buffer
-	response, err := l.clients[o.target].Do(o.op.Request, &lines)
+	response, err := l.clients[o.targetIndex].Do(o.op.Request, &lines)
 	// After a retry by the router, a 409 may be a conflict with the batch's own first attempt. Report 504 instead,
 	// which counts as an unknown outcome.
 	if response.Repeated && response.Status == http.StatusConflict {
@@ -206,7 +206,7 @@ func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Response, error) {
 	return response, err
 }
 
-func names(endpoints []Endpoint) []string {
+func endpointNames(endpoints []Endpoint) []string {
 	var list []string
 	for _, e := range endpoints {
 		list = append(list, e.Name)

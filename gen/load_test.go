@@ -84,8 +84,8 @@ func counters(t *testing.T, rate float64, duration time.Duration, urls ...string
 		t.Fatal(err)
 	}
 	cfg := Config{
-		Workload: workload.Config{Seed: 7, Keys: 100, Zipf: 1.1, Mix: mix, Prefix: "g7-"},
-		Rate:     rate, Duration: duration,
+		Workload:     workload.Config{Seed: 7, Keys: 100, Zipf: 1.1, Mix: mix, Prefix: "g7-"},
+		OpsPerSecond: rate, Duration: duration,
 	}
 	for i, url := range urls {
 		cfg.Targets = append(cfg.Targets, Endpoint{Name: fmt.Sprintf("place %d", i), URL: url})
@@ -113,11 +113,11 @@ func TestLoad_CountsOutcomes(t *testing.T) {
 		t.Errorf("got %d with unknown outcome, %d unavailable, %d refused; the server cut %d, responded 503 to %d",
 			total.UnknownOutcome, total.Unavailable, total.Refused, r.cut, r.refused)
 	}
-	if got := int(result.Tally.UnknownOutcome); got != r.cut {
+	if got := int(result.CounterTally.UnknownOutcome); got != r.cut {
 		t.Errorf("the tally has %d with unknown outcome, want %d", got, r.cut)
 	}
 	for key, value := range r.applied {
-		if low, high := result.Tally.Counters[key].Interval(); value < low || value > high {
+		if low, high := result.CounterTally.Counters[key].Interval(); value < low || value > high {
 			t.Errorf("%s: the server has %d, the tally says %d to %d", key, value, low, high)
 		}
 	}
@@ -134,13 +134,13 @@ func TestLoad_CountsOutcomes(t *testing.T) {
 func TestLoad_RepeatsWhatIsUnknown(t *testing.T) {
 	r := startRegion(t)
 	cfg := counters(t, 500, time.Second, r.URL)
-	cfg.RetryFor = time.Minute
+	cfg.RetryWindow = time.Minute
 	result := newLoad(t, cfg).Run(t.Context())
-	if r.cut == 0 || result.Tally.UnknownOutcome != 0 {
-		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.Tally.UnknownOutcome)
+	if r.cut == 0 || result.CounterTally.UnknownOutcome != 0 {
+		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.CounterTally.UnknownOutcome)
 	}
 	for key, value := range r.applied {
-		if low, high := result.Tally.Counters[key].Interval(); low != value || high != value {
+		if low, high := result.CounterTally.Counters[key].Interval(); low != value || high != value {
 			t.Errorf("%s: the server has %d, the tally says %d to %d", key, value, low, high)
 		}
 	}
@@ -151,7 +151,7 @@ func TestLoad_SameSeedSameWrites(t *testing.T) {
 	for i, rate := range []float64{500, 2000} {
 		server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 		cfg := counters(t, rate, time.Duration(500/rate*float64(time.Second)), server.URL)
-		sums[i] = newLoad(t, cfg).Run(t.Context()).Tally.Sum()
+		sums[i] = newLoad(t, cfg).Run(t.Context()).CounterTally.Sum()
 		server.Close()
 	}
 	if sums[0] != sums[1] || sums[0].Incr == 0 {
@@ -204,26 +204,26 @@ func TestResult_FileHoldsTheTally(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := read.Tally
-	if got.Sum() != result.Tally.Sum() || len(got.Counters) != len(result.Tally.Counters) || got.UnknownOutcome != result.Tally.UnknownOutcome {
-		t.Errorf("read %+v of %d counters, wrote %+v of %d", got.Sum(), len(got.Counters), result.Tally.Sum(), len(result.Tally.Counters))
+	got := read.CounterTally
+	if got.Sum() != result.CounterTally.Sum() || len(got.Counters) != len(result.CounterTally.Counters) || got.UnknownOutcome != result.CounterTally.UnknownOutcome {
+		t.Errorf("read %+v of %d counters, wrote %+v of %d", got.Sum(), len(got.Counters), result.CounterTally.Sum(), len(result.CounterTally.Counters))
 	}
 }
 
 func TestNew_RefusesBadConfig(t *testing.T) {
 	for name, change := range map[string]func(*Config){
-		"rate":     func(c *Config) { c.Rate = 0 },
+		"rate":     func(c *Config) { c.OpsPerSecond = 0 },
 		"duration": func(c *Config) { c.Duration = -time.Second },
 		"no operation": func(c *Config) {
-			c.Rate, c.Duration = 1, time.Millisecond
+			c.OpsPerSecond, c.Duration = 1, time.Millisecond
 		},
 		"no router": func(c *Config) { c.Targets = nil },
 		"want":      func(c *Config) { c.Targets[0].URL = "localhost" },
-		"ack":       func(c *Config) { c.Ack = "nobody" },
+		"ack":       func(c *Config) { c.AckLevel = "nobody" },
 		"in flight": func(c *Config) { c.MaxInFlight = -1 },
 		"timeout":   func(c *Config) { c.Timeout = -1 },
 		"zipf":      func(c *Config) { c.Workload.Zipf = 0.5 },
-		"repeat":    func(c *Config) { c.RetryFor = -1 },
+		"repeat":    func(c *Config) { c.RetryWindow = -1 },
 		"regions":   func(c *Config) { c.Regions = []Endpoint{{Name: "us", URL: "us"}} },
 	} {
 		cfg := counters(t, 1, time.Minute, "http://127.0.0.1:1")

@@ -14,7 +14,7 @@ type Machine struct {
 	Cores     int    `json:"cores"`
 	Processor string `json:"processor,omitempty"` // CPU model, if known
 	Platform  string `json:"platform"`
-	Go        string `json:"go"`
+	GoVersion string `json:"go"`
 	Commit    string `json:"commit,omitempty"` // commit of this program, with "+" if the work tree was modified
 }
 
@@ -23,12 +23,12 @@ func ThisMachine() Machine {
 	info, _ := os.ReadFile("/proc/cpuinfo") // the file exists only on Linux
 	return Machine{
 		Cores: runtime.NumCPU(), Processor: cpuModel(string(info)), Platform: runtime.GOOS + "/" + runtime.GOARCH,
-		Go: runtime.Version(), Commit: build.Commit(),
+		GoVersion: runtime.Version(), Commit: build.Commit(),
 	}
 }
 
-// Hardware returns a text such as "2 cores of AMD EPYC, linux/amd64".
-func (m Machine) Hardware() string {
+// DescribeHardware returns a text such as "2 cores of AMD EPYC, linux/amd64".
+func (m Machine) DescribeHardware() string {
 	if m.Processor == "" {
 		return fmt.Sprintf("%d cores, %s", m.Cores, m.Platform)
 	}

@@ -9,7 +9,7 @@ func TestMachine_NamesItsProcessor(t *testing.T) {
 		"":                                    "2 cores, linux/amd64",
 	} {
 		m := Machine{Cores: 2, Processor: cpuModel(info), Platform: "linux/amd64"}
-		if got := m.Hardware(); got != want {
+		if got := m.DescribeHardware(); got != want {
 			t.Errorf("with %q the machine is %q, want %q", info, got, want)
 		}
 	}

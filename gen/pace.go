@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Pace calls send for operations 0 to n-1, scheduling operation i at i/rate seconds after start. The calls are
+// SendAtRate calls send for operations 0 to n-1, scheduling operation i at i/rate seconds after start. The calls are
 // sequential: a call that blocks delays the following ones, but does not change their scheduled times. It returns
 // n/rate seconds after start, or once ctx is done.
-func Pace(ctx context.Context, start time.Time, rate float64, n uint64, send func(i uint64, due time.Time)) {
+func SendAtRate(ctx context.Context, start time.Time, rate float64, n uint64, send func(i uint64, due time.Time)) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for i := range n + 1 {
@@ -27,8 +27,8 @@ func Pace(ctx context.Context, start time.Time, rate float64, n uint64, send fun
 	}
 }
 
-// Every calls do after each interval until ctx ends.
-func Every(ctx context.Context, interval time.Duration, do func()) {
+// RunEvery calls do after each interval until ctx ends.
+func RunEvery(ctx context.Context, interval time.Duration, do func()) {
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {

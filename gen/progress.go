@@ -10,9 +10,9 @@ import (
 
 // showProgress updates the progress bar until ctx is done.
 func (l *Load) showProgress(ctx context.Context, start time.Time) {
-	bar := progress.Start(l.cfg.Progress, "operations", int(l.cfg.operations()))
+	bar := progress.Start(l.cfg.Progress, "operations", int(l.cfg.operationCount()))
 	defer bar.End()
-	Every(ctx, 500*time.Millisecond, func() {
+	RunEvery(ctx, 500*time.Millisecond, func() {
 		p := l.recorder.Progress()
 		bar.Update(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
 			float64(p.Done)/time.Since(start).Seconds(), p.Errors, p.P99.Seconds()*1000))

@@ -17,15 +17,15 @@ const SummaryFile = "summary.json"
 // Recording writes the operations of one or more load runs to a single history file. All the runs must use the same key
 // prefix.
 type Recording struct {
-	history  *history.Writer
-	sessions atomic.Int64 // number of client session IDs assigned so far, across all recorded load runs
+	history      *history.Writer
+	sessionCount atomic.Int64 // number of client session IDs assigned so far, across all recorded load runs
 }
 
-// Record creates an operation history in dir, for load runs that use the key prefix of cfg. It fails if dir already
+// StartRecording creates an operation history in dir, for load runs that use the key prefix of cfg. It fails if dir already
 // contains a history. It first stores the run's ID in the regions and reads their ledgers (write statistics) as a
 // baseline. The caller must close the Recording.
-func Record(dir string, cfg Config) (*Recording, error) {
-	header, err := newHeader(cfg.withDefaults())
+func StartRecording(dir string, cfg Config) (*Recording, error) {
+	header, err := prepareHistoryHeader(cfg.withDefaults())
 	if err != nil {
 		return nil, err
 	}
@@ -46,17 +46,17 @@ func (r *Recording) Run(ctx context.Context, l *Load) *Result {
 		}
 	}()
 	n := len(l.sessions)
-	l.history, l.firstSession = r.history, int(r.sessions.Add(int64(n)))-n
+	l.history, l.firstSessionID = r.history, int(r.sessionCount.Add(int64(n)))-n
 	return l.Run(ctx)
 }
 
 // Close finishes the history. An error means that the history is incomplete.
 func (r *Recording) Close() error { return r.history.Close() }
 
-// Record is like Run, but also writes a history and the result to dir. If the load has run, the result is returned even
+// RunAndRecord is like Run, but also writes a history and the result to dir. If the load has run, the result is returned even
 // with an error.
-func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
-	r, err := Record(dir, l.cfg)
+func (l *Load) RunAndRecord(ctx context.Context, dir string) (*Result, error) {
+	r, err := StartRecording(dir, l.cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -64,9 +64,9 @@ func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
 	return result, errors.Join(r.Close(), result.save(filepath.Join(dir, SummaryFile)))
 }
 
-// newHeader returns the header of a new history file. It stores a new run ID in the regions, and reads their ledgers
+// prepareHistoryHeader returns the header of a new history file. It stores a new run ID in the regions, and reads their ledgers
 // (write statistics) as a baseline for the checker.
-func newHeader(cfg Config) (h history.Header, err error) {
+func prepareHistoryHeader(cfg Config) (h history.Header, err error) {
 	if len(cfg.Regions) == 0 {
 		return h, errors.New("a history needs the ledgers of the regions: record it with a topology, without -target")
 	}

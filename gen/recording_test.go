@@ -46,7 +46,7 @@ func hopping(t *testing.T, rate float64, inFlight int) (Config, *region) {
 	t.Helper()
 	r := startRegion(t)
 	cfg := counters(t, rate, time.Duration(600/rate*float64(time.Second)), r.URL, r.URL, r.URL)
-	cfg.HopProbability, cfg.MaxInFlight, cfg.Sessions = 0.3, inFlight, 4
+	cfg.OtherTargetProbability, cfg.MaxInFlight, cfg.SessionsPerTarget = 0.3, inFlight, 4
 	cfg.Regions = []Endpoint{{Name: "us", URL: r.URL}}
 	return cfg, r
 }
@@ -61,7 +61,7 @@ func TestRecord_SameSeedSameHistory(t *testing.T) {
 	}{{300, 1}, {3000, 64}} {
 		dir := filepath.Join(t.TempDir(), "run")
 		config, _ := hopping(t, cfg.rate, cfg.inFlight)
-		if _, err := newLoad(t, config).Record(t.Context(), dir); err != nil {
+		if _, err := newLoad(t, config).RunAndRecord(t.Context(), dir); err != nil {
 			t.Fatal(err)
 		}
 		h, err := history.Read(dir)
@@ -86,7 +86,7 @@ func TestRecord_SameSeedSameHistory(t *testing.T) {
 func TestRecord_SaysWhatTheRunWas(t *testing.T) {
 	config, _ := hopping(t, 2000, 100)
 	dir := filepath.Join(t.TempDir(), "run")
-	result, err := newLoad(t, config).Record(t.Context(), dir)
+	result, err := newLoad(t, config).RunAndRecord(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +112,7 @@ func TestRecord_CancelledRunIsWhole(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	time.AfterFunc(300*time.Millisecond, cancel)
 	dir := filepath.Join(t.TempDir(), "run")
-	if _, err := newLoad(t, config).Record(ctx, dir); err != nil {
+	if _, err := newLoad(t, config).RunAndRecord(ctx, dir); err != nil {
 		t.Fatal(err)
 	}
 	h, err := history.Read(dir)
@@ -128,21 +128,21 @@ func TestRecord_CancelledRunIsWhole(t *testing.T) {
 
 func TestRecord_RefusesKeysOfAnotherRun(t *testing.T) {
 	config, _ := hopping(t, 2000, 100)
-	if _, err := newLoad(t, config).Record(t.Context(), filepath.Join(t.TempDir(), "run")); err != nil {
+	if _, err := newLoad(t, config).RunAndRecord(t.Context(), filepath.Join(t.TempDir(), "run")); err != nil {
 		t.Fatal(err)
 	}
-	_, err := newLoad(t, config).Record(t.Context(), filepath.Join(t.TempDir(), "run"))
+	_, err := newLoad(t, config).RunAndRecord(t.Context(), filepath.Join(t.TempDir(), "run"))
 	if err == nil || !strings.Contains(err.Error(), "-prefix") {
 		t.Errorf("a second run of the same keys: got %v, want what to do", err)
 	}
 	config.Regions = nil
-	if _, err := newLoad(t, config).Record(t.Context(), filepath.Join(t.TempDir(), "run")); err == nil || !strings.Contains(err.Error(), "-target") {
+	if _, err := newLoad(t, config).RunAndRecord(t.Context(), filepath.Join(t.TempDir(), "run")); err == nil || !strings.Contains(err.Error(), "-target") {
 		t.Errorf("without regions: got %v, want what to do", err)
 	}
 }
 
 func TestRoutes_HopAsOftenAsTheyShould(t *testing.T) {
-	cfg := Config{Workload: workload.Config{Seed: 3}, Targets: make([]Endpoint, 3), Sessions: 5, HopProbability: 0.25}
+	cfg := Config{Workload: workload.Config{Seed: 3}, Targets: make([]Endpoint, 3), SessionsPerTarget: 5, OtherTargetProbability: 0.25}
 	routes, away := newTargetPicker(cfg), [3]int{}
 	const n = 30_000
 	for i := range uint64(n) {
@@ -157,7 +157,7 @@ func TestRoutes_HopAsOftenAsTheyShould(t *testing.T) {
 			t.Errorf("a share of %.3f goes to each of the other places, want 0.125: %v", share, away)
 		}
 	}
-	cfg.HopProbability = 0
+	cfg.OtherTargetProbability = 0
 	if _, place := newTargetPicker(cfg).pick(16); place != 1 {
 		t.Errorf("without hops, operation 16 goes to place %d, want 1", place)
 	}
@@ -165,14 +165,14 @@ func TestRoutes_HopAsOftenAsTheyShould(t *testing.T) {
 
 // A client sends along what it was shown, and only that.
 func TestLoad_SendsTheVectorAlong(t *testing.T) {
-	var s session
-	if got := s.vector(); got != "" {
+	var s clientSession
+	if got := s.minVectorHeader(); got != "" {
 		t.Errorf("at first: got %q, want nothing", got)
 	}
 	s.observeResponse([]byte(`{"value":{"version_vector":"us=9"},"version_vector":"us=2,eu=5"}`))
 	s.observeResponse([]byte(`{"tags":[],"version_vector":"us=3,eu=4"}`))
 	s.observeResponse([]byte(`no JSON`))
-	if got, want := s.vector(), "eu=5,us=3"; got != want {
+	if got, want := s.minVectorHeader(), "eu=5,us=3"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -19,11 +19,11 @@ const retryDelay = 200 * time.Millisecond
 //
 // Writes to handles (unique names) are not retried. After a failover, the new leader would not know the
 // Idempotency-Key, and would report the handle as already claimed or released.
-func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Response, error) {
+func (l *Load) sendWithRetries(o scheduledOp, body *bytes.Buffer) (client.Response, error) {
 	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readViaRotatingRoute(o, body)
 	}
-	if l.cfg.RetryFor == 0 || o.op.Kind == workload.Read || o.op.UsesHandles() {
+	if l.cfg.RetryWindow == 0 || o.op.Kind == workload.Read || o.op.UsesHandles() {
 		return l.sendOnce(&o, body)
 	}
 	o.op.Request.IdempotencyKey = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
@@ -31,7 +31,7 @@ func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Response, erro
 	if measure.OutcomeOf(o.op.Kind, response.Status, err) != measure.Unknown {
 		return response, err
 	}
-	for end := time.Now().Add(l.cfg.RetryFor); time.Now().Before(end); {
+	for end := time.Now().Add(l.cfg.RetryWindow); time.Now().Before(end); {
 		time.Sleep(retryDelay)
 		if body != nil {
 			body.Reset()

@@ -13,14 +13,14 @@ import (
 
 // Result holds the configuration and all measurements of a run. It is saved as JSON.
 type Result struct {
-	Config  Config          `json:"config"`
-	Started time.Time       `json:"started"`
-	Elapsed time.Duration   `json:"elapsed_ns"`
-	CPU     time.Duration   `json:"cpu_ns"` // CPU time used by the generator itself
-	Machine Machine         `json:"machine"`
-	Report  *measure.Report `json:"report"`
-	Lag     *Lag            `json:"lag"`
-	Tally   *measure.Tally  `json:"tally"`
+	Config           Config          `json:"config"`
+	StartedAt        time.Time       `json:"started"`
+	Elapsed          time.Duration   `json:"elapsed_ns"`
+	GeneratorCPUTime time.Duration   `json:"cpu_ns"` // CPU time used by the generator itself
+	Machine          Machine         `json:"machine"`
+	Report           *measure.Report `json:"report"`
+	Lag              *LagReport      `json:"lag"`
+	CounterTally     *measure.Tally  `json:"tally"`
 }
 
 // Print writes the result in human-readable form.
@@ -28,13 +28,13 @@ func (r *Result) Print(out io.Writer) {
 	r.Report.Print(out)
 	r.Lag.Print(out)
 	fmt.Fprintf(out, "generator: %.1f µs of CPU per operation\n", r.CPUPerOperation().Seconds()*1e6)
-	t := r.Tally
+	t := r.CounterTally
 	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.Acknowledged, t.UnknownOutcome)
 }
 
 // CPUPerOperation returns the generator's mean CPU time per operation.
 func (r *Result) CPUPerOperation() time.Duration {
-	return r.CPU / time.Duration(max(r.Report.Total.Count, 1))
+	return r.GeneratorCPUTime / time.Duration(max(r.Report.Total.Count, 1))
 }
 
 // Write atomically writes the result to a new file in dir, and returns the file's path.
@@ -42,7 +42,7 @@ func (r *Result) Write(dir string) (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("make the folder of results: %w", err)
 	}
-	name := fmt.Sprintf("run-%d-%s.json", r.Config.Workload.Seed, r.Started.UTC().Format("20060102T150405.000"))
+	name := fmt.Sprintf("run-%d-%s.json", r.Config.Workload.Seed, r.StartedAt.UTC().Format("20060102T150405.000"))
 	path := filepath.Join(dir, name)
 	return path, r.save(path)
 }
@@ -68,7 +68,7 @@ func ReadResult(path string) (*Result, error) {
 	if err := json.Unmarshal(text, r); err != nil {
 		return nil, fmt.Errorf("%s is not the file of a run: %w", path, err)
 	}
-	if r.Tally == nil || r.Tally.Counters == nil {
+	if r.CounterTally == nil || r.CounterTally.Counters == nil {
 		return nil, fmt.Errorf("%s is not the file of a run: it has no tally", path)
 	}
 	return r, nil

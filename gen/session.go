@@ -7,22 +7,22 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// session tracks the highest version vector that a simulated client has seen. It is safe for concurrent use, because a
+// clientSession tracks the highest version vector that a simulated client has seen. It is safe for concurrent use, because a
 // client's requests overlap. The zero value is ready to use.
-type session struct {
-	mu   sync.Mutex
-	seen crdt.Vector
+type clientSession struct {
+	mu                sync.Mutex
+	highestSeenVector crdt.Vector
 }
 
-// vector returns the session's value for X-Min-Version-Vector.
-func (s *session) vector() string {
+// minVectorHeader returns the session's value for X-Min-Version-Vector.
+func (s *clientSession) minVectorHeader() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.seen.String()
+	return s.highestSeenVector.String()
 }
 
 // observeResponse merges the version vector of a response body, if it has one, into the session.
-func (s *session) observeResponse(body []byte) {
+func (s *clientSession) observeResponse(body []byte) {
 	const member = `"version_vector":"`
 	at := bytes.LastIndex(body, []byte(member)) // use the last match, because a record's value may contain the same text
 	if at < 0 {
@@ -35,8 +35,8 @@ func (s *session) observeResponse(body []byte) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.seen == nil {
-		s.seen = crdt.Vector{}
+	if s.highestSeenVector == nil {
+		s.highestSeenVector = crdt.Vector{}
 	}
-	s.seen.Join(v)
+	s.highestSeenVector.Join(v)
 }

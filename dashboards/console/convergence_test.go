@@ -65,8 +65,8 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 20, Zipf: 1.1, Mix: mix, Deletions: 30, Expiries: 30, Atomic: 20},
-		Rate:     30, Duration: 12 * time.Second, Targets: gen.Regions(w.Topology),
+		Workload:     workload.Config{Seed: 1, Keys: 20, Zipf: 1.1, Mix: mix, Deletions: 30, Expiries: 30, Atomic: 20},
+		OpsPerSecond: 30, Duration: 12 * time.Second, Targets: gen.RegionEndpoints(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)

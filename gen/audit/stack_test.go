@@ -34,7 +34,7 @@ func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 	}
 	faults := make(chan error, 1)
 	go func() { faults <- harm(t.Context(), world) }()
-	result, err := load.Record(t.Context(), dir)
+	result, err := load.RunAndRecord(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 
 func increment(t *testing.T, s *stack.Stack, key string) {
 	t.Helper()
-	c, err := client.New(gen.Regions(s.Topology())[0].URL, 10*time.Second)
+	c, err := client.New(gen.RegionEndpoints(s.Topology())[0].URL, 10*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,9 +159,9 @@ func loadOf(t *testing.T, s *stack.Stack) gen.Config {
 		t.Fatal(err)
 	}
 	return gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-", Atomic: 15},
-		Rate:     400, Duration: 12 * time.Second, HopProbability: 0.3, SendMinVector: true,
-		Regions: gen.Regions(s.Topology()), Targets: gen.Routers(s.Topology()),
+		Workload:     workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-", Atomic: 15},
+		OpsPerSecond: 400, Duration: 12 * time.Second, OtherTargetProbability: 0.3, SendMinVersionVector: true,
+		Regions: gen.RegionEndpoints(s.Topology()), Targets: gen.RouterEndpoints(s.Topology()),
 	}
 }
 
@@ -194,7 +194,7 @@ func harm(ctx context.Context, world *chaos.World) error {
 
 func checkHistory(t *testing.T, s *stack.Stack, h *history.History, wait time.Duration) (*audit.Report, error) {
 	t.Helper()
-	state, err := audit.Read(t.Context(), audit.Config{History: h, Regions: gen.Regions(s.Topology()), Wait: wait})
+	state, err := audit.Read(t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology()), Wait: wait})
 	if err != nil {
 		return nil, err
 	}

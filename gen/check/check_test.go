@@ -84,13 +84,13 @@ func (w *world) load(t *testing.T) *measure.Tally {
 		t.Fatal(err)
 	}
 	l, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 3, Keys: 50, Zipf: 1.1, Mix: mix, Prefix: "g3/"},
-		Rate:     1000, Duration: 300 * time.Millisecond, Targets: w.regions,
+		Workload:     workload.Config{Seed: 3, Keys: 50, Zipf: 1.1, Mix: mix, Prefix: "g3/"},
+		OpsPerSecond: 1000, Duration: 300 * time.Millisecond, Targets: w.regions,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return l.Run(t.Context()).Tally
+	return l.Run(t.Context()).CounterTally
 }
 
 func (w *world) check(t *testing.T, sums *measure.Tally, wait time.Duration) *Report {

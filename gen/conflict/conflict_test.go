@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
-func regions(w *regiontest.World) []gen.Endpoint { return gen.Regions(w.Topology) }
+func regions(w *regiontest.World) []gen.Endpoint { return gen.RegionEndpoints(w.Topology) }
 
 // fire fires pairs, does what comes between, and checks them.
 func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Runner, []conflict.SentPair, *conflict.Report) {

@@ -39,7 +39,7 @@ func (c *Runner) Send(ctx context.Context) []SentPair {
 	group.SetLimit(maxPairsInFlight)
 	var sent int
 	bar := progress.Start(c.cfg.Progress, "pairs fired", c.cfg.Pairs)
-	gen.Pace(ctx, time.Now(), c.cfg.Rate, uint64(c.cfg.Pairs), func(i uint64, _ time.Time) {
+	gen.SendAtRate(ctx, time.Now(), c.cfg.Rate, uint64(c.cfg.Pairs), func(i uint64, _ time.Time) {
 		sent = int(i) + 1
 		group.Go(func() error {
 			shots[i].Pair = c.PairAt(int(i))

@@ -55,7 +55,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 			if err != nil {
 				return fmt.Errorf("read the log of %s: %w", peer.Name, err)
 			}
-			s.recorded[peer.Name] = recordedLog{result.Started, entries}
+			s.recorded[peer.Name] = recordedLog{result.StartedAt, entries}
 		}
 	}
 	return nil

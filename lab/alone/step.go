@@ -107,7 +107,7 @@ func (s *step) measureCPU(ctx context.Context, w *experiment.World, players []*p
 		return err
 	})
 	if err == nil {
-		s.Elapsed, s.Load, s.CPU[clientsProcess] = time.Since(begun), result.Report, result.CPU
+		s.Elapsed, s.Load, s.CPU[clientsProcess] = time.Since(begun), result.Report, result.GeneratorCPUTime
 	}
 	return err
 }

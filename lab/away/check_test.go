@@ -29,10 +29,10 @@ func newStage(t *testing.T) *stage {
 		t.Fatal(err)
 	}
 	s.load = gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 200, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: "loss-"},
-		Rate:     300, Duration: time.Second, Targets: gen.Regions(s.Topology), Regions: gen.Regions(s.Topology),
+		Workload:     workload.Config{Seed: 1, Keys: 200, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: "loss-"},
+		OpsPerSecond: 300, Duration: time.Second, Targets: gen.RegionEndpoints(s.Topology), Regions: gen.RegionEndpoints(s.Topology),
 	}
-	if s.recording, err = gen.Record(s.dir, s.load); err != nil {
+	if s.recording, err = gen.StartRecording(s.dir, s.load); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -58,7 +58,7 @@ func (s *stage) write(at ...gen.Endpoint) {
 // check compares the history, changed or not, with the regions.
 func (s *stage) check(h *history.History) *audit.Report {
 	s.t.Helper()
-	state, err := audit.Read(s.t.Context(), audit.Config{History: h, Regions: gen.Regions(s.Topology), Wait: time.Minute})
+	state, err := audit.Read(s.t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology), Wait: time.Minute})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 	for _, other := range []string{"us", "ap"} {
 		s.Cut(t, "eu", other, links.BothWays, links.Refuse)
 	}
-	s.write(gen.Regions(s.Topology)[1])
+	s.write(gen.RegionEndpoints(s.Topology)[1])
 	s.Destroy(t, "eu")
 	s.HealAll(t)
 	s.Start(t, "eu")

@@ -106,8 +106,8 @@ func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, r
 	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.Zipf = 1.01 // a low exponent spreads the writes over many keys
-	load.Rate, load.Duration = max(1, float64(n)/within.Seconds()), within
-	load.Targets = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return !slices.Contains(regions, r.Name) })
+	load.OpsPerSecond, load.Duration = max(1, float64(n)/within.Seconds()), within
+	load.Targets = slices.DeleteFunc(gen.RegionEndpoints(w.Topology), func(r gen.Endpoint) bool { return !slices.Contains(regions, r.Name) })
 	return load
 }
 

@@ -70,7 +70,7 @@ const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
-	load.Rate, load.Workload.Releases = 150, true
+	load.OpsPerSecond, load.Workload.Releases = 150, true
 	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
@@ -81,7 +81,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err
 			}
-			load.Targets = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
+			load.Targets = slices.DeleteFunc(gen.RegionEndpoints(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
 			if err := f.Rounds[i].runUnderLoad(ctx, w, recording, i, nil, load); err != nil {
 				return err
 			}

@@ -228,7 +228,7 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 	return &Run{
 		Round: round,
 		Route: way, Load: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
-		Cost: m.Report(result.Started, result.Started.Add(result.Elapsed)),
+		Cost: m.Report(result.StartedAt, result.StartedAt.Add(result.Elapsed)),
 	}, err
 }
 

@@ -48,7 +48,7 @@ The generator %s.
 %g operations/s, %d%% reads, %s, %d keys, %s; seed %d; %s
 %s at %s; %s, %s
 `, r.Duration, priority, r.Rate, r.Reads, r.Mix, r.Keys, map[bool]string{true: "with TLS", false: "without TLS"}[r.Secure], r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
-		r.Machine.Hardware(), r.Machine.Go)
+		r.Machine.DescribeHardware(), r.Machine.GoVersion)
 }
 
 // cell formats the median and range of each value over the runs with the given route.

@@ -54,7 +54,7 @@ func (w *World) connect() error {
 			delete(w.Regions, name)
 		}
 	}
-	for _, r := range gen.Regions(w.Topology) {
+	for _, r := range gen.RegionEndpoints(w.Topology) {
 		if w.Regions[r.Name] != nil {
 			continue
 		}

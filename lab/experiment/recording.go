@@ -29,9 +29,9 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 		panic(err) // callers pass a constant mix
 	}
 	return gen.Config{
-		Workload: workload.Config{Seed: w.Seed(), Keys: 10_000_000, Zipf: 1.1, Mix: shares, Reads: 20, Prefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
-		Rate:     w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
-		Targets: gen.Routers(w.Topology), Regions: gen.Regions(w.Topology),
+		Workload:     workload.Config{Seed: w.Seed(), Keys: 10_000_000, Zipf: 1.1, Mix: shares, Reads: 20, Prefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
+		OpsPerSecond: w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
+		Targets: gen.RouterEndpoints(w.Topology), Regions: gen.RegionEndpoints(w.Topology),
 	}
 }
 
@@ -47,7 +47,7 @@ func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(Rec
 			return nil, err
 		}
 	}
-	r, err := gen.Record(dir, load)
+	r, err := gen.StartRecording(dir, load)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
@@ -118,7 +118,7 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 		}
 	}
 	w.Logf("comparing %d operations with what the regions hold", len(h.Records))
-	state, err := audit.Read(ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology), Wait: convergenceTimeout})
+	state, err := audit.Read(ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology), Wait: convergenceTimeout})
 	if err != nil {
 		return nil, err
 	}

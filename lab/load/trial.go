@@ -55,7 +55,7 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 			Seed: uint64(t.Load.Seed), Keys: 10_000, Zipf: Zipf, Mix: workload.Mix{workload.Counter: 1, workload.Profile: 1},
 			Reads: 50, Prefix: "probe-", // the probe shares no keys with the main load
 		},
-		Rate: 100, Duration: min(10*time.Second, t.Load.Duration/3), Targets: gen.Regions(world),
+		OpsPerSecond: 100, Duration: min(10*time.Second, t.Load.Duration/3), Targets: gen.RegionEndpoints(world),
 	}
 	for {
 		run, err := gen.New(cfg)
@@ -66,11 +66,11 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 		if ctx.Err() != nil {
 			return nil
 		}
-		r, seen := found.Report, m.Report(found.Started, time.Now())
+		r, seen := found.Report, m.Report(found.StartedAt, time.Now())
 		t.Writes += r.Writes.OK
 		t.Failed += r.Total.Count - r.Total.OK
 		t.Windows = append(t.Windows, Window{
-			At:       found.Started.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
+			At:       found.StartedAt.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
 			Writes:   float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),
 			WriteP50: ms(r.Writes.P50), WriteP99: ms(r.Writes.P99), ReadP50: ms(r.Reads.P50), ReadP99: ms(r.Reads.P99),
 		})

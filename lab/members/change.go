@@ -97,7 +97,7 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 	for i, ack := range []string{"local", "peer"} {
 		load := n.LoadConfig(keyPrefix, workload.MixWithHandles)
 		load.Workload.Seed += uint64(1 + 2*len(n.stops) + i)
-		load.Rate, load.Ack, load.Regions = ratePerAckMode, ack, nil
+		load.OpsPerSecond, load.AckLevel, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
 			_, err := n.recording.Send(ctx, load)

@@ -119,7 +119,7 @@ func (m *Meter) watched() map[int32]string {
 func probePeriodically(ctx context.Context, probe func(context.Context)) {
 	var inFlight sync.WaitGroup
 	defer inFlight.Wait()
-	gen.Every(ctx, probeEvery, func() {
+	gen.RunEvery(ctx, probeEvery, func() {
 		inFlight.Go(func() { probe(ctx) })
 	})
 }

@@ -61,7 +61,7 @@ const sampleTimeout = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
 	s := &sampler{parts: m.processes, tracker: newCPUTracker(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
-	for _, r := range gen.Regions(m.world) {
+	for _, r := range gen.RegionEndpoints(m.world) {
 		var err error
 		if s.regions[r.Name], err = r.Client(sampleTimeout); err != nil {
 			return nil, err

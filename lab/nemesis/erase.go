@@ -45,7 +45,7 @@ func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p pl
 		return play()
 	}
 	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), begun: time.Now(), orders: make([]*people.Order, p.load.erasing.people)}
-	for _, r := range gen.Regions(w.Topology) {
+	for _, r := range gen.RegionEndpoints(w.Topology) {
 		c, err := r.Client(clientTimeout)
 		if err != nil {
 			return err

@@ -140,20 +140,20 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries,
 			MaxPrefsFields: l.wide, Atomic: l.atomic,
 		},
-		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
-		Targets: gen.Routers(world), Regions: gen.Regions(world), HopProbability: 0.2, SendMinVector: true, VaryReadRoutes: true, Ack: l.ack, Sessions: 4,
+		OpsPerSecond: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
+		Targets: gen.RouterEndpoints(world), Regions: gen.RegionEndpoints(world), OtherTargetProbability: 0.2, SendMinVersionVector: true, VaryReadRoutes: true, AckLevel: l.ack, SessionsPerTarget: 4,
 	}
 	if l.singleRegion {
-		routed.HopProbability = 0
+		routed.OtherTargetProbability = 0
 	}
 	loads := []gen.Config{routed}
-	for i, region := range gen.Regions(world) {
+	for i, region := range gen.RegionEndpoints(world) {
 		straight := routed
 		straight.Targets, straight.Regions = []gen.Endpoint{region}, nil
-		straight.Workload.Seed, straight.HopProbability, straight.SendMinVector = l.seed+uint64(i)+1, 0, false
-		straight.Rate /= float64(len(world.Regions))
+		straight.Workload.Seed, straight.OtherTargetProbability, straight.SendMinVersionVector = l.seed+uint64(i)+1, 0, false
+		straight.OpsPerSecond /= float64(len(world.Regions))
 		if !lost[region.Name] && l.erasing.people == 0 {
-			straight.RetryFor = retryPeriod
+			straight.RetryWindow = retryPeriod
 		}
 		if mixed {
 			straight.Workload.Expiries, straight.Workload.Atomic = 0, 0

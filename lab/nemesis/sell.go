@@ -57,7 +57,7 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 	for _, lot := range []int64{4, 30, 150, 2000} {
 		s.stocks = append(s.stocks, &shopStock{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, maxRestock: lot})
 	}
-	for _, r := range gen.Regions(w.Topology) {
+	for _, r := range gen.RegionEndpoints(w.Topology) {
 		if s.regions[r.Name], err = r.Client(clientTimeout); err != nil {
 			return nil, nil, errors.Join(err, file.Close())
 		}

@@ -53,7 +53,7 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 		return nil, err
 	}
 	defer file.Close()
-	a := &watcherGroup{world: w, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: urls(gen.Regions(w.Topology)), routers: urls(gen.Routers(w.Topology))}
+	a := &watcherGroup{world: w, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: urls(gen.RegionEndpoints(w.Topology)), routers: urls(gen.RouterEndpoints(w.Topology))}
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	ctx, stop := context.WithCancel(ctx)

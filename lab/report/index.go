@@ -39,7 +39,7 @@ func renderIndex(records []*Record) []byte {
 			humanize.Comma(int64(r.Writes)),
 			r.Score(),
 			r.Commit(),
-			r.Machine.Hardware(),
+			r.Machine.DescribeHardware(),
 			"`"+r.Command+"`, seed "+fmt.Sprint(r.Seed),
 		)
 	}

@@ -63,7 +63,7 @@ func (r *Record) runConditions() []string {
 	return []string{
 		fmt.Sprintf("seed %d, commit %s", r.Seed, r.Machine.Commit),
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
-		r.Machine.Hardware() + ", " + r.Machine.Go,
+		r.Machine.DescribeHardware() + ", " + r.Machine.GoVersion,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
 		fmt.Sprintf("%s writes acknowledged", humanize.Comma(int64(r.Writes))),
 	}

@@ -20,7 +20,7 @@ func record(name string, writes uint64) *Record {
 	r := &Record{
 		Name: name, Title: "The title of " + name, Description: "What was done.", Command: "lab " + name + " -seed 7", Seed: 7,
 		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Elapsed: 90 * time.Second,
-		Machine: gen.Machine{Cores: 2, Platform: "linux/amd64", Go: "go1.26", Commit: "0123456789abcdef+"},
+		Machine: gen.Machine{Cores: 2, Platform: "linux/amd64", GoVersion: "go1.26", Commit: "0123456789abcdef+"},
 		Network: Network{RTT: map[string]time.Duration{"us-eu": 80 * time.Millisecond}, Jitter: 10 * time.Millisecond},
 		Writes:  writes,
 		Tables:  []Table{{Caption: "Steps", Header: []string{"rate", "lag"}, Rows: [][]string{{"1000", "41 | ms"}}}},

@@ -35,7 +35,7 @@ type buyerLoad struct {
 func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxRequestsInFlight)
-	gen.Pace(ctx, c.begun, rate, uint64(n), func(i uint64, due time.Time) {
+	gen.SendAtRate(ctx, c.begun, rate, uint64(n), func(i uint64, due time.Time) {
 		v := purchase{region: regionOf(r.IntN(100)), due: due.Sub(c.begun)}
 		waiting <- struct{}{}
 		buyers.Go(func() {

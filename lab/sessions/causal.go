@@ -145,7 +145,7 @@ func runPaced[T any](ctx context.Context, w *experiment.World, what string, n in
 	defer bar.End()
 	all, begun := make([]T, n), 0
 	var doing sync.WaitGroup
-	gen.Pace(ctx, time.Now(), w.Float("rate"), uint64(n), func(i uint64, _ time.Time) {
+	gen.SendAtRate(ctx, time.Now(), w.Float("rate"), uint64(n), func(i uint64, _ time.Time) {
 		begun = int(i) + 1
 		doing.Go(func() {
 			all[i] = do(int(i))

@@ -102,9 +102,9 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: prefix},
-		Rate:     150, Duration: time.Hour, HopProbability: 0.2, SendMinVector: true, // it is stopped before
-		Targets: gen.Routers(w.Topology()), Regions: gen.Regions(w.Topology()),
+		Workload:     workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: prefix},
+		OpsPerSecond: 150, Duration: time.Hour, OtherTargetProbability: 0.2, SendMinVersionVector: true, // it is stopped before
+		Targets: gen.RouterEndpoints(w.Topology()), Regions: gen.RegionEndpoints(w.Topology()),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 	ctx, stop := context.WithCancel(w.ctx)
 	ended := make(chan error, 1)
 	go func() {
-		_, err := load.Record(ctx, dir)
+		_, err := load.RunAndRecord(ctx, dir)
 		ended <- err
 	}()
 	regiontest.Eventually(t, time.Minute, func() string {
@@ -139,7 +139,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 func (w *world) checkHistory(t *testing.T, h *history.History) {
 	t.Helper()
 	w.checkHandlesAvailable(t, h)
-	state, err := audit.Read(w.ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology()), Wait: time.Minute})
+	state, err := audit.Read(w.ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology()), Wait: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -80,7 +80,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 		if err != nil {
 			return err
 		}
-		regions = gen.Regions(top)
+		regions = gen.RegionEndpoints(top)
 	}
 	recorded := slices.ContainsFunc(cmd.Args().Slice(), isHistoryPath)
 	switch {
@@ -131,7 +131,7 @@ func readCounterTotals(cmd *cli.Command) (*measure.Tally, error) {
 		if err != nil {
 			return nil, err
 		}
-		sums.Merge(result.Tally)
+		sums.Merge(result.CounterTally)
 	}
 	return sums, nil
 }

@@ -90,7 +90,7 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.JoinNames(workload.Mergeable()))
 	}
 	cfg = conflict.Config{
-		Class: class, Regions: gen.Regions(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
+		Class: class, Regions: gen.RegionEndpoints(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
 		Gap: cmd.Duration("gap"), Causal: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), Prefix: cmd.String("prefix"),
 		Wait: cmd.Duration("wait"), Progress: os.Stderr,
 	}

@@ -117,7 +117,7 @@ func run(ctx context.Context, cmd *cli.Command) error {
 	}
 	limitCPUUse()
 	fmt.Fprintf(os.Stderr, "seed %d: %g operations/s for %v, keys %s…\n",
-		cfg.Workload.Seed, cfg.Rate, cfg.Duration, cfg.Workload.Prefix)
+		cfg.Workload.Seed, cfg.OpsPerSecond, cfg.Duration, cfg.Workload.Prefix)
 	result, failure := runLoad(ctx, load, cmd.String("record"))
 	if result == nil {
 		return failure
@@ -141,7 +141,7 @@ func runLoad(ctx context.Context, load *gen.Load, folder string) (*gen.Result, e
 	if folder == "" {
 		return load.Run(ctx), nil
 	}
-	return load.Record(ctx, folder)
+	return load.RunAndRecord(ctx, folder)
 }
 
 // limitCPUUse tunes the Go runtime to leave more CPU to the system under test. With GOMAXPROCS=1 an operation costs a
@@ -170,8 +170,8 @@ func configFromFlags(cmd *cli.Command) (gen.Config, error) {
 			Mix: mix, Reads: cmd.Int("reads"), Prefix: cmd.String("prefix"),
 			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"), Atomic: cmd.Int("atomic"),
 		},
-		Rate: cmd.Float("rate"), Duration: cmd.Duration("duration"), Ack: cmd.String("ack"),
-		Sessions: cmd.Int("sessions"), HopProbability: cmd.Float("hop"), SendMinVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
+		OpsPerSecond: cmd.Float("rate"), Duration: cmd.Duration("duration"), AckLevel: cmd.String("ack"),
+		SessionsPerTarget: cmd.Int("sessions"), OtherTargetProbability: cmd.Float("hop"), SendMinVersionVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
 		MaxInFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
 	}
 	cfg.Workload.Prefix = cmp.Or(cfg.Workload.Prefix, defaultKeyPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
@@ -199,7 +199,7 @@ func setEndpoints(cfg *gen.Config, cmd *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	cfg.Regions, cfg.Targets = gen.Regions(top), gen.Routers(top)
+	cfg.Regions, cfg.Targets = gen.RegionEndpoints(top), gen.RouterEndpoints(top)
 	if cmd.Bool("straight") {
 		cfg.Targets = cfg.Regions
 	}

@@ -19,8 +19,8 @@ func demoLoadRunner(top *topology.Topology) func(context.Context) error {
 			return err
 		}
 		load, err := gen.New(gen.Config{
-			Workload: workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
-			Rate:     240, MaxInFlight: 500, Targets: gen.Routers(top),
+			Workload:     workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
+			OpsPerSecond: 240, MaxInFlight: 500, Targets: gen.RouterEndpoints(top),
 			Duration: time.Hour, // only an upper bound: the console stops the load by canceling ctx
 		})
 		if err != nil {

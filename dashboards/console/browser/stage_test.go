@@ -66,8 +66,8 @@ func load(t *testing.T, s *stack.Stack) (stop func()) {
 		t.Fatal(err)
 	}
 	l, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "user:"},
-		Rate:     300, Duration: 3 * time.Minute, Targets: gen.Routers(s.Topology()),
+		Workload:     workload.Config{Seed: 1, Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "user:"},
+		OpsPerSecond: 300, Duration: 3 * time.Minute, Targets: gen.RouterEndpoints(s.Topology()),
 	})
 	if err != nil {
 		t.Fatal(err)
