@@ -31,11 +31,11 @@ import (
 
 // Config holds the expected counter values and the regions to check.
 type Config struct {
-	Tally       *measure.Tally
-	Regions     []gen.Endpoint // regions to read directly, not through a router
-	Wait        time.Duration  // how long to keep rereading counters with unexpected values; 0 reads them once
-	Concurrency int            // maximum number of counters read concurrently; defaults to 16
-	Progress    io.Writer      // receives a progress bar, if not nil
+	Tally              *measure.Tally
+	Regions            []gen.Endpoint // regions to read directly, not through a router
+	ConvergenceTimeout time.Duration  // how long to keep rereading counters with unexpected values; 0 reads them once
+	Concurrency        int            // maximum number of counters read concurrently; defaults to 16
+	Progress           io.Writer      // receives a progress bar, if not nil
 }
 
 // pollInterval is the pause before wrong counters are read again.
@@ -62,19 +62,19 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		clients[i] = c
 	}
 	start := time.Now()
-	report := &Report{Tally: cfg.Tally, Regions: len(cfg.Regions), Checked: len(cfg.Tally.Counters)}
+	report := &Report{Tally: cfg.Tally, RegionCount: len(cfg.Regions), CheckedCounters: len(cfg.Tally.Counters)}
 	for pending := slices.Sorted(maps.Keys(cfg.Tally.Counters)); ; pending = report.wrongKeys() {
 		found, err := cfg.readCounters(ctx, clients, pending)
 		if err != nil {
 			return nil, err
 		}
-		report.Wrong = nil
+		report.WrongCounters = nil
 		for _, c := range found {
-			if c.Problem() != "" {
-				report.Wrong = append(report.Wrong, c)
+			if c.DescribeProblem() != "" {
+				report.WrongCounters = append(report.WrongCounters, c)
 			}
 		}
-		if report.Elapsed = time.Since(start); len(report.Wrong) == 0 || report.Elapsed >= cfg.Wait {
+		if report.Elapsed = time.Since(start); len(report.WrongCounters) == 0 || report.Elapsed >= cfg.ConvergenceTimeout {
 			return report, nil
 		}
 		poll.Sleep(ctx, pollInterval)
@@ -82,8 +82,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 }
 
 // readCounters reads the counters with the given keys from all regions.
-func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, keys []string) ([]Counter, error) {
-	counters := make([]Counter, len(keys))
+func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, keys []string) ([]CounterResult, error) {
+	counters := make([]CounterResult, len(keys))
 	bar := progress.Start(cfg.Progress, "counters read", len(keys))
 	defer bar.End()
 	group, ctx := errgroup.WithContext(ctx)
@@ -91,14 +91,14 @@ func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, ke
 	for i, key := range keys {
 		group.Go(func() error {
 			counters[i].Key = key
-			counters[i].Low, counters[i].High = cfg.Tally.Counters[key].Interval()
+			counters[i].ExpectedMin, counters[i].ExpectedMax = cfg.Tally.Counters[key].Interval()
 			for n, c := range clients {
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				v := Value{Region: cfg.Regions[n].Name}
+				v := RegionValue{Region: cfg.Regions[n].Name}
 				v.Value, v.Err = readCounter(c, key)
-				counters[i].Values = append(counters[i].Values, v)
+				counters[i].RegionValues = append(counters[i].RegionValues, v)
 			}
 			bar.Step()
 			return nil

@@ -95,7 +95,7 @@ func (w *world) load(t *testing.T) *measure.Tally {
 
 func (w *world) check(t *testing.T, sums *measure.Tally, wait time.Duration) *Report {
 	t.Helper()
-	report, err := Run(t.Context(), Config{Tally: sums, Regions: w.regions, Wait: wait, Concurrency: 16})
+	report, err := Run(t.Context(), Config{Tally: sums, Regions: w.regions, ConvergenceTimeout: wait, Concurrency: 16})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,8 +105,8 @@ func (w *world) check(t *testing.T, sums *measure.Tally, wait time.Duration) *Re
 func TestCheck_PassesWhatIsConserved(t *testing.T) {
 	w := newWorld(t)
 	report := w.check(t, w.load(t), 0)
-	if len(report.Wrong) != 0 || report.Checked == 0 {
-		t.Errorf("checked %d, wrong %v, want none", report.Checked, report.Wrong)
+	if len(report.WrongCounters) != 0 || report.CheckedCounters == 0 {
+		t.Errorf("checked %d, wrong %v, want none", report.CheckedCounters, report.WrongCounters)
 	}
 }
 
@@ -125,8 +125,8 @@ func TestCheck_FindsPlantedFaults(t *testing.T) {
 			key := ""
 			w.fault = func(w *world, k string, by int64) { key = k; test.fault(w, k, by) }
 			report := w.check(t, w.load(t), 0)
-			if len(report.Wrong) != 1 || report.Wrong[0].Key != key {
-				t.Fatalf("got %v, want %s alone", report.Wrong, key)
+			if len(report.WrongCounters) != 1 || report.WrongCounters[0].Key != key {
+				t.Fatalf("got %v, want %s alone", report.WrongCounters, key)
 			}
 			var out strings.Builder
 			report.Print(&out)
@@ -141,12 +141,12 @@ func TestCheck_SecondRunOfASeedNeedsBothTallies(t *testing.T) {
 	w := newWorld(t)
 	first, second := w.load(t), w.load(t)
 	report := w.check(t, second, 0)
-	if len(report.Wrong) == 0 || !strings.Contains(report.Wrong[0].Problem(), "another run") {
-		t.Errorf("one tally of two: got %v, want the missing one to be suspected", report.Wrong)
+	if len(report.WrongCounters) == 0 || !strings.Contains(report.WrongCounters[0].DescribeProblem(), "another run") {
+		t.Errorf("one tally of two: got %v, want the missing one to be suspected", report.WrongCounters)
 	}
 	first.Merge(second)
-	if report := w.check(t, first, 0); len(report.Wrong) != 0 {
-		t.Errorf("both tallies: got %v, want none wrong", report.Wrong)
+	if report := w.check(t, first, 0); len(report.WrongCounters) != 0 {
+		t.Errorf("both tallies: got %v, want none wrong", report.WrongCounters)
 	}
 }
 
@@ -157,8 +157,8 @@ func TestCheck_SilentRegionIsOneLine(t *testing.T) {
 	report := w.check(t, sums, 0)
 	var out strings.Builder
 	report.Print(&out)
-	if len(report.Wrong) != report.Checked || strings.Count(out.String(), "eu cannot be asked") != 1 {
-		t.Errorf("want all counters wrong and eu named once, got %d and\n%s", len(report.Wrong), out.String())
+	if len(report.WrongCounters) != report.CheckedCounters || strings.Count(out.String(), "eu cannot be asked") != 1 {
+		t.Errorf("want all counters wrong and eu named once, got %d and\n%s", len(report.WrongCounters), out.String())
 	}
 }
 
@@ -166,24 +166,26 @@ func TestCheck_WaitsForWritesUnderWay(t *testing.T) {
 	w := newWorld(t)
 	sums := w.load(t)
 	w.late = 3
-	if report := w.check(t, sums, 10*time.Second); len(report.Wrong) != 0 {
-		t.Errorf("got %v, want none wrong after a second look", report.Wrong)
+	if report := w.check(t, sums, 10*time.Second); len(report.WrongCounters) != 0 {
+		t.Errorf("got %v, want none wrong after a second look", report.WrongCounters)
 	}
 }
 
 func TestCounter_Problem(t *testing.T) {
-	values := func(us, eu int64) []Value { return []Value{{Region: "us", Value: us}, {Region: "eu", Value: eu}} }
+	values := func(us, eu int64) []RegionValue {
+		return []RegionValue{{Region: "us", Value: us}, {Region: "eu", Value: eu}}
+	}
 	for _, test := range []struct {
-		counter Counter
+		counter CounterResult
 		want    string // part of the problem
 	}{
-		{Counter{Low: 1, High: 3, Values: values(2, 2)}, ""},
-		{Counter{Low: 1, High: 3, Values: values(1, 3)}, "disagree"},
-		{Counter{Low: 1, High: 3, Values: values(3, 0)}, "eu has 1 less"},
-		{Counter{Low: 1, High: 3, Values: values(5, 3)}, "us has 2 more"},
-		{Counter{Values: []Value{{Region: "us", Err: http.ErrServerClosed}}}, "us cannot be asked"},
+		{CounterResult{ExpectedMin: 1, ExpectedMax: 3, RegionValues: values(2, 2)}, ""},
+		{CounterResult{ExpectedMin: 1, ExpectedMax: 3, RegionValues: values(1, 3)}, "disagree"},
+		{CounterResult{ExpectedMin: 1, ExpectedMax: 3, RegionValues: values(3, 0)}, "eu has 1 less"},
+		{CounterResult{ExpectedMin: 1, ExpectedMax: 3, RegionValues: values(5, 3)}, "us has 2 more"},
+		{CounterResult{RegionValues: []RegionValue{{Region: "us", Err: http.ErrServerClosed}}}, "us cannot be asked"},
 	} {
-		if got := test.counter.Problem(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+		if got := test.counter.DescribeProblem(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%+v: got %q, want %q", test.counter, got, test.want)
 		}
 	}

@@ -99,7 +99,7 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 		return err
 	}
 	report, err := check.Run(ctx, check.Config{
-		Tally: sums, Regions: regions, Wait: cmd.Duration("wait"), Concurrency: cmd.Int("concurrency"), Progress: os.Stderr,
+		Tally: sums, Regions: regions, ConvergenceTimeout: cmd.Duration("wait"), Concurrency: cmd.Int("concurrency"), Progress: os.Stderr,
 	})
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 	if err := program.PrintResult(cmd, report, report.Print); err != nil {
 		return err
 	}
-	if len(report.Wrong) > 0 {
+	if len(report.WrongCounters) > 0 {
 		return errors.New("the counters do not match the responses that clients received")
 	}
 	return nil
