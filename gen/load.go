@@ -196,7 +196,7 @@ func (l *Load) sendOnce(o *scheduledOp, body *bytes.Buffer) (client.Response, er
 	response, err := l.clients[o.targetIndex].Do(o.op.Request, &lines)
 	// After a retry by the router, a 409 may be a conflict with the batch's own first attempt. Report 504 instead,
 	// which counts as an unknown outcome.
-	if response.Repeated && response.Status == http.StatusConflict {
+	if response.RetriedByRouter && response.Status == http.StatusConflict {
 		response.Status = http.StatusGatewayTimeout
 	}
 	status, whole := workload.CombineResponse(o.op.Kind, response.Status, lines.Bytes())

@@ -25,9 +25,9 @@ type Request = request.Request
 
 // Response holds the status and the relevant headers of an HTTP response.
 type Response struct {
-	Status   int
-	ServedBy string // region named in the X-Served-By header
-	Repeated bool   // whether a router retried the request; the earlier attempt may have taken effect
+	Status          int
+	ServedBy        string // region named in the X-Served-By header
+	RetriedByRouter bool   // whether a router retried the request; the earlier attempt may have taken effect
 }
 
 // Client sends requests to one host, using one connection per request in flight. TLS handshakes are rate-limited. It is
@@ -37,12 +37,12 @@ type Client struct {
 	credentials trust.CLIAccess
 	timeout     time.Duration
 
-	handshakes chan struct{} // semaphore that spaces out handshakes; nil without TLS
-	freed      chan *conn    // passes released connections to requests that wait to dial
+	handshakeSemaphore chan struct{} // semaphore that spaces out handshakes; nil without TLS
+	releasedConns      chan *conn    // passes released connections to requests that wait to dial
 
-	mu                              sync.Mutex
-	idle                            []*conn       // stack of idle connections, with the most recently used on top
-	lastHandshake, fastestHandshake time.Duration // durations of the latest and the fastest handshake
+	mu                                          sync.Mutex
+	idleConns                                   []*conn       // stack of idle connections, with the most recently used on top
+	lastHandshakeDuration, minHandshakeDuration time.Duration // durations of the latest and the fastest handshake
 }
 
 // New returns a client for a base URL such as http://127.0.0.1:8081. timeout limits each request, including the time to
@@ -65,14 +65,14 @@ func NewWithCredentials(base string, timeout time.Duration, tool trust.CLIAccess
 		tool.Dial = new(tls.Dialer).DialContext
 	}
 	host := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
-	return &Client{host: host, credentials: tool, timeout: timeout, handshakes: handshakes, freed: make(chan *conn)}, nil
+	return &Client{host: host, credentials: tool, timeout: timeout, handshakeSemaphore: handshakes, releasedConns: make(chan *conn)}, nil
 }
 
 // Do sends req and waits for the response. It copies the response body to body, unless that is nil. It takes no
 // context, because a run must learn the outcome of every request in flight when it ends.
 func (c *Client) Do(req Request, body *bytes.Buffer) (Response, error) {
 	deadline := time.Now().Add(c.timeout)
-	conn, err := c.acquire(deadline)
+	conn, err := c.acquireConn(deadline)
 	if err != nil {
 		return Response{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
@@ -83,7 +83,7 @@ func (c *Client) Do(req Request, body *bytes.Buffer) (Response, error) {
 		return Response{}, fmt.Errorf("%s %s: %w", req.Method, req.Path, err)
 	}
 	if keep {
-		c.release(conn)
+		c.releaseConn(conn)
 	} else {
 		conn.Close()
 	}
@@ -124,8 +124,8 @@ func (c *Client) Get(path string, into any) error {
 // Close closes the idle connections. The client stays usable.
 func (c *Client) Close() {
 	c.mu.Lock()
-	idle := c.idle
-	c.idle = nil
+	idle := c.idleConns
+	c.idleConns = nil
 	c.mu.Unlock()
 	for _, conn := range idle {
 		conn.Close()

@@ -158,14 +158,14 @@ func TestClient_BrokenConnectionEmptiesThePool(t *testing.T) {
 		})
 	}
 	clients.Wait()
-	if len(c.idle) != 2 {
-		t.Fatalf("%d connections idle, want 2", len(c.idle))
+	if len(c.idleConns) != 2 {
+		t.Fatalf("%d connections idle, want 2", len(c.idleConns))
 	}
 	if _, err := c.Do(Request{Method: "GET", Path: "/broken"}, nil); err == nil {
 		t.Fatal("got a response over a connection that was cut")
 	}
-	if len(c.idle) != 0 {
-		t.Errorf("%d connections idle after one broke, want none", len(c.idle))
+	if len(c.idleConns) != 0 {
+		t.Errorf("%d connections idle after one broke, want none", len(c.idleConns))
 	}
 }
 

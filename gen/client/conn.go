@@ -22,12 +22,12 @@ const maxResponseHeaderBytes = 16 << 10
 // conn is one connection, used by one request at a time.
 type conn struct {
 	net.Conn
-	token     string // Authorization header; "" without TLS
-	in        *bufio.Reader
-	out       []byte            // buffer for encoding a request, reused between requests
-	response  fasthttp.Response // latest response, reused between requests
-	servedBy  string            // X-Served-By of the latest response, cached to avoid an allocation
-	idleSince time.Time
+	authorizationHeader string // Authorization header; "" without TLS
+	reader              *bufio.Reader
+	requestBuffer       []byte            // buffer for encoding a request, reused between requests
+	response            fasthttp.Response // latest response, reused between requests
+	lastServedBy        string            // X-Served-By of the latest response, cached to avoid an allocation
+	idleSince           time.Time
 }
 
 func dial(tool trust.CLIAccess, host string, deadline time.Time) (*conn, error) {
@@ -40,7 +40,7 @@ func dial(tool trust.CLIAccess, host string, deadline time.Time) (*conn, error) 
 	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext; Dial may fall back to it for a server that has no TLS yet
 		tool.Authorization = ""
 	}
-	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil
+	return &conn{Conn: c, authorizationHeader: tool.Authorization, reader: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil
 }
 
 // roundTrip sends the request in one write and reads the response. It reports
@@ -49,20 +49,20 @@ func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline 
 	if err := c.SetDeadline(deadline); err != nil {
 		return Response{}, false, fmt.Errorf("set deadline: %w", err)
 	}
-	c.out = appendRequest(c.out[:0], host, c.token, req)
-	if _, err := c.Write(c.out); err != nil {
+	c.requestBuffer = appendRequest(c.requestBuffer[:0], host, c.authorizationHeader, req)
+	if _, err := c.Write(c.requestBuffer); err != nil {
 		return Response{}, false, fmt.Errorf("write request: %w", err)
 	}
-	if err := c.response.Read(c.in); err != nil {
+	if err := c.response.Read(c.reader); err != nil {
 		return Response{}, false, fmt.Errorf("read response: %w", err)
 	}
 	if body != nil {
 		body.Write(c.response.Body())
 	}
-	if by := c.response.Header.Peek("X-Served-By"); string(by) != c.servedBy {
-		c.servedBy = string(by)
+	if by := c.response.Header.Peek("X-Served-By"); string(by) != c.lastServedBy {
+		c.lastServedBy = string(by)
 	}
-	return Response{Status: c.response.StatusCode(), ServedBy: c.servedBy, Repeated: c.response.Header.Peek("X-Repeated") != nil}, !c.response.ConnectionClose(), nil
+	return Response{Status: c.response.StatusCode(), ServedBy: c.lastServedBy, RetriedByRouter: c.response.Header.Peek("X-Repeated") != nil}, !c.response.ConnectionClose(), nil
 }
 
 func appendRequest(b []byte, host, authorization string, req Request) []byte {

@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	// idleLimit is how long a connection may be idle and still be reused. After that the server may be about to close
+	// maxConnIdleTime is how long a connection may be idle and still be reused. After that the server may be about to close
 	// it.
-	idleLimit = 15 * time.Second
+	maxConnIdleTime = 15 * time.Second
 	// Bounds on the interval between the starts of TLS handshakes. A handshake costs as much CPU as dozens of requests.
 	// Without a limit, one slow commit would trigger hundreds of handshakes, which would slow the next commits.
-	minHandshakeGap, maxHandshakeGap = 5 * time.Millisecond, 100 * time.Millisecond
+	minHandshakeInterval, maxHandshakeInterval = 5 * time.Millisecond, 100 * time.Millisecond
 )
 
 // Preconnect opens n connections in advance if the client uses TLS. It stops silently at the deadline or the first
 // error.
 func (c *Client) Preconnect(n int, deadline time.Time) {
-	for ; c.handshakes != nil && n > 0; n-- {
+	for ; c.handshakeSemaphore != nil && n > 0; n-- {
 		conn, err := dial(c.credentials, c.host, deadline)
 		if err != nil {
 			return
@@ -32,27 +32,27 @@ func (c *Client) Preconnect(n int, deadline time.Time) {
 			conn.Close()
 			return
 		}
-		c.release(conn)
+		c.releaseConn(conn)
 	}
 }
 
-// acquire returns an idle connection or dials a new one. While it waits for permission to start a handshake, it accepts
+// acquireConn returns an idle connection or dials a new one. While it waits for permission to start a handshake, it accepts
 // any connection that is released.
-func (c *Client) acquire(deadline time.Time) (*conn, error) {
+func (c *Client) acquireConn(deadline time.Time) (*conn, error) {
 	for {
-		switch conn := c.popIdle(); {
-		case conn != nil && time.Since(conn.idleSince) < idleLimit:
+		switch conn := c.popIdleConn(); {
+		case conn != nil && time.Since(conn.idleSince) < maxConnIdleTime:
 			return conn, nil
 		case conn != nil:
 			conn.Close()
 			continue
-		case c.handshakes == nil:
+		case c.handshakeSemaphore == nil:
 			return dial(c.credentials, c.host, deadline)
 		}
 		select {
-		case c.handshakes <- struct{}{}:
+		case c.handshakeSemaphore <- struct{}{}:
 			return c.dialThrottled(deadline)
-		case conn := <-c.freed:
+		case conn := <-c.releasedConns:
 			return conn, nil
 		case <-time.After(time.Until(deadline)):
 			return nil, os.ErrDeadlineExceeded
@@ -64,41 +64,41 @@ func (c *Client) acquire(deadline time.Time) (*conn, error) {
 // slower the latest handshake was than the fastest one, because that slowdown indicates CPU contention.
 func (c *Client) dialThrottled(deadline time.Time) (*conn, error) {
 	c.mu.Lock()
-	time.AfterFunc(min(minHandshakeGap+4*(c.lastHandshake-c.fastestHandshake), maxHandshakeGap), func() { <-c.handshakes })
+	time.AfterFunc(min(minHandshakeInterval+4*(c.lastHandshakeDuration-c.minHandshakeDuration), maxHandshakeInterval), func() { <-c.handshakeSemaphore })
 	c.mu.Unlock()
 	begun := time.Now()
 	conn, err := dial(c.credentials, c.host, deadline)
 	if err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.lastHandshake = time.Since(begun)
-		c.fastestHandshake = min(cmp.Or(c.fastestHandshake, c.lastHandshake), c.lastHandshake)
+		c.lastHandshakeDuration = time.Since(begun)
+		c.minHandshakeDuration = min(cmp.Or(c.minHandshakeDuration, c.lastHandshakeDuration), c.lastHandshakeDuration)
 	}
 	return conn, err
 }
 
-// release hands conn to the request that has waited longest, or adds it to the idle connections.
-func (c *Client) release(conn *conn) {
+// releaseConn hands conn to the request that has waited longest, or adds it to the idle connections.
+func (c *Client) releaseConn(conn *conn) {
 	select {
-	case c.freed <- conn:
+	case c.releasedConns <- conn:
 		return
 	default:
 	}
 	conn.idleSince = time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.idle = append(c.idle, conn)
+	c.idleConns = append(c.idleConns, conn)
 }
 
-func (c *Client) popIdle() *conn {
+func (c *Client) popIdleConn() *conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	last := len(c.idle) - 1
+	last := len(c.idleConns) - 1
 	if last < 0 {
 		return nil
 	}
-	conn := c.idle[last]
-	c.idle[last] = nil
-	c.idle = c.idle[:last]
+	conn := c.idleConns[last]
+	c.idleConns[last] = nil
+	c.idleConns = c.idleConns[:last]
 	return conn
 }

@@ -24,7 +24,7 @@ func TestTake_OpensFewConnectionsWithTLS(t *testing.T) {
 	}{
 		{"http://127.0.0.1", 5 * time.Millisecond, 100, 100},
 		{"https://127.0.0.1", 5 * time.Millisecond, 2, 10},
-		{"https://127.0.0.1", 10 * minHandshakeGap, 10, 20}, // far away: they overlap
+		{"https://127.0.0.1", 10 * minHandshakeInterval, 10, 20}, // far away: they overlap
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var dials atomic.Int64
@@ -38,13 +38,13 @@ func TestTake_OpensFewConnectionsWithTLS(t *testing.T) {
 			var requests sync.WaitGroup
 			for range 100 {
 				requests.Go(func() {
-					conn, err := client.acquire(time.Now().Add(time.Minute))
+					conn, err := client.acquireConn(time.Now().Add(time.Minute))
 					if err != nil {
 						t.Error(err)
 						return
 					}
 					time.Sleep(time.Millisecond)
-					client.release(conn)
+					client.releaseConn(conn)
 				})
 			}
 			if requests.Wait(); dials.Load() < c.least || dials.Load() > c.most {
@@ -68,7 +68,7 @@ func TestOpen_MakesConnectionsForLaterRequests(t *testing.T) {
 	client, _ := NewWithCredentials(server.URL, time.Minute, trust.CLIAccess{Dial: dialer.DialContext})
 	defer client.Close()
 	client.Preconnect(3, time.Now().Add(time.Minute))
-	if _, err := client.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || opened.Load() != 3 || len(client.idle) != 3 {
-		t.Errorf("%d connections were opened, and %d are idle (%v), want 3", opened.Load(), len(client.idle), err)
+	if _, err := client.Do(Request{Method: "GET", Path: "/"}, nil); err != nil || opened.Load() != 3 || len(client.idleConns) != 3 {
+		t.Errorf("%d connections were opened, and %d are idle (%v), want 3", opened.Load(), len(client.idleConns), err)
 	}
 }

@@ -95,7 +95,7 @@ func appendResponse(b []byte, c *Call) []byte {
 	}
 	b = appendText(append(b, `,"by":`...), c.Response.ServedBy)
 	b = strconv.AppendInt(append(b, `,"status":`...), int64(c.Response.Status), 10)
-	if c.Response.Repeated {
+	if c.Response.RetriedByRouter {
 		b = append(b, `,"repeated":true`...)
 	}
 	body := bytes.TrimSpace(c.Body)
