@@ -110,14 +110,14 @@ func (w *world) batches(t *testing.T) {
 func (w *world) conflicts(t *testing.T) {
 	t.Helper()
 	c, err := conflict.New(conflict.Config{
-		Seed: 1, Class: workload.Profile, Pairs: 300, Rate: 50,
+		Seed: 1, Class: workload.Profile, PairCount: 300, PairsPerSecond: 50,
 		Regions: gen.RegionEndpoints(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if fired := c.Send(t.Context()); len(fired) != 300 {
+	if fired := c.SendPairs(t.Context()); len(fired) != 300 {
 		t.Fatalf("%d pairs were fired, want 300", len(fired))
 	}
 }

@@ -16,21 +16,25 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Verdict is the result of checking one pair of conflicting writes in all regions.
-type Verdict struct {
+// PairVerdict is the result of checking one pair of conflicting writes in all regions.
+type PairVerdict struct {
 	SentPair
-	Values   []string `json:"values"`   // final value in each region
-	Survived [2]bool  `json:"survived"` // for each of the two writes, whether its effect is visible in Config.Regions[0]
-	Problem  string   `json:"problem,omitempty"`
+	RegionValues  []string `json:"values"`   // final value in each region
+	WriteSurvived [2]bool  `json:"survived"` // for each of the two writes, whether its effect is visible in Config.Regions[0]
+	Problem       string   `json:"problem,omitempty"`
 }
 
-// Lost reports whether either write of the pair was acknowledged but is missing from the final value.
-func (v *Verdict) Lost() bool { return v.lost(0) || v.lost(1) }
+// LostAcknowledgedWrite reports whether either write of the pair was acknowledged but is missing from the final value.
+func (v *PairVerdict) LostAcknowledgedWrite() bool { return v.isWriteLost(0) || v.isWriteLost(1) }
 
-func (v *Verdict) lost(side int) bool { return v.Outcome[side] == measure.OK && !v.Survived[side] }
+func (v *PairVerdict) isWriteLost(side int) bool {
+	return v.Outcome[side] == measure.OK && !v.WriteSurvived[side]
+}
 
-// OlderWon reports whether the first write won, although the second was sent after the first had completed.
-func (v *Verdict) OlderWon() bool { return v.Ordered() && v.lost(1) && v.Survived[0] }
+// OlderWriteWon reports whether the first write won, although the second was sent after the first had completed.
+func (v *PairVerdict) OlderWriteWon() bool {
+	return v.IsSequential() && v.isWriteLost(1) && v.WriteSurvived[0]
+}
 
 // pollInterval is the pause before rereading the keys on which the regions have not converged yet.
 const pollInterval = 300 * time.Millisecond
@@ -38,18 +42,18 @@ const pollInterval = 300 * time.Millisecond
 // Check reads the key of each write pair from every region, and reports which writes survived. It rereads unconverged
 // keys until Config.ConvergenceTimeout has passed. It returns an error only if a region cannot be read or ctx is done.
 func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
-	verdicts := make([]Verdict, len(shots))
+	verdicts := make([]PairVerdict, len(shots))
 	pending := make([]int, len(shots))
 	for i := range shots {
 		pending[i] = i
 	}
 	for begun := time.Now(); ; {
-		if err := c.checkPending(ctx, shots, verdicts, pending); err != nil {
+		if err := c.checkPendingPairs(ctx, shots, verdicts, pending); err != nil {
 			return nil, err
 		}
-		pending = slices.DeleteFunc(pending, func(i int) bool { return c.settled(&verdicts[i]) })
-		if len(pending) == 0 || time.Since(begun) >= c.cfg.Wait {
-			return c.report(verdicts), nil
+		pending = slices.DeleteFunc(pending, func(i int) bool { return c.isVerdictFinal(&verdicts[i]) })
+		if len(pending) == 0 || time.Since(begun) >= c.cfg.ConvergenceTimeout {
+			return c.buildReport(verdicts), nil
 		}
 		if !poll.Sleep(ctx, pollInterval) {
 			return nil, ctx.Err()
@@ -57,12 +61,12 @@ func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
 	}
 }
 
-func (c *Runner) settled(v *Verdict) bool {
-	return v.Problem == "" && !(preservesBothWrites(c.cfg.Class) && v.Lost())
+func (c *Runner) isVerdictFinal(v *PairVerdict) bool {
+	return v.Problem == "" && !(preservesBothWrites(c.cfg.Class) && v.LostAcknowledgedWrite())
 }
 
-// checkPending rereads the write pairs whose indexes are listed in pending, and stores the results in verdicts.
-func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []Verdict, pending []int) error {
+// checkPendingPairs rereads the write pairs whose indexes are listed in pending, and stores the results in verdicts.
+func (c *Runner) checkPendingPairs(ctx context.Context, shots []SentPair, verdicts []PairVerdict, pending []int) error {
 	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
 	defer bar.End()
 	group, ctx := errgroup.WithContext(ctx)
@@ -80,25 +84,25 @@ func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []
 	return group.Wait()
 }
 
-func (c *Runner) checkPair(s SentPair) (Verdict, error) {
-	v := Verdict{SentPair: s}
+func (c *Runner) checkPair(s SentPair) (PairVerdict, error) {
+	v := PairVerdict{SentPair: s}
 	for region := range c.clients {
 		body, err := c.read(region, request.Read(c.cfg.Class.String(), s.Pair.Key))
 		if err != nil {
 			return v, err
 		}
-		found, strange := s.Pair.decode(c.cfg.Class, body)
-		v.Values = append(v.Values, found.Text)
+		found, strange := s.Pair.findSurvivingWrites(c.cfg.Class, body)
+		v.RegionValues = append(v.RegionValues, found.Text)
 		switch {
 		case strange != nil:
 			v.Problem = fmt.Sprintf("%s: %v", c.cfg.Regions[region].Name, strange)
 		case region == 0:
-			v.Survived = found.Survived
-		case v.Survived != found.Survived || v.Values[0] != found.Text:
+			v.WriteSurvived = found.WriteSurvived
+		case v.WriteSurvived != found.WriteSurvived || v.RegionValues[0] != found.Text:
 			v.Problem = fmt.Sprintf("%s and %s differ", c.cfg.Regions[0].Name, c.cfg.Regions[region].Name)
 		}
 	}
-	if v.Problem == "" && v.Lost() && !v.Survived[0] && !v.Survived[1] {
+	if v.Problem == "" && v.LostAcknowledgedWrite() && !v.WriteSurvived[0] && !v.WriteSurvived[1] {
 		v.Problem = "no write is left"
 	}
 	return v, nil

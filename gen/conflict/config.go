@@ -14,71 +14,71 @@ import (
 
 // Config describes the pairs of writes and how they are sent.
 type Config struct {
-	Seed   uint64         `json:"seed"`
-	Prefix string         `json:"prefix"` // prefix of every key
-	Class  workload.Class `json:"class"`  // data type of the written records; one of workload.MergeableClasses
-	Pairs  int            `json:"pairs"`
+	Seed      uint64         `json:"seed"`
+	KeyPrefix string         `json:"prefix"` // prefix of every key
+	Class     workload.Class `json:"class"`  // data type of the written records; one of workload.MergeableClasses
+	PairCount int            `json:"pairs"`
 
-	// Rate is the number of write pairs sent per second. Defaults to 500.
-	Rate float64 `json:"rate"`
+	// PairsPerSecond is the number of write pairs sent per second. Defaults to 500.
+	PairsPerSecond float64 `json:"rate"`
 
-	// Gap is the delay between the first and the second write of a pair. Zero sends both at once. The writes are
+	// SecondWriteDelay is the delay between the first and the second write of a pair. Zero sends both at once. The writes are
 	// concurrent as long as the delay is below the one-way latency between their regions.
-	Gap time.Duration `json:"gap_ns"`
+	SecondWriteDelay time.Duration `json:"gap_ns"`
 
-	// Causal makes the second write wait until its region has applied the first, so that it overwrites the first
+	// CausallyOrdered makes the second write wait until its region has applied the first, so that it overwrites the first
 	// instead of conflicting with it.
-	Causal bool `json:"seen"`
+	CausallyOrdered bool `json:"seen"`
 
 	// Regions are contacted directly, and every key is read from all of them.
 	Regions []gen.Endpoint `json:"regions"`
 
-	// Writers names the regions that may receive writes. Each pair of writes goes to two of them, chosen at random.
+	// WriterRegions names the regions that may receive writes. Each pair of writes goes to two of them, chosen at random.
 	// Defaults to all regions.
-	Writers []string `json:"writers,omitempty"`
+	WriterRegions []string `json:"writers,omitempty"`
 
-	// Wait is how long Check waits for the regions to converge. If it is zero, Check reads each key once.
-	Wait time.Duration `json:"-"`
+	// ConvergenceTimeout is how long Check waits for the regions to converge. If it is zero, Check reads each key once.
+	ConvergenceTimeout time.Duration `json:"-"`
 
 	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
 }
 
 const (
-	timeout            = 10 * time.Second
+	requestTimeout     = 10 * time.Second
 	maxPairsInFlight   = 4096
 	maxConcurrentReads = 16
 )
 
 // Runner sends and checks one set of pairs of conflicting writes.
 type Runner struct {
-	cfg     Config
-	clients []*client.Client // one client per region
-	writers []int            // the regions that may receive writes, as indexes into cfg.Regions
+	cfg                 Config
+	clients             []*client.Client // one client per region
+	writerRegionIndexes []int            // the regions that may receive writes, as indexes into cfg.Regions
 
-	initialLedger    LedgerCounts // the regions' counts of overwritten writes when SendPairs began
-	initialLedgerErr error        // error from reading initialLedger
+	initialOverwrites    OverwriteCounts // the regions' counts of overwritten writes when SendPairs began
+	initialOverwritesErr error           // error from reading initialOverwrites
 }
 
 // New validates cfg and returns a Runner. It sends no requests.
 func New(cfg Config) (*Runner, error) {
-	cfg.Rate = cmp.Or(cfg.Rate, 500)
+	cfg.PairsPerSecond = cmp.Or(cfg.PairsPerSecond, 500)
 	switch {
 	case !slices.Contains(workload.Mergeable(), cfg.Class):
 		return nil, fmt.Errorf("class: a %v has one owner, who refuses the second of two claims: there is no conflict to make", cfg.Class)
-	case cfg.Pairs < 1:
-		return nil, fmt.Errorf("pairs: %d: want at least 1", cfg.Pairs)
-	case cfg.Rate <= 0:
-		return nil, fmt.Errorf("rate: %v pairs/s: want more than 0", cfg.Rate)
-	case cfg.Gap < 0 || cfg.Gap > 0 && cfg.Causal:
-		return nil, fmt.Errorf("gap: %v: want 0 or more, and none when the second write is to see the first", cfg.Gap)
+	case cfg.PairCount < 1:
+		return nil, fmt.Errorf("pairs: %d: want at least 1", cfg.PairCount)
+	case cfg.PairsPerSecond <= 0:
+		return nil, fmt.Errorf("rate: %v pairs/s: want more than 0", cfg.PairsPerSecond)
+	case cfg.SecondWriteDelay < 0 || cfg.SecondWriteDelay > 0 && cfg.CausallyOrdered:
+		return nil, fmt.Errorf("gap: %v: want 0 or more, and none when the second write is to see the first", cfg.SecondWriteDelay)
 	}
 	c := &Runner{cfg: cfg}
-	if err := c.selectWriters(); err != nil {
+	if err := c.selectWriterRegions(); err != nil {
 		return nil, err
 	}
 	for _, r := range cfg.Regions {
-		client, err := r.Client(timeout)
+		client, err := r.Client(requestTimeout)
 		if err != nil {
 			return nil, err
 		}
@@ -87,18 +87,18 @@ func New(cfg Config) (*Runner, error) {
 	return c, nil
 }
 
-// selectWriters resolves the region names in cfg.WriterRegions to indexes into cfg.Regions.
-func (c *Runner) selectWriters() error {
+// selectWriterRegions resolves the region names in cfg.WriterRegions to indexes into cfg.Regions.
+func (c *Runner) selectWriterRegions() error {
 	for i, r := range c.cfg.Regions {
-		if len(c.cfg.Writers) == 0 || slices.Contains(c.cfg.Writers, r.Name) {
-			c.writers = append(c.writers, i)
+		if len(c.cfg.WriterRegions) == 0 || slices.Contains(c.cfg.WriterRegions, r.Name) {
+			c.writerRegionIndexes = append(c.writerRegionIndexes, i)
 		}
 	}
-	if named := len(c.cfg.Writers); named > 0 && named != len(c.writers) {
-		return fmt.Errorf("writers: %v: not each is one of the regions", c.cfg.Writers)
+	if named := len(c.cfg.WriterRegions); named > 0 && named != len(c.writerRegionIndexes) {
+		return fmt.Errorf("writers: %v: not each is one of the regions", c.cfg.WriterRegions)
 	}
-	if len(c.writers) < 2 {
-		return fmt.Errorf("a pair needs 2 regions to write to, and there are %d", len(c.writers))
+	if len(c.writerRegionIndexes) < 2 {
+		return fmt.Errorf("a pair needs 2 regions to write to, and there are %d", len(c.writerRegionIndexes))
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Runne
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	shots := c.Send(t.Context())
+	shots := c.SendPairs(t.Context())
 	for _, do := range between {
 		do()
 	}
@@ -45,20 +45,20 @@ func TestConflict_OnlyARegisterLoses(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RTT: 200 * time.Millisecond})
 	for i, class := range append(workload.Mergeable(), workload.Profile) {
-		cfg := conflict.Config{Seed: 3, Prefix: fmt.Sprintf("c%d-", i), Class: class, Pairs: 100, Rate: 200, Regions: regions(w), Wait: 30 * time.Second}
+		cfg := conflict.Config{Seed: 3, KeyPrefix: fmt.Sprintf("c%d-", i), Class: class, PairCount: 100, PairsPerSecond: 200, Regions: regions(w), ConvergenceTimeout: 30 * time.Second}
 		c, _, report := fire(t, cfg)
 		want := 0
 		if class == workload.Profile {
 			want = 100
 		}
-		if err := report.Err(); err != nil || report.Acknowledged != 100 || report.Lost != want {
-			t.Errorf("%s: %d of %d pairs lost a write, want %d, %v", class, report.Lost, report.Acknowledged, want, err)
+		if err := report.Err(); err != nil || report.AcknowledgedPairs != 100 || report.PairsWithLostWrite != want {
+			t.Errorf("%s: %d of %d pairs lost a write, want %d, %v", class, report.PairsWithLostWrite, report.AcknowledgedPairs, want, err)
 		}
 		if found, err := c.SelfTest(t.Context()); !found || err != nil {
 			t.Errorf("%s: a write that is said to be acknowledged and was never made is not missed: %v", class, err)
 		}
-		ledger, err := c.LedgerSinceStart()
-		if err != nil || int(ledger.Lost()+ledger.Superseded) != want {
+		ledger, err := c.OverwritesSinceStart()
+		if err != nil || int(ledger.LostWrites()+ledger.CausallySuperseded) != want {
 			t.Errorf("%s: the ledgers count %+v, %v, want %d lost", class, ledger, err, want)
 		}
 	}
@@ -81,15 +81,15 @@ func TestConflict_ClockSkew(t *testing.T) {
 					c.ClockSkew = -time.Minute
 				}
 			}})
-			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Timeout, Causal: test.seen}
+			cfg := conflict.Config{Seed: 5, KeyPrefix: "s-", Class: workload.Profile, PairCount: 60, PairsPerSecond: 40, Regions: regions(w), ConvergenceTimeout: regiontest.Timeout, CausallyOrdered: test.seen}
 			if !test.seen { // the first write is acknowledged, and does not arrive
-				cfg.Gap = 3 * time.Second
+				cfg.SecondWriteDelay = 3 * time.Second
 				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 			}
 			_, shots, report := fire(t, cfg, func() { w.HealAll(t) })
 			late := 0 // second writes of the region that is behind
 			for i := range shots {
-				if shots[i].Pair.Sides[1].Region == 1 && shots[i].Ordered() && shots[i].Acknowledged() {
+				if shots[i].Pair.Writes[1].RegionIndex == 1 && shots[i].IsSequential() && shots[i].BothAcknowledged() {
 					late++
 				}
 			}
@@ -99,8 +99,8 @@ func TestConflict_ClockSkew(t *testing.T) {
 			if !test.want {
 				late = 0
 			}
-			if len(report.Wrong) > 0 || report.OlderWon != late {
-				t.Errorf("the older write won %d times of %d, want %d; wrong: %v", report.OlderWon, report.Ordered, late, report.Wrong)
+			if len(report.FailedVerdicts) > 0 || report.OlderWriteWins != late {
+				t.Errorf("the older write won %d times of %d, want %d; wrong: %v", report.OlderWriteWins, report.SequentialPairs, late, report.FailedVerdicts)
 			}
 		})
 	}
@@ -108,8 +108,8 @@ func TestConflict_ClockSkew(t *testing.T) {
 
 // The pairs are the same whatever the class and the rate, and others for another seed.
 func TestConflict_PairsFollowFromTheSeed(t *testing.T) {
-	pairs := func(cfg conflict.Config) (all []conflict.Pair) {
-		cfg.Pairs, cfg.Prefix = 50, "p-"
+	pairs := func(cfg conflict.Config) (all []conflict.WritePair) {
+		cfg.PairCount, cfg.KeyPrefix = 50, "p-"
 		for _, name := range []string{"us", "eu", "ap"} {
 			cfg.Regions = append(cfg.Regions, gen.Endpoint{Name: name, URL: "http://127.0.0.1:1"})
 		}
@@ -117,20 +117,20 @@ func TestConflict_PairsFollowFromTheSeed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i := range cfg.Pairs {
+		for i := range cfg.PairCount {
 			all = append(all, c.PairAt(i))
 		}
 		return all
 	}
 	one := pairs(conflict.Config{Seed: 1, Class: workload.Profile})
-	if two := pairs(conflict.Config{Seed: 1, Class: workload.Tags, Rate: 7, Gap: time.Second}); !slices.Equal(one, two) {
+	if two := pairs(conflict.Config{Seed: 1, Class: workload.Tags, PairsPerSecond: 7, SecondWriteDelay: time.Second}); !slices.Equal(one, two) {
 		t.Error("another class, rate and gap made other pairs")
 	}
 	if two := pairs(conflict.Config{Seed: 2}); slices.Equal(one, two) {
 		t.Error("another seed made the same pairs")
 	}
-	for _, p := range pairs(conflict.Config{Writers: []string{"us", "ap"}}) {
-		if a, b := p.Sides[0].Region, p.Sides[1].Region; a == b || a == 1 || b == 1 {
+	for _, p := range pairs(conflict.Config{WriterRegions: []string{"us", "ap"}}) {
+		if a, b := p.Writes[0].RegionIndex, p.Writes[1].RegionIndex; a == b || a == 1 || b == 1 {
 			t.Errorf("pair %s is of the regions %d and %d, want of 0 and 2", p.Key, a, b)
 		}
 	}
@@ -139,12 +139,12 @@ func TestConflict_PairsFollowFromTheSeed(t *testing.T) {
 func TestNew_RefusesWhatMakesNoConflict(t *testing.T) {
 	world := []gen.Endpoint{{Name: "us", URL: "http://127.0.0.1:1"}, {Name: "eu", URL: "http://127.0.0.1:2"}}
 	for want, cfg := range map[string]conflict.Config{
-		"a handle has one owner":         {Class: workload.Handle, Pairs: 1, Regions: world},
+		"a handle has one owner":         {Class: workload.Handle, PairCount: 1, Regions: world},
 		"want at least 1":                {Regions: world},
-		"more than 0":                    {Pairs: 1, Rate: -1, Regions: world},
-		"none when the second":           {Pairs: 1, Gap: 1, Causal: true, Regions: world},
-		"needs 2 regions":                {Pairs: 1, Regions: world[:1]},
-		"not each is one of the regions": {Pairs: 1, Regions: world, Writers: []string{"us", "mars"}},
+		"more than 0":                    {PairCount: 1, PairsPerSecond: -1, Regions: world},
+		"none when the second":           {PairCount: 1, SecondWriteDelay: 1, CausallyOrdered: true, Regions: world},
+		"needs 2 regions":                {PairCount: 1, Regions: world[:1]},
+		"not each is one of the regions": {PairCount: 1, Regions: world, WriterRegions: []string{"us", "mars"}},
 	} {
 		if _, err := conflict.New(cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

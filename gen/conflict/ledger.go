@@ -7,33 +7,33 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// LedgerCounts counts the overwritten writes of one data class by cause, summed over all regions. Each region counts
+// OverwriteCounts counts the overwritten writes of one data class by cause, summed over all regions. Each region counts
 // the writes that it accepted, in its ledger (I9).
-type LedgerCounts struct {
-	Superseded int64 `json:"superseded"` // writes replaced by a causally later write, which is no conflict
-	Concurrent int64 `json:"concurrent"` // writes that lost to a concurrent write
-	ClockSkew  int64 `json:"clock_skew"` // writes that lost to a causally earlier write with a higher timestamp
+type OverwriteCounts struct {
+	CausallySuperseded    int64 `json:"superseded"` // writes replaced by a causally later write, which is no conflict
+	LostToConcurrentWrite int64 `json:"concurrent"` // writes that lost to a concurrent write
+	LostToClockSkew       int64 `json:"clock_skew"` // writes that lost to a causally earlier write with a higher timestamp
 }
 
-// Lost returns the number of writes lost to a conflict or to clock skew.
-func (b LedgerCounts) Lost() int64 { return b.Concurrent + b.ClockSkew }
+// LostWrites returns the number of writes lost to a conflict or to clock skew.
+func (b OverwriteCounts) LostWrites() int64 { return b.LostToConcurrentWrite + b.LostToClockSkew }
 
-// LedgerSinceStart returns how many writes have been overwritten since SendPairs began. The result is valid only if no
+// OverwritesSinceStart returns how many writes have been overwritten since SendPairs began. The result is valid only if no
 // other client has written records of the tested data class meanwhile.
-func (c *Runner) LedgerSinceStart() (LedgerCounts, error) {
-	now, err := c.readLedgers()
-	if err = errors.Join(c.initialLedgerErr, err); err != nil {
-		return LedgerCounts{}, err
+func (c *Runner) OverwritesSinceStart() (OverwriteCounts, error) {
+	now, err := c.readOverwriteCounts()
+	if err = errors.Join(c.initialOverwritesErr, err); err != nil {
+		return OverwriteCounts{}, err
 	}
-	return LedgerCounts{
-		Superseded: now.Superseded - c.initialLedger.Superseded,
-		Concurrent: now.Concurrent - c.initialLedger.Concurrent,
-		ClockSkew:  now.ClockSkew - c.initialLedger.ClockSkew,
+	return OverwriteCounts{
+		CausallySuperseded:    now.CausallySuperseded - c.initialOverwrites.CausallySuperseded,
+		LostToConcurrentWrite: now.LostToConcurrentWrite - c.initialOverwrites.LostToConcurrentWrite,
+		LostToClockSkew:       now.LostToClockSkew - c.initialOverwrites.LostToClockSkew,
 	}, nil
 }
 
-// readLedgers fetches /ledger from every region, and sums the counts of overwritten writes for the tested data class.
-func (c *Runner) readLedgers() (sum LedgerCounts, err error) {
+// readOverwriteCounts fetches /ledger from every region, and sums the counts of overwritten writes for the tested data class.
+func (c *Runner) readOverwriteCounts() (sum OverwriteCounts, err error) {
 	for i, r := range c.cfg.Regions {
 		var ledger struct{ Ledger []region.LedgerRow }
 		if err := c.clients[i].Get("/ledger", &ledger); err != nil {
@@ -41,9 +41,9 @@ func (c *Runner) readLedgers() (sum LedgerCounts, err error) {
 		}
 		for _, row := range ledger.Ledger {
 			if row.Class == c.cfg.Class.String() {
-				sum.Superseded += row.Superseded
-				sum.Concurrent += row.Concurrent
-				sum.ClockSkew += row.ClockSkew
+				sum.CausallySuperseded += row.Superseded
+				sum.LostToConcurrentWrite += row.Concurrent
+				sum.LostToClockSkew += row.ClockSkew
 			}
 		}
 	}

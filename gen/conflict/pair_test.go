@@ -9,7 +9,7 @@ import (
 
 // Every class shows which of the two writes are there, and anything else is noticed.
 func TestPair_Decode(t *testing.T) {
-	p := Pair{Key: "k", Sides: [2]Side{{Token: "us-1", Increment: 7}, {Token: "eu-1", Increment: 30}}}
+	p := WritePair{Key: "k", Writes: [2]ConflictingWrite{{UniqueValue: "us-1", Increment: 7}, {UniqueValue: "eu-1", Increment: 30}}}
 	none, first, second, both := [2]bool{}, [2]bool{true, false}, [2]bool{false, true}, [2]bool{true, true}
 	for _, test := range []struct {
 		class   workload.Class
@@ -46,9 +46,9 @@ func TestPair_Decode(t *testing.T) {
 		{workload.Prefs, `{"value":{"third":"eu-1"}}`, none, true},
 	} {
 		t.Run(fmt.Sprint(test.class, test.body), func(t *testing.T) {
-			got, err := p.decode(test.class, []byte(test.body))
-			if got.Survived != test.want || (err != nil) != test.strange {
-				t.Errorf("got %v, %v, want %v, and an error: %t", got.Survived, err, test.want, test.strange)
+			got, err := p.findSurvivingWrites(test.class, []byte(test.body))
+			if got.WriteSurvived != test.want || (err != nil) != test.strange {
+				t.Errorf("got %v, %v, want %v, and an error: %t", got.WriteSurvived, err, test.want, test.strange)
 			}
 		})
 	}

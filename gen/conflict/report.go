@@ -11,30 +11,30 @@ import (
 
 // Report summarises which writes survived, over all pairs of conflicting writes.
 type Report struct {
-	Config         Config    `json:"config"`
-	Pairs          int       `json:"pairs"`        // number of pairs sent
-	Acknowledged   int       `json:"acknowledged"` // number of write pairs in which both writes were acknowledged
-	UnknownOutcome int       `json:"unanswered"`   // writes that may or may not have taken effect
-	Lost           int       `json:"lost"`         // number of write pairs that lost an acknowledged write
-	Ordered        int       `json:"ordered"`      // pairs whose second write was sent after the first completed
-	OlderWon       int       `json:"older_won"`    // number of pairs whose first write won, although it completed before the second was sent
-	Wrong          []Verdict `json:"wrong"`        // write pairs whose final value differs between regions, or cannot result from the two writes
-	Verdicts       []Verdict `json:"-"`
+	Config               Config        `json:"config"`
+	PairCount            int           `json:"pairs"`        // number of pairs sent
+	AcknowledgedPairs    int           `json:"acknowledged"` // number of write pairs in which both writes were acknowledged
+	UnknownOutcomeWrites int           `json:"unanswered"`   // writes that may or may not have taken effect
+	PairsWithLostWrite   int           `json:"lost"`         // number of write pairs that lost an acknowledged write
+	SequentialPairs      int           `json:"ordered"`      // pairs whose second write was sent after the first completed
+	OlderWriteWins       int           `json:"older_won"`    // number of pairs whose first write won, although it completed before the second was sent
+	FailedVerdicts       []PairVerdict `json:"wrong"`        // write pairs whose final value differs between regions, or cannot result from the two writes
+	Verdicts             []PairVerdict `json:"-"`
 }
 
-func (c *Runner) report(verdicts []Verdict) *Report {
-	r := &Report{Config: c.cfg, Pairs: len(verdicts), Verdicts: verdicts, Wrong: []Verdict{}}
+func (c *Runner) buildReport(verdicts []PairVerdict) *Report {
+	r := &Report{Config: c.cfg, PairCount: len(verdicts), Verdicts: verdicts, FailedVerdicts: []PairVerdict{}}
 	for i := range verdicts {
 		v := &verdicts[i]
-		r.Acknowledged += boolToInt(v.Acknowledged())
+		r.AcknowledgedPairs += boolToInt(v.BothAcknowledged())
 		for _, outcome := range v.Outcome {
-			r.UnknownOutcome += boolToInt(outcome == measure.Unknown)
+			r.UnknownOutcomeWrites += boolToInt(outcome == measure.Unknown)
 		}
-		r.Lost += boolToInt(v.Lost())
-		r.Ordered += boolToInt(v.Ordered())
-		r.OlderWon += boolToInt(v.OlderWon())
+		r.PairsWithLostWrite += boolToInt(v.LostAcknowledgedWrite())
+		r.SequentialPairs += boolToInt(v.IsSequential())
+		r.OlderWriteWins += boolToInt(v.OlderWriteWon())
 		if v.Problem != "" {
-			r.Wrong = append(r.Wrong, *v)
+			r.FailedVerdicts = append(r.FailedVerdicts, *v)
 		}
 	}
 	return r
@@ -47,19 +47,21 @@ func boolToInt(b bool) int {
 	return 0
 }
 
-// EnoughAcknowledged reports whether both writes were acknowledged in at least 99 % of the write pairs.
-func (r *Report) EnoughAcknowledged() bool { return r.Pairs > 0 && r.Acknowledged*100 >= r.Pairs*99 }
+// EnoughPairsAcknowledged reports whether both writes were acknowledged in at least 99 % of the write pairs.
+func (r *Report) EnoughPairsAcknowledged() bool {
+	return r.PairCount > 0 && r.AcknowledgedPairs*100 >= r.PairCount*99
+}
 
 // Err returns an error if the regions violated the merge guarantee of the data class, or if too few writes were
 // acknowledged for a meaningful result.
 func (r *Report) Err() error {
 	switch {
-	case len(r.Wrong) > 0:
-		return fmt.Errorf("%d of %d keys are wrong, the first: %s: %s", len(r.Wrong), r.Pairs, r.Wrong[0].Pair.Key, r.Wrong[0].Problem)
-	case !r.EnoughAcknowledged():
-		return fmt.Errorf("%d of %d pairs were acknowledged: too few to show anything", r.Acknowledged, r.Pairs)
-	case preservesBothWrites(r.Config.Class) && r.Lost > 0:
-		return fmt.Errorf("%d of %d pairs lost a write, and a %s loses none", r.Lost, r.Pairs, r.Config.Class)
+	case len(r.FailedVerdicts) > 0:
+		return fmt.Errorf("%d of %d keys are wrong, the first: %s: %s", len(r.FailedVerdicts), r.PairCount, r.FailedVerdicts[0].Pair.Key, r.FailedVerdicts[0].Problem)
+	case !r.EnoughPairsAcknowledged():
+		return fmt.Errorf("%d of %d pairs were acknowledged: too few to show anything", r.AcknowledgedPairs, r.PairCount)
+	case preservesBothWrites(r.Config.Class) && r.PairsWithLostWrite > 0:
+		return fmt.Errorf("%d of %d pairs lost a write, and a %s loses none", r.PairsWithLostWrite, r.PairCount, r.Config.Class)
 	}
 	return nil
 }
@@ -70,13 +72,13 @@ func (r *Report) Print(out io.Writer) {
 	t.SetOutputMirror(out)
 	t.SetStyle(table.StyleLight)
 	t.AppendRows([]table.Row{
-		{"pairs of writes to one key", r.Pairs},
-		{"both acknowledged", r.Acknowledged},
-		{"writes with unknown outcome", r.UnknownOutcome},
-		{map[bool]string{false: "pairs that lost an acknowledged write", true: "pairs with one write left, as it should be"}[r.Config.Causal], r.Lost},
-		{"second sent after the first completed", r.Ordered},
-		{"of these, the second is gone", r.OlderWon},
-		{"keys that differ or are wrong", len(r.Wrong)},
+		{"pairs of writes to one key", r.PairCount},
+		{"both acknowledged", r.AcknowledgedPairs},
+		{"writes with unknown outcome", r.UnknownOutcomeWrites},
+		{map[bool]string{false: "pairs that lost an acknowledged write", true: "pairs with one write left, as it should be"}[r.Config.CausallyOrdered], r.PairsWithLostWrite},
+		{"second sent after the first completed", r.SequentialPairs},
+		{"of these, the second is gone", r.OlderWriteWins},
+		{"keys that differ or are wrong", len(r.FailedVerdicts)},
 	})
 	t.Render()
 }

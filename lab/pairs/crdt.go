@@ -41,7 +41,7 @@ func CRDT() experiment.Experiment {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				classes := workload.Mergeable()
 				f, err := runPairs(ctx, w, conflict.Config{
-					Prefix: keyPrefix(w, "pair"), Pairs: w.Int("pairs"), Rate: w.Float("rate") / float64(len(classes)),
+					KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
 				}, classes, withoutFault)
 				if err != nil {
 					return err
@@ -86,13 +86,13 @@ func (f *Finding) sampleTable() report.Table {
 	for i := range verdicts[:min(sampleRows, len(verdicts))] {
 		v := &verdicts[i]
 		row := []string{v.Pair.Key}
-		for _, side := range v.Pair.Sides {
-			row = append(row, fmt.Sprintf("%s, +%d", side.Token, side.Increment))
+		for _, side := range v.Pair.Writes {
+			row = append(row, fmt.Sprintf("%s, +%d", side.UniqueValue, side.Increment))
 		}
 		row = append(row, lostWrites(v))
 		for _, n := range f.Pairs {
-			if len(n.Verdicts) > i && len(n.Verdicts[i].Values) > 0 {
-				row = append(row, n.Verdicts[i].Values[0])
+			if len(n.Verdicts) > i && len(n.Verdicts[i].RegionValues) > 0 {
+				row = append(row, n.Verdicts[i].RegionValues[0])
 			}
 		}
 		t.Add(row)
@@ -101,11 +101,11 @@ func (f *Finding) sampleTable() report.Table {
 }
 
 // lostWrites formats the writes of a pair that were acknowledged but did not survive.
-func lostWrites(v *conflict.Verdict) string {
+func lostWrites(v *conflict.PairVerdict) string {
 	var gone []string
-	for side, s := range v.Pair.Sides {
-		if v.Outcome[side] == measure.OK && !v.Survived[side] {
-			gone = append(gone, s.Token)
+	for side, s := range v.Pair.Writes {
+		if v.Outcome[side] == measure.OK && !v.WriteSurvived[side] {
+			gone = append(gone, s.UniqueValue)
 		}
 	}
 	return cmp.Or(strings.Join(gone, ", "), "nothing")
@@ -121,7 +121,7 @@ func (f *Finding) chart() report.Chart {
 		curve := report.Curve{Name: n.Config.Class.String(), Points: []report.XY{{}}}
 		lost := 0
 		for k := range n.Verdicts {
-			if n.Verdicts[k].Lost() {
+			if n.Verdicts[k].LostAcknowledgedWrite() {
 				lost++
 			}
 			if (k+1)%max(1, len(n.Verdicts)/curvePoints) == 0 {

@@ -14,14 +14,14 @@ import (
 func kept() *Finding {
 	f := &Finding{}
 	for _, class := range workload.Mergeable() {
-		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, Pairs: 200, Acknowledged: 200}, SelfTestPassed: true}
-		for i := range p.Pairs {
-			v := conflict.Verdict{Values: []string{"x"}, Survived: [2]bool{class != workload.Profile, true}}
-			v.Pair.Key, v.Pair.Sides = "k", [2]conflict.Side{{Token: "us-1"}, {Token: "eu-1"}}
+		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
+		for i := range p.PairCount {
+			v := conflict.PairVerdict{RegionValues: []string{"x"}, WriteSurvived: [2]bool{class != workload.Profile, true}}
+			v.Pair.Key, v.Pair.Writes = "k", [2]conflict.ConflictingWrite{{UniqueValue: "us-1"}, {UniqueValue: "eu-1"}}
 			p.Verdicts = append(p.Verdicts, v)
-			if p.Verdicts[i].Lost() {
-				p.Lost++
-				p.Ledger.Concurrent++
+			if p.Verdicts[i].LostAcknowledgedWrite() {
+				p.PairsWithLostWrite++
+				p.Ledger.LostToConcurrentWrite++
 			}
 		}
 		f.Pairs = append(f.Pairs, p)
@@ -32,14 +32,14 @@ func kept() *Finding {
 func TestCRDT_Claims(t *testing.T) {
 	reporttest.WantBroken(t, crdtRecord(kept()))
 	for want, spoil := range map[string]func(*Finding){
-		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) },
-		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Ledger.Concurrent = 180, 180 },
-		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].Acknowledged = 197 },
-		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].Lost = 1 },
-		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].Lost = 1 },
+		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].FailedVerdicts = make([]conflict.PairVerdict, 1) },
+		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].PairsWithLostWrite, f.Pairs[0].Ledger.LostToConcurrentWrite = 180, 180 },
+		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].AcknowledgedPairs = 197 },
+		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].PairsWithLostWrite = 1 },
+		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].PairsWithLostWrite = 1 },
 		"a loss that was planted in each class is found":                                            func(f *Finding) { f.Pairs[3].SelfTestPassed = false },
-		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *Finding) { f.Pairs[4].Wrong = make([]conflict.Verdict, 1) },
-		"text: no write is lost":                                                                    func(f *Finding) { f.Pairs[4].Lost = 1 },
+		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *Finding) { f.Pairs[4].FailedVerdicts = make([]conflict.PairVerdict, 1) },
+		"text: no write is lost":                                                                    func(f *Finding) { f.Pairs[4].PairsWithLostWrite = 1 },
 		"all regions converge":                                                                      func(f *Finding) { f.Difference = "they differ" },
 	} {
 		f := kept()

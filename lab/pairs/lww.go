@@ -55,8 +55,8 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 			l.Logf("%d of %d: %s", i+1, len(chosen), s.Name)
 			s.Finding, err = runPairs(ctx, w, conflict.Config{
 				// With -running, several scenarios share one world, so each needs its own keys.
-				Prefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
-				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Causal: s.Causal, Writers: []string{"us", skewedRegion},
+				KeyPrefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
+				PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate"), SecondWriteDelay: s.Gap, CausallyOrdered: s.Causal, WriterRegions: []string{"us", skewedRegion},
 			}, []workload.Class{workload.Profile}, withoutFault)
 			measured = append(measured, s)
 			return err
@@ -142,8 +142,8 @@ func lwwRecord(scenes []Scenario) *report.Record {
 		o.claim(of)
 		s.claim(of)
 		s.claimOrder(of.Headline())
-		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.Lost())})
-		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWon)})
+		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.LostWrites())})
+		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWriteWins)})
 	}
 	r.Tables = []report.Table{t}
 	r.Charts = []report.Chart{{Title: "Pairs that lost a write, by scene", X: report.Axis{Label: "scene"}, Y: report.Axis{Label: "pairs"}, Curves: []report.Curve{lost, older}}}
@@ -154,10 +154,10 @@ func lwwRecord(scenes []Scenario) *report.Record {
 func (s Scenario) claimOrder(of report.ClaimGroup) {
 	switch o := s.Pairs[0]; {
 	case s.Causal && s.ClockMode == "hlc":
-		of.Claim(o.OlderWon == 0 && o.Ledger.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
+		of.Claim(o.OlderWriteWins == 0 && o.Ledger.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
 	case s.Skew != 0:
-		of.ClaimTiming(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)
+		of.ClaimTiming(o.OlderWriteWins > 0, "some older writes beat newer ones", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	case s.Gap > 0:
-		of.Claim(o.OlderWon == 0 && o.Ordered > 0, "no older write beats a newer one", "%d of %d", o.OlderWon, o.Ordered)
+		of.Claim(o.OlderWriteWins == 0 && o.SequentialPairs > 0, "no older write beats a newer one", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	}
 }

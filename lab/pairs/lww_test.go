@@ -11,15 +11,15 @@ import (
 // sound is what a scene leads to if everything is as it should be.
 func sound(s Scenario) Scenario {
 	o := Outcome{
-		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, Causal: s.Causal}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
-		Ledger:         conflict.LedgerCounts{Concurrent: 100},
+		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, CausallyOrdered: s.Causal}, PairCount: 100, AcknowledgedPairs: 100, PairsWithLostWrite: 100, SequentialPairs: 90},
+		Ledger:         conflict.OverwriteCounts{LostToConcurrentWrite: 100},
 		SelfTestPassed: true,
 	}
 	switch {
 	case s.Causal && s.ClockMode == "hlc":
-		o.Ledger = conflict.LedgerCounts{Superseded: 100}
+		o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 100}
 	case s.Skew != 0:
-		o.OlderWon = 45
+		o.OlderWriteWins = 45
 	}
 	s.Finding = &Finding{Pairs: []Outcome{o}}
 	return s
@@ -41,17 +41,19 @@ func TestLWW_Claims(t *testing.T) {
 		want  string
 		spoil func(*Outcome)
 	}{
-		{atOnce, same, func(o *Outcome) { o.Wrong = make([]conflict.Verdict, 1) }},
-		{atOnce, same, func(o *Outcome) { o.Acknowledged = 98 }},
-		{atOnce, recorded, func(o *Outcome) { o.Lost-- }},
-		{atOnce, recorded, func(o *Outcome) { o.Ledger.Superseded++ }},
-		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) { o.Ledger = conflict.LedgerCounts{Superseded: 6, Concurrent: 94} }},
+		{atOnce, same, func(o *Outcome) { o.FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{atOnce, same, func(o *Outcome) { o.AcknowledgedPairs = 98 }},
+		{atOnce, recorded, func(o *Outcome) { o.PairsWithLostWrite-- }},
+		{atOnce, recorded, func(o *Outcome) { o.Ledger.CausallySuperseded++ }},
+		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) {
+			o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 6, LostToConcurrentWrite: 94}
+		}},
 		{atOnce, "a loss that was planted in each class is found", func(o *Outcome) { o.SelfTestPassed = false }},
-		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWon = 1 }},
-		{after, "no older write beats a newer one", func(o *Outcome) { o.Ordered = 0 }},
-		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWon = 0 }},
-		{seen, "the causally later write wins", func(o *Outcome) { o.OlderWon = 1 }},
-		{seen, "the causally later write wins", func(o *Outcome) { o.Ledger = conflict.LedgerCounts{Superseded: 99, ClockSkew: 1} }},
+		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWriteWins = 1 }},
+		{after, "no older write beats a newer one", func(o *Outcome) { o.SequentialPairs = 0 }},
+		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWriteWins = 0 }},
+		{seen, "the causally later write wins", func(o *Outcome) { o.OlderWriteWins = 1 }},
+		{seen, "the causally later write wins", func(o *Outcome) { o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 99, LostToClockSkew: 1} }},
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.Pairs[0])
@@ -62,7 +64,7 @@ func TestLWW_Claims(t *testing.T) {
 // A write without a response may be gone or not.
 func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 	s := sound(scenarios()[0])
-	s.Pairs[0].UnknownOutcome, s.Pairs[0].Lost = 1, 99
+	s.Pairs[0].UnknownOutcomeWrites, s.Pairs[0].PairsWithLostWrite = 1, 99
 	reporttest.WantBroken(t, lwwRecord([]Scenario{s}))
 }
 

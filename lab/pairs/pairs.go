@@ -35,8 +35,8 @@ type Finding struct {
 // Outcome holds the results of the conflicting writes to one data class.
 type Outcome struct {
 	*conflict.Report
-	Ledger         conflict.LedgerCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
-	SelfTestPassed bool                  `json:"planted"` // whether the checker detected a deliberately lost write
+	Ledger         conflict.OverwriteCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
+	SelfTestPassed bool                     `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
 // runPairs sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
@@ -54,10 +54,10 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 		runs[i] = run
 	}
 	err := during(func() {
-		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.Pairs)/cfg.Rate*float64(time.Second)))()
+		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.PairCount)/cfg.PairsPerSecond*float64(time.Second)))()
 		var firing sync.WaitGroup
 		for i, run := range runs {
-			firing.Go(func() { shots[i] = run.Send(ctx) })
+			firing.Go(func() { shots[i] = run.SendPairs(ctx) })
 		}
 		firing.Wait()
 	})
@@ -77,7 +77,7 @@ func (o *Outcome) check(ctx context.Context, run *conflict.Runner, shots []confl
 	if o.Report, err = run.Check(ctx, shots); err != nil {
 		return err
 	}
-	if o.Ledger, err = run.LedgerSinceStart(); err != nil {
+	if o.Ledger, err = run.OverwritesSinceStart(); err != nil {
 		return err
 	}
 	o.SelfTestPassed, err = run.SelfTest(ctx)
@@ -91,7 +91,7 @@ func withoutFault(send func()) error {
 }
 
 // writes returns the number of writes sent, excluding those with an unknown outcome.
-func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.UnknownOutcome) }
+func (o Outcome) writes() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
 
 // outcomeTable returns an empty table with the given leading columns, followed by those of ClassOutcome.tableCells.
 func outcomeTable(caption string, columns ...string) report.Table {
@@ -100,7 +100,7 @@ func outcomeTable(caption string, columns ...string) report.Table {
 
 // cells returns the outcome as cells for an outcomeTable.
 func (o Outcome) cells() []any {
-	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Ledger.Lost(), o.Ledger.ClockSkew, o.UnknownOutcome, len(o.Wrong)}
+	return []any{o.PairCount, o.AcknowledgedPairs, o.PairsWithLostWrite, o.OlderWriteWins, o.Ledger.LostWrites(), o.Ledger.LostToClockSkew, o.UnknownOutcomeWrites, len(o.FailedVerdicts)}
 }
 
 // claim asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
@@ -109,16 +109,16 @@ func (o Outcome) claim(of report.ClaimGroup) {
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
 	}
-	of.Claim(len(o.Wrong) == 0 && o.EnoughAcknowledged(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.Wrong), o.Pairs, o.Acknowledged)
+	of.Claim(len(o.FailedVerdicts) == 0 && o.EnoughPairsAcknowledged(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.FailedVerdicts), o.PairCount, o.AcknowledgedPairs)
 	if o.Config.Class != workload.Profile {
-		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.Lost, o.Pairs, o.UnknownOutcome)
+		of.Claim(o.PairsWithLostWrite == 0 && o.AcknowledgedPairs > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.PairsWithLostWrite, o.PairCount, o.UnknownOutcomeWrites)
 		return
 	}
-	lost, gone := o.Ledger.Lost(), int64(o.Lost)
-	recorded := lost + o.Ledger.Superseded
-	of.Claim(o.Pairs > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcome), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
-	if !o.Config.Causal {
-		of.ClaimTiming(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
+	lost, gone := o.Ledger.LostWrites(), int64(o.PairsWithLostWrite)
+	recorded := lost + o.Ledger.CausallySuperseded
+	of.Claim(o.PairCount > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcomeWrites), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
+	if !o.Config.CausallyOrdered {
+		of.ClaimTiming(o.AcknowledgedPairs > 0 && lost*100 >= int64(o.AcknowledgedPairs)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.AcknowledgedPairs)
 	}
 }
 

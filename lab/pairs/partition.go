@@ -79,7 +79,7 @@ func measurePartition(ctx context.Context, w *experiment.World) (f *PartitionRes
 	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
 	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Duration, f.Relay)
 	f.Finding, err = runPairs(ctx, w, conflict.Config{
-		Prefix: keyPrefix(w, "split"), Rate: rate, Pairs: max(1, int(rate*f.Duration.Seconds())), Writers: sides[:],
+		KeyPrefix: keyPrefix(w, "split"), PairsPerSecond: rate, PairCount: max(1, int(rate*f.Duration.Seconds())), WriterRegions: sides[:],
 	}, classes, func(send func()) error { return f.partitionDuring(ctx, w, send) })
 	return f, err
 }
@@ -173,7 +173,7 @@ func (f *PartitionResult) formatBacklogAge() string {
 func (f *PartitionResult) claimPartition(of report.ClaimGroup, relayAfter time.Duration) {
 	fired, acknowledged := 0, 0
 	for _, o := range f.Pairs {
-		fired, acknowledged = fired+o.Pairs, acknowledged+o.Acknowledged
+		fired, acknowledged = fired+o.PairCount, acknowledged+o.AcknowledgedPairs
 	}
 	of.Headline().Claim(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
 	if f.Relay {

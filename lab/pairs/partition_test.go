@@ -34,11 +34,11 @@ func TestPartition_Claims(t *testing.T) {
 		want  string
 		spoil func(*PartitionResult)
 	}{
-		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Ledger.Concurrent-- }},
-		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.Pairs[1].Lost = 1 }},
-		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.Pairs[3].Acknowledged-- }},
+		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[0].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Ledger.LostToConcurrentWrite-- }},
+		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.Pairs[1].PairsWithLostWrite = 1 }},
+		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[2].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.Pairs[3].AcknowledgedPairs-- }},
 		{false, "relay off: neither side receives the other's writes", func(f *PartitionResult) { f.BacklogAge[1] = 50 * time.Second }},
 		{true, "relay on: neither side is behind by more than 8s", func(f *PartitionResult) { f.BacklogAge[0] = 9 * time.Second }},
 		{true, "relay on: all regions converge within 3 s of healing", func(f *PartitionResult) { f.ConvergenceTime = 4 * time.Second }},

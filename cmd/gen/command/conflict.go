@@ -66,7 +66,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 		return err
 	}
 	defer c.Close()
-	shots := c.Send(ctx)
+	shots := c.SendPairs(ctx)
 	report, err := c.Check(context.WithoutCancel(ctx), shots)
 	if err != nil {
 		return err
@@ -90,14 +90,14 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.JoinNames(workload.Mergeable()))
 	}
 	cfg = conflict.Config{
-		Class: class, Regions: gen.RegionEndpoints(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
-		Gap: cmd.Duration("gap"), Causal: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), Prefix: cmd.String("prefix"),
-		Wait: cmd.Duration("wait"), Progress: os.Stderr,
+		Class: class, Regions: gen.RegionEndpoints(top), PairCount: cmd.Int("pairs"), PairsPerSecond: cmd.Float("rate"),
+		SecondWriteDelay: cmd.Duration("gap"), CausallyOrdered: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), KeyPrefix: cmd.String("prefix"),
+		ConvergenceTimeout: cmd.Duration("wait"), Progress: os.Stderr,
 	}
 	if only := cmd.String("only"); only != "" {
-		cfg.Writers = strings.Split(only, ",")
+		cfg.WriterRegions = strings.Split(only, ",")
 	}
-	cfg.Prefix = cmp.Or(cfg.Prefix, fmt.Sprintf("c%d-", cfg.Seed))
+	cfg.KeyPrefix = cmp.Or(cfg.KeyPrefix, fmt.Sprintf("c%d-", cfg.Seed))
 	return cfg, nil
 }
 
