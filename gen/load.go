@@ -156,7 +156,7 @@ func (l *Load) sendAndRecord(o scheduledOp) measure.Outcome {
 	}
 	l.recorder.Record(s)
 	if l.history != nil {
-		l.history.Record(&history.Call{
+		l.history.Record(&history.CompletedOp{
 			Sample: s, Session: l.firstSessionID + o.sessionIndex, Target: l.cfg.Targets[o.targetIndex].Name, Body: body.Bytes(),
 		})
 	}

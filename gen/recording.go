@@ -71,27 +71,27 @@ func prepareHistoryHeader(cfg Config) (h history.Header, err error) {
 		return h, errors.New("a history needs the ledgers of the regions: record it with a topology, without -target")
 	}
 	h = history.Header{
-		Run:  fmt.Sprintf("%d-%d", cfg.Workload.Seed, time.Now().UnixNano()),
-		Seed: cfg.Workload.Seed, Prefix: cfg.Workload.Prefix, Config: cfg, Machine: ThisMachine(),
-		Ledgers: history.Ledgers{},
+		RunID: fmt.Sprintf("%d-%d", cfg.Workload.Seed, time.Now().UnixNano()),
+		Seed:  cfg.Workload.Seed, KeyPrefix: cfg.Workload.Prefix, Config: cfg, Machine: ThisMachine(),
+		InitialLedgers: history.LedgersByRegion{},
 	}
-	var regions []history.Region
+	var regions []history.RegionClient
 	for _, r := range cfg.Regions {
 		c, err := r.Client(cfg.Timeout)
 		if err != nil {
 			return h, err
 		}
 		defer c.Close()
-		regions = append(regions, history.Region{Name: r.Name, Client: c})
+		regions = append(regions, history.RegionClient{Name: r.Name, Client: c})
 	}
-	if err := history.WriteRunMarker(regions, h.Prefix, h.Run); err != nil {
+	if err := history.WriteRunMarker(regions, h.KeyPrefix, h.RunID); err != nil {
 		return h, err
 	}
 	for _, r := range regions {
-		if h.Ledgers[r.Name], err = history.ReadLedger(r); err != nil {
+		if h.InitialLedgers[r.Name], err = history.ReadLedger(r); err != nil {
 			return h, err
 		}
 	}
-	h.Started = time.Now()
+	h.StartedAt = time.Now()
 	return h, nil
 }

@@ -70,7 +70,7 @@ func TestRecord_SameSeedSameHistory(t *testing.T) {
 		}
 		for _, r := range h.Records { // what is of the operation, not of its response
 			lines[i] = append(lines[i], history.Record{
-				Index: r.Index, Session: r.Session, Target: r.Target, Class: r.Class, Key: r.Key, Kind: r.Kind, Arg: r.Arg,
+				Index: r.Index, Session: r.Session, Target: r.Target, Class: r.Class, Key: r.Key, Kind: r.Kind, RequestBody: r.RequestBody,
 			})
 		}
 		slices.SortFunc(lines[i], func(a, b history.Record) int { return cmp.Compare(a.Index, b.Index) })
@@ -94,7 +94,7 @@ func TestRecord_SaysWhatTheRunWas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if h.Seed != 7 || h.Prefix != "g7-" || h.Run == "" || h.Ledgers["us"][0].Committed != 2 || h.Machine == nil || h.Config == nil {
+	if h.Seed != 7 || h.KeyPrefix != "g7-" || h.RunID == "" || h.InitialLedgers["us"][0].Committed != 2 || h.Machine == nil || h.Config == nil {
 		t.Errorf("got the header %+v", h.Header)
 	}
 	summary, err := ReadResult(filepath.Join(dir, SummaryFile))

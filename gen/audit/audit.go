@@ -39,7 +39,7 @@ const (
 // stateReader reads the final state of the regions.
 type stateReader struct {
 	Config
-	regions []history.Region
+	regions []history.RegionClient
 }
 
 // Read waits until the regions have converged and returns their state. An error means that the history cannot be
@@ -62,9 +62,9 @@ func Read(ctx context.Context, cfg Config) (*State, error) {
 			return nil, err
 		}
 		defer c.Close()
-		r.regions, names = append(r.regions, history.Region{Name: at.Name, Client: c}), append(names, at.Name)
+		r.regions, names = append(r.regions, history.RegionClient{Name: at.Name, Client: c}), append(names, at.Name)
 	}
-	recorded := slices.Sorted(maps.Keys(cfg.History.Ledgers))
+	recorded := slices.Sorted(maps.Keys(cfg.History.InitialLedgers))
 	if slices.Sort(names); !slices.Equal(names, recorded) {
 		return nil, fmt.Errorf("the history is of regions %s, and the topology has %s: check it with the topology that it was recorded with",
 			strings.Join(recorded, ", "), strings.Join(names, ", "))

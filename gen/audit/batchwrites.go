@@ -70,7 +70,7 @@ func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 	for _, o := range s.lines {
 		member := cmp.Or(o.arg.Tag, o.arg.Insert)
 		if member == "" {
-			for member = range fields(o.Arg) {
+			for member = range fields(o.RequestBody) {
 				break
 			}
 		}
@@ -100,7 +100,7 @@ func (s batchWrites) checkAccount(a *responseBody) *mismatch {
 		default:
 			puts++
 		}
-		written = written || string(o.Arg) == string(a.Value)
+		written = written || string(o.RequestBody) == string(a.Value)
 	}
 	switch exists := len(a.Value) > 0; {
 	case changes > 0 && puts == 0:

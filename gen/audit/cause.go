@@ -31,7 +31,7 @@ func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
 		slices.SortStableFunc(l.writes, func(a, b *operation) int { return int(a.logHead.seq) - int(b.logHead.seq) })
 		var latest *operation
 		for _, o := range l.writes {
-			if latest == nil || o.Start > latest.Start {
+			if latest == nil || o.StartNanos > latest.StartNanos {
 				latest = o
 			}
 			l.latest = append(l.latest, latest)
@@ -69,7 +69,7 @@ func (j *checker) checkCausality() {
 				j.causality.addViolation(fmt.Sprintf("%v returns the vector %v, which covers entry %d of %v, but not all of its dependencies: %v",
 					o.recordID(), o.seen, last.logHead.seq, origin, last.seen), last, o)
 			}
-			if latest != nil && latest.Start >= o.End {
+			if latest != nil && latest.StartNanos >= o.EndNanos {
 				j.causality.addViolation(fmt.Sprintf("%v returns the vector %v, which covers a write that had not been sent", o.recordID(), o.seen), latest, o)
 			}
 		}

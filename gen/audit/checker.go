@@ -109,7 +109,7 @@ func (j *checker) report() *Report {
 			all = append(all, p)
 		}
 	}
-	return &Report{Run: j.header.Run, LostWrites: j.lostWrites, Properties: all}
+	return &Report{Run: j.header.RunID, LostWrites: j.lostWrites, Properties: all}
 }
 
 // finalStateProperty returns the Property under which a wrong final value of the data class is reported. It returns nil
@@ -152,7 +152,7 @@ func (j *checker) checkFinalState() {
 // finalObservation returns the constraints on the reads of the final state: they must reflect the version vector claim,
 // and may reflect any write of the history.
 func (j *checker) finalObservation(claim crdt.Vector) observation {
-	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
+	since := func(t time.Time) int64 { return int64(t.Sub(j.header.StartedAt)) }
 	return observation{vector: claim, sentBefore: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
 }
 
@@ -190,5 +190,5 @@ func (j *checker) checkReads() {
 
 // checkRead checks that the response to the read o reflects every write covered by the given version vector.
 func (j *checker) checkRead(o *operation, claim crdt.Vector) *mismatch {
-	return j.cells.check(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.End, from: o.Start, to: o.End})
+	return j.cells.check(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.EndNanos, from: o.StartNanos, to: o.EndNanos})
 }

@@ -41,7 +41,7 @@ func (c *cell) checkCounter(v cellView) *mismatch {
 			must.down += log[n-1].runningTotal.down
 		}
 	}
-	sent := c.sums[sort.Search(len(c.writes), func(i int) bool { return c.writes[i].Start >= v.sentBefore })]
+	sent := c.sums[sort.Search(len(c.writes), func(i int) bool { return c.writes[i].StartNanos >= v.sentBefore })]
 	low := must.up - max(sent.down, must.down)
 	high := max(sent.up, must.up) - must.down
 	switch {

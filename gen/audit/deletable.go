@@ -128,7 +128,7 @@ func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 		return slices.ContainsFunc(included, func(later *operation) bool { return later.happenedAfter(d) })
 	}
 	for _, d := range slices.Backward(m.deletions) {
-		if d.Start >= s.sentBefore || overtaken(d) {
+		if d.StartNanos >= s.sentBefore || overtaken(d) {
 			continue
 		}
 		if some = append(some, d); s.mustInclude(d) {
@@ -145,15 +145,15 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 	ends := m.possiblyExpired(s)
 	return func(w *operation) writeStatus {
 		switch {
-		case w.Kind == workload.Remove || w.Start >= s.sentBefore: // a deletion does not undo the removal of a tag
+		case w.Kind == workload.Remove || w.StartNanos >= s.sentBefore: // a deletion does not undo the removal of a tag
 			return writeSurvives
 		case slices.ContainsFunc(included, func(d *operation) bool { return d.happenedAfter(w) }):
 			return writeDeleted
 		case len(ends) > 0 && !m.survives(w, ends),
 			slices.ContainsFunc(m.recreatedEarly, func(x *operation) bool {
-				return x != w && x.Start < s.sentBefore && !w.observed(x) && !x.happenedAfter(w)
+				return x != w && x.StartNanos < s.sentBefore && !w.observed(x) && !x.happenedAfter(w)
 			}),
-			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.Start < s.sentBefore && d.mayHaveObserved(w) }):
+			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.StartNanos < s.sentBefore && d.mayHaveObserved(w) }):
 			return writeUncertain
 		}
 		return writeSurvives
@@ -185,7 +185,7 @@ func (j *checker) checkConditions() {
 			continue
 		}
 		j.conditions.Checked++
-		before := observation{vector: o.seen.Clone(), sentBefore: o.End, from: o.Start, to: o.End}
+		before := observation{vector: o.seen.Clone(), sentBefore: o.EndNanos, from: o.StartNanos, to: o.EndNanos}
 		before.vector[o.logHead.origin]--
 		if !slices.ContainsFunc(m.scenarios(before), func(f deletionScenario) bool { return m.mayExistFor(f, o) }) {
 			j.conditions.addViolation(fmt.Sprintf("%v: a write with If-Match is acknowledged, though the record was gone", o.recordID()), append(m.latestDeletions(before), o)...)

@@ -47,7 +47,7 @@ func markDelayed(ops []*operation, skew time.Duration) {
 	}
 	for _, same := range setters {
 		for _, w := range same {
-			w.delayed = w.End+int64(skew) >= w.expiryOffset && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
+			w.delayed = w.EndNanos+int64(skew) >= w.expiryOffset && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
 		}
 	}
 }
@@ -56,7 +56,7 @@ func markDelayed(ops []*operation, skew time.Duration) {
 // described by s.
 func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
-		if setter.Start < s.sentBefore && setter.expiryOffset <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
+		if setter.StartNanos < s.sentBefore && setter.expiryOffset <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
 			some = append(some, setter)
 		}
 	}
@@ -72,7 +72,7 @@ func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bo
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
-		return w != setter && !w.IfMatch && w.Start < s.sentBefore && m.mayBeLate(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
+		return w != setter && !w.IfMatch && w.StartNanos < s.sentBefore && m.mayBeLate(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
 	})
 }
 
@@ -96,7 +96,7 @@ func (m *deletableRecord) recreates(w *operation) bool {
 // mayRunAfterExpiry reports whether the write w may have been executed after the expiry time that the write setter set,
 // allowing for clock skew.
 func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
-	return w.outcomeUnknown() || w.End+m.skew >= setter.expiryOffset
+	return w.outcomeUnknown() || w.EndNanos+m.skew >= setter.expiryOffset
 }
 
 // findRecreationsNearExpiry returns the writes that may have recreated a deleted counter or set within nearExpiryMargin
@@ -105,7 +105,7 @@ func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
 func (m *deletableRecord) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.expiryOffset
+			near := !m.mayBeLate(w, setter) && w.EndNanos+m.skew+int64(nearExpiry) >= setter.expiryOffset
 			return near && w.mayHaveObserved(setter) && (w.expiryOffset > setter.expiryOffset || m.mayBeLate(w, w)) &&
 				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
 		})
@@ -125,7 +125,7 @@ func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f de
 		return false
 	}
 	return !slices.ContainsFunc(m.expirySetters, func(rival *operation) bool {
-		return rival != setter && rival.Start < s.sentBefore && !setter.happenedAfter(rival) && f(rival) != writeDeleted
+		return rival != setter && rival.StartNanos < s.sentBefore && !setter.happenedAfter(rival) && f(rival) != writeDeleted
 	})
 }
 
@@ -136,7 +136,7 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 		return nil
 	}
 	left := func(w *operation) bool {
-		return w.Kind != workload.Remove && w.Start < s.sentBefore && f(w) != writeDeleted
+		return w.Kind != workload.Remove && w.StartNanos < s.sentBefore && f(w) != writeDeleted
 	}
 	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}

@@ -29,7 +29,7 @@ func FuzzHistory(f *testing.F) {
 		f.Add(uint8(len(states)), lines.Bytes())
 		states = append(states, &sc.state)
 	}
-	head, _ := json.Marshal(history.Header{Format: history.Format})
+	head, _ := json.Marshal(history.Header{FormatVersion: history.FormatVersion})
 	name := filepath.Join(f.TempDir(), history.HistoryFile)
 	f.Fuzz(func(t *testing.T, state uint8, lines []byte) {
 		count := bytes.Count(lines, []byte{'\n'})

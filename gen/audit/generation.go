@@ -46,7 +46,7 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 	for grown := true; grown && horizon != noExpiry; {
 		grown = false
 		for _, rival := range m.expirySetters {
-			tooLate := rival.Start-m.skew > horizon && rival.happenedAfter(setter)
+			tooLate := rival.StartNanos-m.skew > horizon && rival.happenedAfter(setter)
 			if rival.expiryOffset > horizon && !tooLate && !setter.happenedAfter(rival) && visible(rival) {
 				horizon, grown = rival.expiryOffset, true
 			}
@@ -59,8 +59,8 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 // applied the write setter, and both the expiry set there and every extension that the region could have known had
 // passed.
 func (m *deletableRecord) didFindExpired(w, setter *operation) bool {
-	return w.Start-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
-		w.Start-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
+	return w.StartNanos-m.skew > setter.expiryOffset && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
+		w.StartNanos-m.skew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
 // writeFollowsExpiry reports whether the write w certainly belongs to a new generation (lifetime) of the record that
@@ -142,7 +142,7 @@ func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 		if len(m.writes) > maxWrites || setter.expiryOffset >= s.from-m.skew || !s.mustInclude(setter) || inUnsyncedEpoch(setter) {
 			continue
 		}
-		if !m.mayBeVoid(setter) && m.latestExpiry(setter, func(rival *operation) bool { return rival.Start < s.sentBefore }) < s.from-m.skew ||
+		if !m.mayBeVoid(setter) && m.latestExpiry(setter, func(rival *operation) bool { return rival.StartNanos < s.sentBefore }) < s.from-m.skew ||
 			slices.ContainsFunc(m.writes, func(w *operation) bool { return s.mustInclude(w) && m.beganAfter(w, setter) }) {
 			some = append(some, setter)
 		}

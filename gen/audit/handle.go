@@ -106,7 +106,7 @@ func modelKind(k workload.Kind) linear.Kind {
 func (o *operation) linearOperation() porcupine.Operation {
 	op := porcupine.Operation{
 		Input: linear.Request{Kind: modelKind(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Response{Status: o.Status, Holder: o.body.holder()},
-		Call: o.Start, Return: o.End,
+		Call: o.StartNanos, Return: o.EndNanos,
 	}
 	if o.outcomeUnknown() {
 		op.Output, op.Return = linear.Response{}, linear.NeverReturns

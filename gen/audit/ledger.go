@@ -29,7 +29,7 @@ func (j *checker) checkLedgers() {
 		}
 		low, high := j.eventBounds(class)
 		high += j.maxExtraEvents(class)
-		got := j.committedEvents(j.state.Ledgers, class) - j.committedEvents(j.header.Ledgers, class)
+		got := j.committedEvents(j.state.Ledgers, class) - j.committedEvents(j.header.InitialLedgers, class)
 		if got < low {
 			j.ledgers.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
@@ -59,7 +59,7 @@ func (j *checker) eventBounds(class workload.Class) (low, high int64) {
 		}
 		high++
 		if class == workload.Prefs {
-			high += int64(max(len(fields(o.Arg))-1, 0))
+			high += int64(max(len(fields(o.RequestBody))-1, 0))
 		}
 		if o.ok() && o.producesEvent() && !(class == workload.Handle && gone) { // a claim of a handle may have been counted in a lost ledger, so it cannot raise the minimum then
 			low++
@@ -97,7 +97,7 @@ func (j *checker) ledgerLost(log crdt.Origin) bool {
 }
 
 // committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *checker) committedEvents(ledgers history.Ledgers, class workload.Class) (sum int64) {
+func (j *checker) committedEvents(ledgers history.LedgersByRegion, class workload.Class) (sum int64) {
 	for name, rows := range ledgers {
 		for _, row := range rows {
 			log, own := logOf(row, name)

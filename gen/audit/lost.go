@@ -44,7 +44,7 @@ func (j *checker) inferLostLogs() crdt.Vector {
 			missing[o.logHead.origin]++
 		}
 	}
-	addLedgers := func(ledgers history.Ledgers, sign int64) {
+	addLedgers := func(ledgers history.LedgersByRegion, sign int64) {
 		for name, rows := range ledgers {
 			for _, row := range rows {
 				if log, own := logOf(row, name); own && row.Class == workload.Counter.String() {
@@ -53,7 +53,7 @@ func (j *checker) inferLostLogs() crdt.Vector {
 			}
 		}
 	}
-	addLedgers(j.header.Ledgers, 1)
+	addLedgers(j.header.InitialLedgers, 1)
 	addLedgers(j.state.Ledgers, -1)
 	lost := crdt.Vector{}
 	for log, n := range missing {
@@ -73,13 +73,13 @@ func (j *checker) lostLogsAtRecovery() crdt.Vector {
 		ended[log], absent[log] = math.MaxInt64, 0
 		for _, o := range j.ops {
 			if lastEpoch(o.seen, log.Region) > log.Epoch {
-				ended[log] = min(ended[log], o.End)
+				ended[log] = min(ended[log], o.EndNanos)
 			}
 		}
 	}
 	for _, o := range j.ops {
 		for log, end := range ended {
-			if o.ServedBy != log.Region && o.End < end {
+			if o.ServedBy != log.Region && o.EndNanos < end {
 				absent[log] = max(absent[log], o.seen[log])
 			}
 		}
@@ -112,10 +112,10 @@ func discardRolledBack(ops []*operation, state *State) {
 			lastKept = state.Vector[log]
 		}
 		shown := shownByOthers(ops, log)
-		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
-		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
-			for ; later[0].Start > o.End; later = later[1:] { // later never becomes empty, because it contains the operation o, which starts before it ends
-				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].Start)))
+		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.StartNanos, a.StartNanos) })
+		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.EndNanos, a.EndNanos) }) {
+			for ; later[0].StartNanos > o.EndNanos; later = later[1:] { // later never becomes empty, because it contains the operation o, which starts before it ends
+				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].StartNanos)))
 			}
 			o.truncateLog(log, lastKept)
 		}
@@ -125,9 +125,9 @@ func discardRolledBack(ops []*operation, state *State) {
 // shownByOthers returns a function that gives the last entry of log that other regions had shown before a given time.
 func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
-	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.End, b.End) }) {
+	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.EndNanos, b.EndNanos) }) {
 		if o.ServedBy != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // handles are skipped: their responses carry the leader's version vector, not the serving region's
-			ends, seqs = append(ends, o.End), append(seqs, o.seen[log])
+			ends, seqs = append(ends, o.EndNanos), append(seqs, o.seen[log])
 		}
 	}
 	return func(before int64) uint64 {
@@ -156,7 +156,7 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 		sent[log] = lastKept
 		o.MinVector = sent.String()
 	}
-	if o.mayHaveWritten() && cmp.Or(o.Ack, "local") == "local" {
+	if o.mayHaveWritten() && cmp.Or(o.AckLevel, "local") == "local" {
 		o.Outcome = measure.Unknown
 	}
 }
@@ -167,18 +167,18 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 func (j *checker) checkLostWrites() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
-		last[o.logHead.origin] = max(last[o.logHead.origin], o.End)
+		last[o.logHead.origin] = max(last[o.logHead.origin], o.EndNanos)
 	}
 	for _, o := range j.ops {
 		end, lost := j.lost[o.logHead.origin]
 		switch {
 		case !lost || o.logHead.seq <= end || !o.mayHaveWritten():
-		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLater || cmp.Or(o.Ack, "local") == "local":
+		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLater || cmp.Or(o.AckLevel, "local") == "local":
 			if o.producesEvent() {
-				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.logHead.origin] - o.End)})
+				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.logHead.origin] - o.EndNanos)})
 			}
 		default:
-			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.Ack, o.ServedBy), o)
+			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.AckLevel, o.ServedBy), o)
 		}
 	}
 }

@@ -21,11 +21,11 @@ type multiOp struct {
 // parseRecord converts a history record to operations: one for a plain request, and one per line for a batch or a
 // multi-record read.
 func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
-	if r.Lines == nil {
+	if r.BatchLines == nil {
 		o, err := parseOperation(r, h)
 		return []*operation{o}, err
 	}
-	parts, err := r.Split()
+	parts, err := r.SplitBatch()
 	if err != nil {
 		return nil, err
 	}

@@ -49,18 +49,18 @@ func parseHistory(h *history.History) ([]*operation, error) {
 		}
 		ops = append(ops, some...)
 	}
-	slices.SortStableFunc(ops, func(a, b *operation) int { return int(a.Start - b.Start) })
+	slices.SortStableFunc(ops, func(a, b *operation) int { return int(a.StartNanos - b.StartNanos) })
 	return ops, nil
 }
 
 func parseOperation(r *history.Record, h *history.History) (*operation, error) {
 	o := &operation{Record: r}
-	return o, errors.Join(o.parse(), o.parseExpiry(h.Started))
+	return o, errors.Join(o.parse(), o.parseExpiry(h.StartedAt))
 }
 
 func (o *operation) parse() error {
-	if len(o.Arg) > 0 && !rulesOf(o.Class).opaqueBody {
-		if err := json.Unmarshal(o.Arg, &o.arg); err != nil {
+	if len(o.RequestBody) > 0 && !rulesOf(o.Class).opaqueBody {
+		if err := json.Unmarshal(o.RequestBody, &o.arg); err != nil {
 			return fmt.Errorf("its argument: %w", err)
 		}
 	}
@@ -109,13 +109,13 @@ func (o *operation) happenedAfter(x *operation) bool {
 	if !o.ok() || o.logHead == x.logHead || o.seen[x.logHead.origin] < x.logHead.seq || !x.isLogged() {
 		return false
 	}
-	return !o.mayShowLater() || o.logHead.origin == x.logHead.origin && x.End < o.Start || o.minVector()[x.logHead.origin] >= x.logHead.seq
+	return !o.mayShowLater() || o.logHead.origin == x.logHead.origin && x.EndNanos < o.StartNanos || o.minVector()[x.logHead.origin] >= x.logHead.seq
 }
 
 // hasObserved reports whether this operation is certainly causally after the write x. Unlike happenedAfter, it can be
 // true even if x changed nothing and so has no log entry.
 func (o *operation) observed(x *operation) bool {
-	return o.happenedAfter(x) || o.ok() && x.ok() && !o.mayShowLater() && x.End < o.Start && o.seen.Covers(x.seen)
+	return o.happenedAfter(x) || o.ok() && x.ok() && !o.mayShowLater() && x.EndNanos < o.StartNanos && o.seen.Covers(x.seen)
 }
 
 // mayHaveObserved reports whether the region that executed this operation may have applied the write x before.
@@ -123,7 +123,7 @@ func (o *operation) mayHaveObserved(x *operation) bool {
 	switch {
 	case o.outcomeUnknown():
 		return true
-	case x.Start >= o.End:
+	case x.StartNanos >= o.EndNanos:
 		return false
 	}
 	return !x.isLogged() || x.mayShowLater() || max(o.seen[x.logHead.origin], o.originalSeen[x.logHead.origin]) >= x.logHead.seq

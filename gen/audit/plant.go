@@ -27,7 +27,7 @@ func CheckPlanted(h *history.History, s *State) error {
 	classes := map[workload.Class]bool{}
 	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
-		for _, l := range r.Lines {
+		for _, l := range r.BatchLines {
 			ofCircle[l.Key] = true
 		}
 	}
@@ -77,9 +77,9 @@ func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt
 		}
 	}
 	seen[log]++
-	other.Kind, other.Arg, other.Status = p.kind, json.RawMessage(p.arg(&shown.body)), http.StatusCreated
+	other.Kind, other.RequestBody, other.Status = p.kind, json.RawMessage(p.arg(&shown.body)), http.StatusCreated
 	other.Response = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
-	other.Start, other.End = finalReadTime-2, finalReadTime-1
+	other.StartNanos, other.EndNanos = finalReadTime-2, finalReadTime-1
 	return other
 }
 

@@ -64,7 +64,7 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 	if err := a.checkRunMarker(); err != nil {
 		return nil, err
 	}
-	state := &State{Vector: before, Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, From: time.Now(), Skew: UsualSkew}
+	state := &State{Vector: before, Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, From: time.Now(), Skew: UsualSkew}
 	for _, r := range a.regions {
 		var now region.Status
 		if err := r.Get("/status", &now); err != nil {
@@ -134,9 +134,9 @@ func (a *stateReader) commonVector() (crdt.Vector, error) {
 
 // checkRunMarker returns an error unless every region holds the marker record that the history's run wrote.
 func (a *stateReader) checkRunMarker() error {
-	want := a.History.Run
+	want := a.History.RunID
 	for _, r := range a.regions {
-		got, err := history.ReadRunMarker(r, a.History.Prefix)
+		got, err := history.ReadRunMarker(r, a.History.KeyPrefix)
 		switch {
 		case err != nil:
 			return err
@@ -181,7 +181,7 @@ func (a *stateReader) readKeys(ctx context.Context) ([]FinalRead, error) {
 func (a *stateReader) keys() ([]cellID, error) {
 	named := map[cellID]bool{}
 	for i := range a.History.Records {
-		parts, err := a.History.Records[i].Split()
+		parts, err := a.History.Records[i].SplitBatch()
 		if err != nil {
 			return nil, fmt.Errorf("operation %d of the history: %w", a.History.Records[i].Index, err)
 		}
@@ -194,7 +194,7 @@ func (a *stateReader) keys() ([]cellID, error) {
 
 // readKey reads one record from the region r. For a handle (unique name) it reads the region's local copy, which equals
 // the leader's once the regions have converged.
-func readKey(r history.Region, at cellID) (FinalRead, error) {
+func readKey(r history.RegionClient, at cellID) (FinalRead, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
 		read = request.ReadHandleLocally(at.key)

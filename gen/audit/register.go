@@ -6,7 +6,7 @@ import (
 )
 
 func splitPut(all *cells, o *operation) {
-	all.cellFor(o, "").append(&write{operation: o, sets: true, value: string(o.Arg)})
+	all.cellFor(o, "").append(&write{operation: o, sets: true, value: string(o.RequestBody)})
 }
 
 func profileViews(a *responseBody) (map[string]cellView, error) {
@@ -14,14 +14,14 @@ func profileViews(a *responseBody) (map[string]cellView, error) {
 }
 
 func splitPatch(all *cells, o *operation) {
-	for field, value := range fields(o.Arg) {
+	for field, value := range fields(o.RequestBody) {
 		all.cellFor(o, field).append(&write{operation: o, sets: string(value) != "null", value: string(value)})
 	}
 }
 
 // removesField reports whether patch o removes its field. The workload patches one field at a time.
 func removesField(o *operation) bool {
-	for _, value := range fields(o.Arg) {
+	for _, value := range fields(o.RequestBody) {
 		return string(value) == "null"
 	}
 	return false
@@ -72,7 +72,7 @@ func (c *cell) checkRegister(v cellView) *mismatch {
 // checkWriteMayShow returns nil if the response may show the result of the write w: the write had been sent, and no
 // write that the response must reflect has overwritten it.
 func (c *cell) checkVisible(w *write, v cellView) *mismatch {
-	if w.Start >= v.sentBefore {
+	if w.StartNanos >= v.sentBefore {
 		return &mismatch{premature: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), ops: []*operation{w.operation}}
 	}
 	if w.outcomeUnknown() {
@@ -118,7 +118,7 @@ func (c *cell) checkEmpty(v cellView, wrong *mismatch) *mismatch {
 // mayHaveRemoved reports whether removal may have found a value to remove.
 func (c *cell) mayHaveRemoved(removal *write) bool {
 	for _, w := range c.writes {
-		if !w.sets || w.Start >= removal.End && !removal.outcomeUnknown() {
+		if !w.sets || w.StartNanos >= removal.EndNanos && !removal.outcomeUnknown() {
 			continue
 		}
 		if w.outcomeUnknown() || removal.outcomeUnknown() || removal.mayHaveSeen(w) {

@@ -39,7 +39,7 @@ func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
 func (a *stateReader) batchHandles() []string {
 	names := map[string]bool{}
 	for i := range a.History.Records {
-		for _, l := range a.History.Records[i].Lines {
+		for _, l := range a.History.Records[i].BatchLines {
 			if l.UsesHandle() {
 				names[l.Key] = true
 			}

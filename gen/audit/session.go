@@ -29,7 +29,7 @@ func (j *checker) checkSessions() {
 	bySession := map[int][]sessionEvent{}
 	for _, o := range j.ops {
 		if o.Class != workload.Handle && o.ok() {
-			bySession[o.Session] = append(bySession[o.Session], sessionEvent{o.Start, true, o}, sessionEvent{o.End, false, o})
+			bySession[o.Session] = append(bySession[o.Session], sessionEvent{o.StartNanos, true, o}, sessionEvent{o.EndNanos, false, o})
 		}
 	}
 	for _, events := range bySession {

@@ -67,12 +67,12 @@ func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 func refuses(t *testing.T, s *stack.Stack, world *chaos.World, h *history.History) {
 	t.Helper()
 	other := *h
-	other.Run = "another"
+	other.RunID = "another"
 	if _, err := checkHistory(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "not of this stack") {
 		t.Errorf("a history of another run: got %v, want that said", err)
 	}
 	other = *h
-	other.Prefix = "elsewhere-"
+	other.KeyPrefix = "elsewhere-"
 	if _, err := checkHistory(t, s, &other, 0); err == nil || !strings.Contains(err.Error(), "emptied since") {
 		t.Errorf("a history of another stack: got %v, want that said", err)
 	}
@@ -103,7 +103,7 @@ func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	more := 200 // more than the writes of unknown outcome
 	for _, r := range h.Records {
 		if r.Kind != workload.Read && r.Outcome == measure.Unknown {
-			more += max(1, len(r.Lines))
+			more += max(1, len(r.BatchLines))
 		}
 	}
 	for range more {

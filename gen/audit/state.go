@@ -25,7 +25,7 @@ type State struct {
 	Regions    []string
 	Vector     crdt.Vector // the version vector that all regions have applied
 	FinalReads []FinalRead // one read of each record of the history from each region
-	Ledgers    history.Ledgers
+	Ledgers    history.LedgersByRegion
 	Epochs     map[string]uint32 // the current epoch of each region
 
 	// LogMayBeTruncated reports whether a log may have lost its last entries with its region's disks, the only

@@ -48,7 +48,7 @@ func (c *cell) checkPresent(v cellView) *mismatch {
 		switch {
 		case !add.sets:
 			continue
-		case add.Start >= v.sentBefore:
+		case add.StartNanos >= v.sentBefore:
 			if wrong == nil {
 				wrong = &mismatch{premature: true, text: "shows it before it was added", ops: []*operation{add.operation}}
 			}
@@ -87,6 +87,6 @@ func (c *cell) removedBy(add *write, v cellView) *write {
 // add.
 func (c *cell) mayBeRemoved(add *write, v cellView) bool {
 	return slices.ContainsFunc(c.writes, func(r *write) bool {
-		return !r.sets && r.Start < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))
+		return !r.sets && r.StartNanos < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))
 	})
 }

@@ -80,7 +80,7 @@ type fixture struct {
 
 // build constructs the history and the final state of the test case.
 func (t testCase) build() (*fixture, error) {
-	sc := &fixture{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
+	sc := &fixture{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
 	sc.state.From, sc.state.To = time.Time{}.Add(exampleEnd), time.Time{}.Add(exampleEnd)
 	for i, l := range t.lines {
 		response := l.variants[0].response
@@ -111,22 +111,22 @@ const exampleEnd = 1000
 func (sc *fixture) addOperation(words []string, response string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
-		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unknown,
+		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", StartNanos: int64(10 * n), EndNanos: int64(10*n + 5), Outcome: measure.Unknown,
 	}
 	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), parseKindAndHeaders(&r, words[3])); err != nil {
 		return err
 	}
 	if strings.HasSuffix(words[0], "~") {
-		r.End = exampleEnd
+		r.EndNanos = exampleEnd
 	}
 	if words[2] == workload.Tags.String() && strings.HasPrefix(words[4], "[") {
-		r.Lines = parseLines(r.Kind, words[4])
+		r.BatchLines = parseLines(r.Kind, words[4])
 	} else if r.Kind == workload.Read {
 		r.MinVector = words[4]
 	} else {
-		r.Arg = json.RawMessage(words[4])
+		r.RequestBody = json.RawMessage(words[4])
 		var edit struct{ Taken string }
-		_ = json.Unmarshal(r.Arg, &edit) // only text edits have the member Taken; other bodies may not even be JSON objects
+		_ = json.Unmarshal(r.RequestBody, &edit) // only text edits have the member Taken; other bodies may not even be JSON objects
 		r.DeletedText = edit.Taken
 	}
 	if response != "" {
@@ -187,7 +187,7 @@ func (sc *fixture) setResponse(r *history.Record, text string) error {
 	}
 	sc.state.Vector.Join(seen)
 	r.Response = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
-	if r.Kind == workload.Read && r.Lines != nil { // each record in the response to a multi-record read carries the version vector
+	if r.Kind == workload.Read && r.BatchLines != nil { // each record in the response to a multi-record read carries the version vector
 		lines := strings.ReplaceAll(" "+body, " {", fmt.Sprintf(`,{"version_vector":%q,`, vector))
 		r.Response = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
 	}
@@ -196,7 +196,7 @@ func (sc *fixture) setResponse(r *history.Record, text string) error {
 	if r.Kind == workload.Read || r.Outcome != measure.OK || seen[crdt.Origin{Region: r.ServedBy, Epoch: 1}] == 0 {
 		return nil
 	}
-	parts, err := r.Split()
+	parts, err := r.SplitBatch()
 	for _, p := range parts {
 		sc.state.Ledgers[r.ServedBy] = append(sc.state.Ledgers[r.ServedBy], region.LedgerRow{Class: p.Class.String(), Origin: r.ServedBy, Committed: 1, Live: 1})
 	}

@@ -33,15 +33,15 @@ var begun = time.Now()
 
 func header() Header {
 	return Header{
-		Run: "7-1", Started: begun, Seed: 7, Prefix: "g7-", Config: "any", Machine: "this",
-		Ledgers: Ledgers{"us": []region.LedgerRow{{Class: "counter", Origin: "us", Committed: 3, Live: 3}}},
+		RunID: "7-1", StartedAt: begun, Seed: 7, KeyPrefix: "g7-", Config: "any", Machine: "this",
+		InitialLedgers: LedgersByRegion{"us": []region.LedgerRow{{Class: "counter", Origin: "us", Committed: 3, Live: 3}}},
 	}
 }
 
 // call is operation i, which was due at i ms, sent 1 ms later and completed 2 ms after that.
-func call(i uint64, body string) *Call {
+func call(i uint64, body string) *CompletedOp {
 	at := func(ms uint64) time.Time { return begun.Add(time.Duration(ms) * time.Millisecond) }
-	c := &Call{
+	c := &CompletedOp{
 		Sample: measure.Sample{
 			Op:  workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", Amount: 3, Request: request.Add("g7-1", 3)},
 			Due: at(i), Sent: at(i + 1), Done: at(i + 3), Response: client.Response{Status: 200, ServedBy: "us"},
@@ -52,7 +52,7 @@ func call(i uint64, body string) *Call {
 	return c
 }
 
-func record(t *testing.T, dir string, calls ...*Call) {
+func record(t *testing.T, dir string, calls ...*CompletedOp) {
 	t.Helper()
 	w, err := Create(dir, header())
 	if err != nil {
@@ -82,23 +82,23 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	}
 	const ms = int64(time.Millisecond)
 	one := Record{
-		Index: 1, Session: 4, Target: "eu", Class: workload.Counter, Key: "g7-1", Kind: workload.Incr, Arg: json.RawMessage(`{"by":3}`), MinVector: "us=2", Ack: "peer",
-		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200, Response: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
+		Index: 1, Session: 4, Target: "eu", Class: workload.Counter, Key: "g7-1", Kind: workload.Incr, RequestBody: json.RawMessage(`{"by":3}`), MinVector: "us=2", AckLevel: "peer",
+		StartNanos: 2 * ms, EndNanos: 4 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200, Response: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
 	}
 	two, three := one, one
-	two.Index, two.Start, two.End, two.Expires, two.IfMatch = 2, 3*ms, 5*ms, "never", true
+	two.Index, two.StartNanos, two.EndNanos, two.Expires, two.IfMatch = 2, 3*ms, 5*ms, "never", true
 	two.Outcome, two.ServedBy, two.Status, two.Response, two.Error = measure.Unknown, "", 0, nil, `read "answer": timeout`
-	three.Index, three.Start, three.End = 3, 4*ms, 6*ms
+	three.Index, three.StartNanos, three.EndNanos = 3, 4*ms, 6*ms
 	three.Outcome, three.Status, three.Response = measure.Unknown, 502, json.RawMessage(`"<html>\nno JSON"`)
 	four := Record{
-		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, Arg: json.RawMessage(`{"claimant":"user:1"}`),
-		Start: 5 * ms, End: 7 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200,
+		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, RequestBody: json.RawMessage(`{"claimant":"user:1"}`),
+		StartNanos: 5 * ms, EndNanos: 7 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200,
 	}
 	if diff := cmp.Diff([]Record{one, two, three, four}, got.Records); diff != "" {
 		t.Errorf("records (-want +got):\n%s", diff)
 	}
 	want := header()
-	if got.Run != want.Run || got.Seed != 7 || got.Prefix != "g7-" || !cmp.Equal(got.Ledgers, want.Ledgers) || !got.Started.Equal(begun) {
+	if got.RunID != want.RunID || got.Seed != 7 || got.KeyPrefix != "g7-" || !cmp.Equal(got.InitialLedgers, want.InitialLedgers) || !got.StartedAt.Equal(begun) {
 		t.Errorf("header: got %+v, want %+v", got.Header, want)
 	}
 }
@@ -187,10 +187,10 @@ func TestWriter_FullDiskIsAnError(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.file.Close(); err != nil {
+	if err := w.historyFile.Close(); err != nil {
 		t.Fatal(err)
 	}
-	w.file = full
+	w.historyFile = full
 	for failed := false; !failed; {
 		w.Record(call(1, `{"value":"`+strings.Repeat("x", 10_000)+`"}`))
 		select {
@@ -216,11 +216,11 @@ func TestWriter_CountsOnlyWhatIsOnTheDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.file.Close(); err != nil {
+	if err := w.historyFile.Close(); err != nil {
 		t.Fatal(err)
 	}
 	var out *os.File
-	if out, w.file, err = os.Pipe(); err != nil {
+	if out, w.historyFile, err = os.Pipe(); err != nil {
 		t.Fatal(err)
 	}
 	defer out.Close()

@@ -20,21 +20,21 @@ const (
 	significantDigits = 3
 )
 
-// latencies collects the latencies of successful operations for the current logging interval. Each data class has one
+// latencyHistograms collects the latencies of successful operations for the current logging interval. Each data class has one
 // histogram for writes and one for reads. Latency counts from an operation's scheduled time.
-type latencies struct {
-	since             time.Time
-	current, previous interval
+type latencyHistograms struct {
+	intervalStart     time.Time
+	current, previous histogramsByTag
 }
 
-// interval holds the latency histograms of one logging interval, keyed by a tag such as "counter" or "counter-read".
-type interval map[string]*hdrhistogram.Histogram
+// histogramsByTag holds the latency histograms of one logging interval, keyed by a tag such as "counter" or "counter-read".
+type histogramsByTag map[string]*hdrhistogram.Histogram
 
-func newLatencies() *latencies {
-	return &latencies{since: time.Now(), current: interval{}, previous: interval{}}
+func newLatencyHistograms() *latencyHistograms {
+	return &latencyHistograms{intervalStart: time.Now(), current: histogramsByTag{}, previous: histogramsByTag{}}
 }
 
-func tag(op *workload.Op) string {
+func histogramTag(op *workload.Op) string {
 	name := op.Class.String()
 	if op.Lines != nil {
 		name = workload.Batch.String()
@@ -45,11 +45,11 @@ func tag(op *workload.Op) string {
 	return name
 }
 
-func (l *latencies) add(c *Call) {
+func (l *latencyHistograms) add(c *CompletedOp) {
 	if measure.OutcomeOf(c.Op.Kind, c.Response.Status, c.Err) != measure.OK {
 		return
 	}
-	name := tag(&c.Op)
+	name := histogramTag(&c.Op)
 	h := l.current[name]
 	if h == nil {
 		h = hdrhistogram.New(minLatency, maxLatency, significantDigits)
@@ -62,12 +62,12 @@ func (l *latencies) add(c *Call) {
 
 // rotate ends the current interval and returns its histograms. They are valid only until the next call, which reuses
 // them.
-func (l *latencies) rotate(now time.Time) interval {
+func (l *latencyHistograms) rotate(now time.Time) histogramsByTag {
 	for _, h := range l.current {
-		h.SetStartTimeMs(l.since.UnixMilli())
+		h.SetStartTimeMs(l.intervalStart.UnixMilli())
 		h.SetEndTimeMs(now.UnixMilli())
 	}
-	l.since = now
+	l.intervalStart = now
 	l.current, l.previous = l.previous, l.current
 	for _, h := range l.current {
 		h.Reset()
@@ -75,15 +75,15 @@ func (l *latencies) rotate(now time.Time) interval {
 	return l.previous
 }
 
-// writeLogHeader writes the head of an HdrHistogram interval log.
-func writeLogHeader(out io.Writer, h Header) error {
+// writeLatencyLogHeader writes the head of an HdrHistogram interval log.
+func writeLatencyLogHeader(out io.Writer, h Header) error {
 	log := hdrhistogram.NewHistogramLogWriter(out)
 	for _, write := range []func() error{
 		func() error {
 			return log.OutputComment("[Latencies of Pangea in ns, by class, of seed " + fmt.Sprint(h.Seed) + "]")
 		},
 		log.OutputLogFormatVersion,
-		func() error { return log.OutputStartTime(h.Started.UnixMilli()) },
+		func() error { return log.OutputStartTime(h.StartedAt.UnixMilli()) },
 		log.OutputLegend,
 	} {
 		if err := write(); err != nil {
@@ -95,7 +95,7 @@ func writeLogHeader(out io.Writer, h Header) error {
 
 // write appends each non-empty histogram to out, as a line of an HdrHistogram interval log. Timestamps are absolute,
 // and the maximum latency is in milliseconds.
-func (i interval) write(out io.Writer) error {
+func (i histogramsByTag) write(out io.Writer) error {
 	log := hdrhistogram.NewHistogramLogWriter(out)
 	for _, name := range slices.Sorted(maps.Keys(i)) {
 		if i[name].TotalCount() == 0 {

@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Region is a region's name and a client for that region.
-type Region struct {
+// RegionClient is a region's name and a client for that region.
+type RegionClient struct {
 	Name string
 	*client.Client
 }
@@ -23,15 +23,15 @@ type Region struct {
 // runMarker is a record stored in the regions that holds the ID of a recorded run. It lets the checker confirm that a
 // history belongs to this deployment.
 type runMarker struct {
-	Run string `json:"run"`
+	RunID string `json:"run"`
 }
 
-func markerKey(prefix string) string { return prefix + "history" }
+func runMarkerKey(prefix string) string { return prefix + "history" }
 
 // WriteRunMarker stores the run's ID in the regions, to mark the key prefix as used. It fails if an earlier recorded
 // run used the prefix, because the checker could not distinguish the writes of the two runs. Unrecorded runs write no
 // marker, so the caller must avoid their prefixes.
-func WriteRunMarker(regions []Region, prefix, run string) error {
+func WriteRunMarker(regions []RegionClient, prefix, run string) error {
 	for _, r := range regions {
 		found, err := ReadRunMarker(r, prefix)
 		if err != nil {
@@ -45,10 +45,10 @@ func WriteRunMarker(regions []Region, prefix, run string) error {
 	if err != nil {
 		return err
 	}
-	if err := writeWithPeerAck(regions[0], request.PutProfile(markerKey(prefix), body)); err != nil {
+	if err := writeWithPeerAck(regions[0], request.PutProfile(runMarkerKey(prefix), body)); err != nil {
 		return err
 	}
-	return primeLedgers(regions, prefix)
+	return writeOncePerRegion(regions, prefix)
 }
 
 // retryTimeout is how long a write is retried after status 503. A starting region may serve reads before it accepts
@@ -57,7 +57,7 @@ const retryTimeout = 10 * time.Second
 
 // writeWithPeerAck sends a write that a second region must store before it is acknowledged (X-Ack: peer). It retries
 // after status 503.
-func writeWithPeerAck(r Region, write request.Request) (err error) {
+func writeWithPeerAck(r RegionClient, write request.Request) (err error) {
 	write.Ack = "peer"
 	ctx, cancel := context.WithTimeout(context.Background(), retryTimeout)
 	defer cancel()
@@ -72,11 +72,11 @@ func writeWithPeerAck(r Region, write request.Request) (err error) {
 	return nil
 }
 
-// primeLedgers sends one write to every region, so that every region's ledger (write statistics) is non-empty. The
+// writeOncePerRegion sends one write to every region, so that every region's ledger (write statistics) is non-empty. The
 // checker can then detect a region that later loses its ledger.
-func primeLedgers(regions []Region, prefix string) error {
+func writeOncePerRegion(regions []RegionClient, prefix string) error {
 	for _, r := range regions {
-		if err := writeWithPeerAck(r, request.Add(markerKey(prefix), 1)); err != nil {
+		if err := writeWithPeerAck(r, request.Add(runMarkerKey(prefix), 1)); err != nil {
 			return err
 		}
 	}
@@ -85,8 +85,8 @@ func primeLedgers(regions []Region, prefix string) error {
 
 // ReadRunMarker returns the ID of the recorded run that used the key prefix, as stored in the given region. It returns
 // "" if there is none.
-func ReadRunMarker(r Region, prefix string) (run string, err error) {
-	response, err := r.Call(request.Read("profile", markerKey(prefix)))
+func ReadRunMarker(r RegionClient, prefix string) (run string, err error) {
+	response, err := r.Call(request.Read("profile", runMarkerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}
@@ -94,14 +94,14 @@ func ReadRunMarker(r Region, prefix string) (run string, err error) {
 		return "", fmt.Errorf("read the mark of a run from %s: %w: look with `pangea status`", r.Name, err)
 	}
 	var found runMarker
-	if err := json.Unmarshal(response.Value, &found); err != nil || found.Run == "" {
+	if err := json.Unmarshal(response.Value, &found); err != nil || found.RunID == "" {
 		return "", fmt.Errorf("read the mark of a run: %s shows %s", r.Name, response.Value)
 	}
-	return found.Run, nil
+	return found.RunID, nil
 }
 
 // ReadLedger fetches a region's ledger: the counts of its writes and of what became of them (I9).
-func ReadLedger(r Region) ([]region.LedgerRow, error) {
+func ReadLedger(r RegionClient) ([]region.LedgerRow, error) {
 	var ledger struct{ Ledger []region.LedgerRow }
 	if err := r.Get("/ledger", &ledger); err != nil {
 		return nil, fmt.Errorf("read the ledger of %s: %w", r.Name, err)

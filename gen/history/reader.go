@@ -46,11 +46,11 @@ func decode(in io.Reader) (*History, error) {
 		return nil, err
 	}
 	h := &History{}
-	if err := json.Unmarshal(first, &h.Header); err != nil || h.Format == 0 {
+	if err := json.Unmarshal(first, &h.Header); err != nil || h.FormatVersion == 0 {
 		return nil, errors.New("is not a history: make one with gen run -record")
 	}
-	if h.Format != Format {
-		return nil, fmt.Errorf("is a history of format %d, and this program reads %d", h.Format, Format)
+	if h.FormatVersion != FormatVersion {
+		return nil, fmt.Errorf("is a history of format %d, and this program reads %d", h.FormatVersion, FormatVersion)
 	}
 	config, _ := h.Config.(map[string]any)
 	ack, _ := config["ack"].(string) // the run's acknowledgement level, used for recorded writes that do not state their own
@@ -69,8 +69,8 @@ func decode(in io.Reader) (*History, error) {
 		if err := json.Unmarshal(line, &r); err != nil {
 			return nil, fmt.Errorf("has a line %d that is no operation: %w", n, err)
 		}
-		if r.Ack == "" && r.Kind != workload.Read {
-			r.Ack = ack
+		if r.AckLevel == "" && r.Kind != workload.Read {
+			r.AckLevel = ack
 		}
 		h.Records = append(h.Records, r)
 	}
@@ -79,7 +79,7 @@ func decode(in io.Reader) (*History, error) {
 // checkTrailer verifies that the count in the trailer line matches the number of records read.
 func (h *History) checkTrailer(line []byte) error {
 	var t trailer
-	if err := json.Unmarshal(line, &t); err != nil || t.Operations == nil || *t.Operations != uint64(len(h.Records)) {
+	if err := json.Unmarshal(line, &t); err != nil || t.OperationCount == nil || *t.OperationCount != uint64(len(h.Records)) {
 		return errTruncated
 	}
 	return nil

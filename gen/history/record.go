@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Call is a completed operation, as passed to Writer.Record.
-type Call struct {
+// CompletedOp is a completed operation, as passed to Writer.Record.
+type CompletedOp struct {
 	measure.Sample
 	Session int
 	Target  string // name of the endpoint that received the request
@@ -27,33 +27,33 @@ type Record struct {
 	Class       workload.Class  `json:"class"`
 	Key         string          `json:"key"`
 	Kind        workload.Kind   `json:"op"`
-	Arg         json.RawMessage `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
-	Lines       []workload.Line `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
+	RequestBody json.RawMessage `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
+	BatchLines  []workload.Line `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
 	DeletedText string          `json:"taken,omitempty"`   // words that a text edit deleted
 	MinVector   string          `json:"min,omitempty"`     // X-Min-Version-Vector header
-	Ack         string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
+	AckLevel    string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
 	Expires     string          `json:"expires,omitempty"` // X-Expires header
 	IfMatch     bool            `json:"if_match,omitempty"`
 
-	Start    int64           `json:"start"` // send time, in ns from the start of the run
-	End      int64           `json:"end"`
-	Outcome  measure.Outcome `json:"outcome"`
-	ServedBy string          `json:"by,omitempty"` // region that served the request
-	Status   int             `json:"status,omitempty"`
-	Repeated bool            `json:"repeated,omitempty"` // whether a router had already tried another region
-	Response json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
-	Error    string          `json:"error,omitempty"`    // transport error, if there was no response
+	StartNanos      int64           `json:"start"` // send time, in ns from the start of the run
+	EndNanos        int64           `json:"end"`
+	Outcome         measure.Outcome `json:"outcome"`
+	ServedBy        string          `json:"by,omitempty"` // region that served the request
+	Status          int             `json:"status,omitempty"`
+	RetriedByRouter bool            `json:"repeated,omitempty"` // whether a router had already tried another region
+	Response        json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
+	Error           string          `json:"error,omitempty"`    // transport error, if there was no response
 }
 
-// appendCall appends a completed operation to the buffer b, as one JSON line. It is on the hot path of a recorded run,
+// appendOpJSON appends a completed operation to the buffer b, as one JSON line. It is on the hot path of a recorded run,
 // so it copies JSON bodies without re-encoding them.
-func appendCall(b []byte, c *Call, start, end int64) []byte {
+func appendOpJSON(b []byte, c *CompletedOp, start, end int64) []byte {
 	b = strconv.AppendUint(append(b, `{"i":`...), c.Op.Index, 10)
 	b = strconv.AppendInt(append(b, `,"session":`...), int64(c.Session), 10)
-	b = appendText(append(b, `,"at":`...), c.Target)
-	b = appendText(append(b, `,"class":`...), c.Op.Class.String())
-	b = appendText(append(b, `,"key":`...), c.Op.Key)
-	b = appendText(append(b, `,"op":`...), c.Op.Kind.String())
+	b = appendJSONString(append(b, `,"at":`...), c.Target)
+	b = appendJSONString(append(b, `,"class":`...), c.Op.Class.String())
+	b = appendJSONString(append(b, `,"key":`...), c.Op.Key)
+	b = appendJSONString(append(b, `,"op":`...), c.Op.Kind.String())
 	switch {
 	case c.Op.Lines != nil:
 		lines := bytes.ReplaceAll(bytes.TrimSpace(c.Op.Request.Body), []byte{'\n'}, []byte{','})
@@ -61,27 +61,27 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 	case len(c.Op.Request.Body) > 0:
 		b = append(append(b, `,"arg":`...), c.Op.Request.Body...)
 	case c.Op.Kind == workload.Release: // releasing a handle sends no request body, so record the claimant instead
-		b = append(appendText(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
+		b = append(appendJSONString(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
 	}
 	if c.Op.DeletedText != "" {
-		b = appendText(append(b, `,"taken":`...), c.Op.DeletedText)
+		b = appendJSONString(append(b, `,"taken":`...), c.Op.DeletedText)
 	}
 	b = appendHeaders(b, &c.Op)
 	b = strconv.AppendInt(append(b, `,"start":`...), start, 10)
 	b = strconv.AppendInt(append(b, `,"end":`...), end, 10)
-	b = appendText(append(b, `,"outcome":`...), measure.OutcomeOf(c.Op.Kind, c.Response.Status, c.Err).String())
+	b = appendJSONString(append(b, `,"outcome":`...), measure.OutcomeOf(c.Op.Kind, c.Response.Status, c.Err).String())
 	return append(appendResponse(b, c), '}', '\n')
 }
 
 func appendHeaders(b []byte, op *workload.Op) []byte {
 	if min := op.Request.MinVector; min != "" {
-		b = appendText(append(b, `,"min":`...), min)
+		b = appendJSONString(append(b, `,"min":`...), min)
 	}
 	if ack := op.Request.Ack; ack != "" && op.Kind != workload.Read {
-		b = appendText(append(b, `,"ack":`...), ack)
+		b = appendJSONString(append(b, `,"ack":`...), ack)
 	}
 	if end := op.Request.Expires; end != "" {
-		b = appendText(append(b, `,"expires":`...), end)
+		b = appendJSONString(append(b, `,"expires":`...), end)
 	}
 	if op.Request.IfMatch {
 		b = append(b, `,"if_match":true`...)
@@ -89,11 +89,11 @@ func appendHeaders(b []byte, op *workload.Op) []byte {
 	return b
 }
 
-func appendResponse(b []byte, c *Call) []byte {
+func appendResponse(b []byte, c *CompletedOp) []byte {
 	if c.Err != nil {
-		return appendText(append(b, `,"error":`...), c.Err.Error())
+		return appendJSONString(append(b, `,"error":`...), c.Err.Error())
 	}
-	b = appendText(append(b, `,"by":`...), c.Response.ServedBy)
+	b = appendJSONString(append(b, `,"by":`...), c.Response.ServedBy)
 	b = strconv.AppendInt(append(b, `,"status":`...), int64(c.Response.Status), 10)
 	if c.Response.RetriedByRouter {
 		b = append(b, `,"repeated":true`...)
@@ -105,11 +105,11 @@ func appendResponse(b []byte, c *Call) []byte {
 	case json.Valid(body) && bytes.IndexByte(body, '\n') < 0:
 		return append(append(b, `,"answer":`...), body...)
 	default: // not single-line JSON, such as a proxy's error page
-		return appendText(append(b, `,"answer":`...), string(body))
+		return appendJSONString(append(b, `,"answer":`...), string(body))
 	}
 }
 
-func appendText(b []byte, s string) []byte {
+func appendJSONString(b []byte, s string) []byte {
 	b, _ = jsontext.AppendQuote(b, s) // the only error is invalid UTF-8, and AppendQuote substitutes such bytes
 	return b
 }

@@ -8,23 +8,23 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Split expands an atomic batch or a multi-record read into one Record per contained operation, as if each had been
+// SplitBatch expands an atomic batch or a multi-record read into one Record per contained operation, as if each had been
 // sent alone. The operations of a batch share the batch's outcome and response. Any other Record is returned as the
 // only element.
-func (r *Record) Split() ([]Record, error) {
-	if r.Lines == nil {
+func (r *Record) SplitBatch() ([]Record, error) {
+	if r.BatchLines == nil {
 		return []Record{*r}, nil
 	}
-	responses, err := r.lineResponses()
+	responses, err := r.multiReadResponses()
 	if err != nil {
 		return nil, err
 	}
-	parts := make([]Record, len(r.Lines))
-	for i, l := range r.Lines {
+	parts := make([]Record, len(r.BatchLines))
+	for i, l := range r.BatchLines {
 		p := &parts[i]
 		*p = *r
-		p.Lines, p.Key, p.IfMatch = nil, l.Key, l.IfMatch != ""
-		if p.Class, p.Kind, p.Arg, err = l.AsSingleOp(); err != nil {
+		p.BatchLines, p.Key, p.IfMatch = nil, l.Key, l.IfMatch != ""
+		if p.Class, p.Kind, p.RequestBody, err = l.AsSingleOp(); err != nil {
 			return nil, fmt.Errorf("its line %d: %w", i+1, err)
 		}
 		if responses != nil {
@@ -34,14 +34,14 @@ func (r *Record) Split() ([]Record, error) {
 	return parts, nil
 }
 
-// lineResponses returns the per-record responses of a successful multi-record read, and nil for any other operation.
-func (r *Record) lineResponses() ([]json.RawMessage, error) {
+// multiReadResponses returns the per-record responses of a successful multi-record read, and nil for any other operation.
+func (r *Record) multiReadResponses() ([]json.RawMessage, error) {
 	if r.Kind != workload.Read || r.Outcome != measure.OK {
 		return nil, nil
 	}
 	var response struct{ Lines []json.RawMessage }
-	if json.Unmarshal(r.Response, &response) != nil || len(response.Lines) != len(r.Lines) {
-		return nil, fmt.Errorf("its response does not have %d lines: %.200s", len(r.Lines), r.Response)
+	if json.Unmarshal(r.Response, &response) != nil || len(response.Lines) != len(r.BatchLines) {
+		return nil, fmt.Errorf("its response does not have %d lines: %.200s", len(r.BatchLines), r.Response)
 	}
 	return response.Lines, nil
 }

@@ -24,19 +24,19 @@ const (
 
 // Writer writes the history of a run. Its method Record is safe for concurrent use.
 type Writer struct {
-	start     time.Time
-	file, log *os.File
+	runStart                 time.Time
+	historyFile, latencyFile *os.File
 
-	mu        sync.Mutex
-	chunk     []byte
-	count     uint64
-	latencies *latencies
+	mu             sync.Mutex
+	currentChunk   []byte
+	operationCount uint64
+	latencies      *latencyHistograms
 
-	fullChunks chan []byte // buffers of history lines that wait to be written to disk
-	freeChunks chan []byte // buffers that have been written to disk and can be reused
-	failed     chan struct{}
-	err        error // first write error; valid once failed is closed
-	written    sync.WaitGroup
+	fullChunks    chan []byte // buffers of history lines that wait to be written to disk
+	freeChunks    chan []byte // buffers that have been written to disk and can be reused
+	writeFailed   chan struct{}
+	err           error // first write error; valid once failed is closed
+	writeLoopDone sync.WaitGroup
 }
 
 // Create creates the history files in dir and writes their headers. It fails if dir already contains a history. The
@@ -46,23 +46,23 @@ func Create(dir string, h Header) (w *Writer, err error) {
 		return nil, fmt.Errorf("make the folder of the history: %w", err)
 	}
 	w = &Writer{
-		start: h.Started, latencies: newLatencies(),
-		fullChunks: make(chan []byte, maxQueuedChunks), freeChunks: make(chan []byte, maxQueuedChunks), failed: make(chan struct{}),
+		runStart: h.StartedAt, latencies: newLatencyHistograms(),
+		fullChunks: make(chan []byte, maxQueuedChunks), freeChunks: make(chan []byte, maxQueuedChunks), writeFailed: make(chan struct{}),
 	}
-	if w.file, err = create(dir, HistoryFile); err != nil {
+	if w.historyFile, err = createNewFile(dir, HistoryFile); err != nil {
 		return nil, err
 	}
-	if w.log, err = create(dir, LatencyFile); err != nil {
-		return nil, errors.Join(err, w.file.Close())
+	if w.latencyFile, err = createNewFile(dir, LatencyFile); err != nil {
+		return nil, errors.Join(err, w.historyFile.Close())
 	}
 	if err := w.writeHeaders(h); err != nil {
-		return nil, errors.Join(err, w.file.Close(), w.log.Close())
+		return nil, errors.Join(err, w.historyFile.Close(), w.latencyFile.Close())
 	}
-	w.written.Go(w.writeLoop)
+	w.writeLoopDone.Go(w.writeLoop)
 	return w, nil
 }
 
-func create(dir, name string) (*os.File, error) {
+func createNewFile(dir, name string) (*os.File, error) {
 	path := filepath.Join(dir, name)
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
 	if errors.Is(err, os.ErrExist) {
@@ -75,40 +75,40 @@ func create(dir, name string) (*os.File, error) {
 }
 
 func (w *Writer) writeHeaders(h Header) error {
-	h.Format = Format
+	h.FormatVersion = FormatVersion
 	line, err := json.Marshal(h)
 	if err != nil {
 		return fmt.Errorf("encode the head of the history: %w", err)
 	}
-	if err := writeTo(w.file, append(line, '\n')); err != nil {
+	if err := writeTo(w.historyFile, append(line, '\n')); err != nil {
 		return err
 	}
-	return writeLogHeader(w.log, h)
+	return writeLatencyLogHeader(w.latencyFile, h)
 }
 
 // Record appends one operation to the history, and does not retain c. It blocks if the disk falls behind.
-func (w *Writer) Record(c *Call) {
-	if full := w.add(c); full != nil {
+func (w *Writer) Record(c *CompletedOp) {
+	if full := w.appendToChunk(c); full != nil {
 		w.fullChunks <- full
 	}
 }
 
-// add encodes the operation into the current buffer. If the buffer is then full, it is returned for writing to disk and
+// appendToChunk encodes the operation into the current buffer. If the buffer is then full, it is returned for writing to disk and
 // replaced. Otherwise the result is nil.
-func (w *Writer) add(c *Call) (full []byte) {
+func (w *Writer) appendToChunk(c *CompletedOp) (full []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.chunk = appendCall(w.chunk, c, c.Sent.Sub(w.start).Nanoseconds(), c.Done.Sub(w.start).Nanoseconds())
-	w.count++
+	w.currentChunk = appendOpJSON(w.currentChunk, c, c.Sent.Sub(w.runStart).Nanoseconds(), c.Done.Sub(w.runStart).Nanoseconds())
+	w.operationCount++
 	w.latencies.add(c)
-	if len(w.chunk) < chunkBytes {
+	if len(w.currentChunk) < chunkBytes {
 		return nil
 	}
-	full = w.chunk
+	full = w.currentChunk
 	select {
-	case w.chunk = <-w.freeChunks:
+	case w.currentChunk = <-w.freeChunks:
 	default:
-		w.chunk = make([]byte, 0, chunkBytes+chunkBytes/8)
+		w.currentChunk = make([]byte, 0, chunkBytes+chunkBytes/8)
 	}
 	return full
 }
@@ -124,7 +124,7 @@ func (w *Writer) writeLoop() {
 			if !more {
 				return
 			}
-			w.runUnlessFailed(func() error { return writeTo(w.file, chunk) })
+			w.runUnlessFailed(func() error { return writeTo(w.historyFile, chunk) })
 			select {
 			case w.freeChunks <- chunk[:0]:
 			default:
@@ -139,7 +139,7 @@ func (w *Writer) logLatencies() error {
 	w.mu.Lock()
 	interval := w.latencies.rotate(time.Now())
 	w.mu.Unlock()
-	return interval.write(w.log)
+	return interval.write(w.latencyFile)
 }
 
 // runUnlessFailed calls do unless an earlier call failed, and records the first error.
@@ -148,7 +148,7 @@ func (w *Writer) runUnlessFailed(do func() error) {
 		return
 	}
 	if w.err = do(); w.err != nil {
-		close(w.failed)
+		close(w.writeFailed)
 	}
 }
 
@@ -160,30 +160,30 @@ func writeTo(f io.Writer, b []byte) error {
 }
 
 // Failed returns a channel that is closed on the first write error. Later operations are discarded.
-func (w *Writer) Failed() <-chan struct{} { return w.failed }
+func (w *Writer) Failed() <-chan struct{} { return w.writeFailed }
 
 // Close flushes the remaining operations and writes the trailer. An error means that the history is incomplete. Record
 // must not be called afterwards.
 func (w *Writer) Close() error {
-	w.fullChunks <- w.chunk
+	w.fullChunks <- w.currentChunk
 	close(w.fullChunks)
-	w.written.Wait()
+	w.writeLoopDone.Wait()
 	w.runUnlessFailed(w.logLatencies)
 	w.runUnlessFailed(w.writeTrailer)
-	return errors.Join(w.err, w.file.Close(), w.log.Close())
+	return errors.Join(w.err, w.historyFile.Close(), w.latencyFile.Close())
 }
 
 // writeTrailer syncs all operations to disk, and only then writes the trailer.
 func (w *Writer) writeTrailer() error {
-	if err := w.file.Sync(); err != nil {
+	if err := w.historyFile.Sync(); err != nil {
 		return fmt.Errorf("sync the history: %w", err)
 	}
-	line, err := json.Marshal(trailer{Operations: &w.count})
+	line, err := json.Marshal(trailer{OperationCount: &w.operationCount})
 	if err != nil {
 		return fmt.Errorf("encode the end of the history: %w", err)
 	}
-	if err := writeTo(w.file, append(line, '\n')); err != nil {
+	if err := writeTo(w.historyFile, append(line, '\n')); err != nil {
 		return err
 	}
-	return errors.Join(w.file.Sync(), w.log.Sync())
+	return errors.Join(w.historyFile.Sync(), w.latencyFile.Sync())
 }

@@ -148,11 +148,11 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 // longestGap returns the longest time without a successful response during the outage's load, and the highest latency
 // of a successful operation. It considers only the operations that match selects.
 func (a *Outage) longestGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
-	begun, end := int64(a.LoadStart.Sub(h.Started)), int64(a.LoadEnd.Sub(h.Started))
+	begun, end := int64(a.LoadStart.Sub(h.StartedAt)), int64(a.LoadEnd.Sub(h.StartedAt))
 	responses := []int64{begun, end}
 	for i := range h.Records {
-		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.End && r.End < end && match(r) {
-			responses, waited = append(responses, r.End), max(waited, time.Duration(r.End-r.Start))
+		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.EndNanos && r.EndNanos < end && match(r) {
+			responses, waited = append(responses, r.EndNanos), max(waited, time.Duration(r.EndNanos-r.StartNanos))
 		}
 	}
 	slices.Sort(responses)

@@ -24,18 +24,18 @@ func flawless() *experiment.CheckResult {
 
 // The time until the first response counts, and that after the last one. Responses of other times do not, nor do others'.
 func TestAbsence_Silence(t *testing.T) {
-	h := &history.History{Header: history.Header{Started: time.Now()}}
+	h := &history.History{Header: history.Header{StartedAt: time.Now()}}
 	for _, r := range []struct {
 		end     int
 		at      string
 		outcome measure.Outcome
 	}{{1, "eu", measure.OK}, {13, "eu", measure.OK}, {14, "us", measure.OK}, {15, "eu", measure.Unavailable}, {17, "eu", measure.OK}, {30, "eu", measure.OK}} {
 		end := int64(r.end) * int64(time.Second)
-		h.Records = append(h.Records, history.Record{Start: end - int64(r.end), End: end, Target: r.at, Outcome: r.outcome})
+		h.Records = append(h.Records, history.Record{StartNanos: end - int64(r.end), EndNanos: end, Target: r.at, Outcome: r.outcome})
 	}
 	eu := func(r *history.Record) bool { return r.Target == "eu" }
 	for _, c := range []struct{ started, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
-		a := Outage{LoadStart: h.Started.Add(c.started * time.Second), LoadEnd: h.Started.Add(c.end * time.Second)}
+		a := Outage{LoadStart: h.StartedAt.Add(c.started * time.Second), LoadEnd: h.StartedAt.Add(c.end * time.Second)}
 		if silent, waited := a.longestGap(h, eu); silent != c.want*time.Second || waited > 17 {
 			t.Errorf("from %d s to %d s there was no response for %v, and waited for %v; want %d s, and 17 ns at most", c.started, c.end, silent, waited, c.want)
 		}

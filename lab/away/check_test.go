@@ -102,7 +102,7 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 		}
 	}
 	for i := range h.Records {
-		h.Records[i].Ack = ackPeer
+		h.Records[i].AckLevel = ackPeer
 	}
 	if report := s.check(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
 		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.LostWrites))

@@ -64,12 +64,12 @@ func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 // what it shows, whatever it claims.
 func TestReads_AreOfTheRegionItself(t *testing.T) {
 	started := time.Now()
-	h := &history.History{Header: history.Header{Started: started.Add(-time.Minute)}}
+	h := &history.History{Header: history.Header{StartedAt: started.Add(-time.Minute)}}
 	add := func(at int, place, by string, kind workload.Kind, outcome measure.Outcome, value int, vector string) {
 		end := int64(60+at) * int64(time.Second)
 		h.Records = append(h.Records, history.Record{
-			Start: end - 1, End: end, Target: place, ServedBy: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
-			Arg: []byte(`{"by":1}`), Response: fmt.Appendf(nil, `{"value":%d,"version_vector":%q}`, value, vector),
+			StartNanos: end - 1, EndNanos: end, Target: place, ServedBy: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
+			RequestBody: []byte(`{"by":1}`), Response: fmt.Appendf(nil, `{"value":%d,"version_vector":%q}`, value, vector),
 		})
 	}
 	add(-9, "us", "us", workload.Incr, measure.OK, 1, "us=1")

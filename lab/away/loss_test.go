@@ -62,10 +62,10 @@ func TestLosses_Count(t *testing.T) {
 		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
 	of := func(seconds int, by, ack string) history.Record {
-		return history.Record{End: int64(seconds) * 1e9, ServedBy: by, Ack: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
+		return history.Record{EndNanos: int64(seconds) * 1e9, ServedBy: by, AckLevel: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
 	}
 	f.countAcks(&history.History{
-		Header:  history.Header{Started: begun, Ledgers: history.Ledgers{"us": nil, "eu": nil}},
+		Header:  history.Header{StartedAt: begun, InitialLedgers: history.LedgersByRegion{"us": nil, "eu": nil}},
 		Records: []history.Record{of(1, "eu", ""), of(2, "eu", ackPeer), of(3, "us", ackPeer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", ackLocal)},
 	}, []audit.LostWrite{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
 	if first, second := f.Rounds[0].Acks, f.Rounds[1].Acks; first != (Acks{2, 1, 4 * time.Second}) || second != (Acks{Total: 1}) {

@@ -49,7 +49,7 @@ func readLoad(w *experiment.World) gen.Config {
 // staleness.
 func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 	r := Reads{Stale: map[workload.Class]int{}}
-	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.HealedAt.Sub(h.Started) }
+	since := func(x *history.Record) time.Duration { return time.Duration(x.EndNanos) - f.HealedAt.Sub(h.StartedAt) }
 	at := func(x *history.Record) *ReadCounts {
 		if since(x) > f.CatchUpTime {
 			return &r.AfterCatchUp

@@ -31,7 +31,7 @@ func kindOf(r *history.Record) WriteKind {
 	if r.Class == workload.Handle { // a write to a handle (unique name) is never acknowledged before a peer has stored it
 		return WriteKind{r.Class, ackPeer}
 	}
-	return WriteKind{r.Class, cmp.Or(r.Ack, ackLocal)}
+	return WriteKind{r.Class, cmp.Or(r.AckLevel, ackLocal)}
 }
 
 // kinds returns the kinds of writes whose losses are counted separately.
@@ -85,13 +85,13 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	for _, g := range gone {
 		f.addAcks(h, &g.Record, Acks{Lost: 1, OldestLostAge: g.Age})
 	}
-	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.DefaultClasses())+1) - len(all)
+	f.Unchecked = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
 // addAcks returns the index of the round in which the write r completed. If that round's failed region acknowledged the
 // write before the fault, addAcks also adds the counts in the argument a to the totals.
 func (f *LossResult) addAcks(h *history.History, r *history.Record, a Acks) (round int) {
-	at := h.Started.Add(time.Duration(r.End))
+	at := h.StartedAt.Add(time.Duration(r.EndNanos))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
 		round--
 	}

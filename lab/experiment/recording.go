@@ -113,8 +113,8 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 		return j, ctx.Err()
 	}
 	for _, name := range w.Topology.RegionNames() {
-		if _, recorded := h.Ledgers[name]; !recorded {
-			h.Ledgers[name] = nil // the region joined during the run, so its write counts (ledger) start at zero
+		if _, recorded := h.InitialLedgers[name]; !recorded {
+			h.InitialLedgers[name] = nil // the region joined during the run, so its write counts (ledger) start at zero
 		}
 	}
 	w.Logf("comparing %d operations with what the regions hold", len(h.Records))

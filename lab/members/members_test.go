@@ -19,10 +19,10 @@ import (
 func TestRound_Look(t *testing.T) {
 	begun := time.Now().Round(0)
 	second := func(n int) time.Time { return begun.Add(time.Duration(n) * time.Second) }
-	h := &history.History{Header: history.Header{Started: begun}}
+	h := &history.History{Header: history.Header{StartedAt: begun}}
 	add := func(sent int, took time.Duration, at, by string, class workload.Class, kind workload.Kind, outcome measure.Outcome) {
 		start := int64(second(sent).Sub(begun))
-		h.Records = append(h.Records, history.Record{Start: start, End: start + int64(took), Target: at, ServedBy: by, Class: class, Kind: kind, Outcome: outcome})
+		h.Records = append(h.Records, history.Record{StartNanos: start, EndNanos: start + int64(took), Target: at, ServedBy: by, Class: class, Kind: kind, Outcome: outcome})
 	}
 	add(1, 5*time.Millisecond, "us", "us", workload.Counter, workload.Incr, measure.OK)
 	add(2, 0, "us", "us", workload.Handle, workload.Claim, measure.OK)

@@ -74,7 +74,7 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	last := r.Stages[len(r.Stages)-1]
 	for i := range h.Records {
 		o := &h.Records[i]
-		sent, completed := h.Started.Add(time.Duration(o.Start)), h.Started.Add(time.Duration(o.End))
+		sent, completed := h.StartedAt.Add(time.Duration(o.StartNanos)), h.StartedAt.Add(time.Duration(o.EndNanos))
 		switch near := slices.Contains(stay, o.Target); {
 		case o.Kind == workload.Read:
 			continue
@@ -108,7 +108,7 @@ func (s *Stage) add(o *history.Record, sent time.Time) {
 		s.Failed++
 		return
 	}
-	s.writes = append(s.writes, write{sent, float64(o.End-o.Start) / 1e6})
+	s.writes = append(s.writes, write{sent, float64(o.EndNanos-o.StartNanos) / 1e6})
 }
 
 // findClaimGaps sets each stage's LongestClaimGap, given the times at which writes to handles (unique names) succeeded.

@@ -35,16 +35,16 @@ func (w write) String() string {
 // are skipped, because they may have reused a sequence number.
 func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
-		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.Lines, workload.Line.UsesHandle) {
+		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.BatchLines, workload.Line.UsesHandle) {
 			continue
 		}
-		lines, err := r.Split()
+		lines, err := r.SplitBatch()
 		if err != nil {
 			return nil, err
 		}
 		at := entryOf(r)
 		for _, l := range lines {
-			if alwaysChanges(l) && !mayBeDelayed(l, h.Started) && at.Seq > 0 && at.Seq <= applied[at.Origin] {
+			if alwaysChanges(l) && !mayBeDelayed(l, h.StartedAt) && at.Seq > 0 && at.Seq <= applied[at.Origin] {
 				writes = append(writes, write{client.Ref{Class: client.Class(l.Class.String()), Key: l.Key}, at})
 			}
 		}
@@ -57,7 +57,7 @@ func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(reg
 // entry.
 func alwaysChanges(r history.Record) bool {
 	if r.Kind == workload.Patch {
-		return !bytes.Contains(r.Arg, []byte("null"))
+		return !bytes.Contains(r.RequestBody, []byte("null"))
 	}
 	return slices.Contains([]workload.Kind{workload.Incr, workload.Decr, workload.Put, workload.Add, workload.Delete}, r.Kind)
 }
@@ -65,7 +65,7 @@ func alwaysChanges(r history.Record) bool {
 // mayBeDelayed reports whether the expiry of a write may have passed before its response. Such a write may change nothing.
 func mayBeDelayed(r history.Record, started time.Time) bool {
 	expiry, err := time.Parse(time.RFC3339, r.Expires)
-	return err == nil && expiry.Before(started.Add(time.Duration(r.End)+audit.UsualSkew))
+	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.UsualSkew))
 }
 
 // entryOf returns the log position of the write r. That is the serving region's own newest position in the version

@@ -75,7 +75,7 @@ func upgrade(t *testing.T, from release) {
 	w.say(t, "checking the clients' history")
 	h := end()
 	if !from.deletions {
-		h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
+		h.Header.InitialLedgers["us"] = append(h.Header.InitialLedgers["us"], // what waitForOlder has written beside the load
 			region.LedgerRow{Origin: "us", Class: "counter", Committed: 7}, region.LedgerRow{Origin: "us", Class: "profile", Committed: 1})
 	}
 	w.checkHistory(t, h)
@@ -159,11 +159,11 @@ func (w *world) checkHandlesAvailable(t *testing.T, h *history.History) {
 	t.Helper()
 	end, last, longest := int64(0), map[string]int64{}, map[string]int64{}
 	for _, r := range h.Records {
-		end = max(end, r.End)
+		end = max(end, r.EndNanos)
 		if r.Kind == workload.Claim && (r.Outcome == measure.OK || r.Status == http.StatusConflict) {
 			pair := r.ServedBy + " by " + w.Topology().Handles.Owner(r.Key)
-			longest[pair] = max(longest[pair], r.End-last[pair])
-			last[pair] = max(last[pair], r.End)
+			longest[pair] = max(longest[pair], r.EndNanos-last[pair])
+			last[pair] = max(last[pair], r.EndNanos)
 		}
 	}
 	for _, at := range w.Topology().RegionNames() {

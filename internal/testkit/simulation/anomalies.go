@@ -128,7 +128,7 @@ func (w *World) lacksQuorum(at string) bool {
 
 // history returns the clients' history without the effects of permitted anomalies.
 func (w *World) history() *history.History {
-	h := &history.History{Header: history.Header{Started: w.begun}}
+	h := &history.History{Header: history.Header{StartedAt: w.begun}}
 	w.skipHandles = w.skipHandles || w.anyRanWithoutPeers()
 	if w.state.SkipHandles = w.skipHandles; w.skipHandles {
 		for name, rows := range w.state.Ledgers {
@@ -163,13 +163,13 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	if r.Outcome == measure.OK && r.Class != workload.Handle {
 		seen = vectorOf(r.Response)
 	}
-	stored := slices.Contains([]string{"peer", "all"}, r.Ack) || hasHandles(r) && !w.skipHandles
+	stored := slices.Contains([]string{"peer", "all"}, r.AckLevel) || hasHandles(r) && !w.skipHandles
 	for log, reuses := range w.reused {
 		for _, at := range reuses {
 			if sent[log] >= at.from {
 				sent[log] = at.from - 1
 			}
-			is = is || seen[log] >= at.from && r.Start < at.at && !stored
+			is = is || seen[log] >= at.from && r.StartNanos < at.at && !stored
 		}
 	}
 	m := w.machines[r.ServedBy]

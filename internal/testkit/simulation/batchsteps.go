@@ -55,7 +55,7 @@ func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 
 // hasHandles reports whether r is a batch that claims or releases handles.
 func hasHandles(r *history.Record) bool {
-	return slices.ContainsFunc(r.Lines, workload.Line.UsesHandle)
+	return slices.ContainsFunc(r.BatchLines, workload.Line.UsesHandle)
 }
 
 // checkNoReservations checks that no batch has left a handle (unique name) reserved, by reading each from its leader.
@@ -67,7 +67,7 @@ func (w *World) checkNoReservations() error {
 	at := w.regions()[0]
 	asked := map[string]bool{}
 	for _, r := range slices.Clone(w.record.records) {
-		for _, l := range r.Lines {
+		for _, l := range r.BatchLines {
 			if !l.UsesHandle() || asked[l.Key] {
 				continue
 			}

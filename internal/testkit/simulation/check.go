@@ -69,7 +69,7 @@ func (w *World) retryUntilServed(who, region, words string) error {
 
 // readFinalState reads the vectors, ledgers and records of all regions.
 func (w *World) readFinalState() (*audit.State, error) {
-	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.maxExpirySkew(), From: time.Now(), Shared: len(w.people)+len(w.stocks) > 0}
+	state := &audit.State{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.maxExpirySkew(), From: time.Now(), Shared: len(w.people)+len(w.stocks) > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.read()
@@ -127,7 +127,7 @@ func (w *World) readRecords(state *audit.State, region string) error {
 	asked := map[string]bool{}
 	var records []history.Record
 	for i := range w.record.records {
-		parts, err := w.record.records[i].Split()
+		parts, err := w.record.records[i].SplitBatch()
 		if err != nil {
 			return err
 		}
