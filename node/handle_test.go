@@ -51,7 +51,7 @@ func TestHandles_HistoriesAreLinearizable(t *testing.T) {
 // shorter their histories, the faster they are checked.
 func randomQuestion(chance *rand.Rand, client int, since time.Duration) question {
 	q := question{name: fmt.Sprintf("h%d-%d", int(since.Seconds()), chance.IntN(2))}
-	q.Kind = []linear.Kind{linear.Read, linear.Release, linear.Release, linear.Claim}[chance.IntN(4)]
+	q.Kind = []linear.OpKind{linear.Read, linear.Release, linear.Release, linear.Claim}[chance.IntN(4)]
 	if q.Kind != linear.Read {
 		q.Claimant = fmt.Sprint("c", client)
 	}
@@ -90,7 +90,7 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 	op.Return = int64(time.Since(h.begin))
 	op.Output = linear.Response{Status: a.Status, Holder: a.Field("claimant")}
 	if err != nil || a.Status == 504 {
-		op.Output, op.Return = linear.Response{}, linear.NeverReturns
+		op.Output, op.Return = linear.Response{}, linear.PendingReturnTime
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -68,7 +68,7 @@ func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 		}
 		return op, j.appliedBatches[o.parent]
 	case alone:
-		op.Output, op.Return = linear.Response{}, linear.NeverReturns // treat the outcome as unknown
+		op.Output, op.Return = linear.Response{}, linear.PendingReturnTime // treat the outcome as unknown
 		return op, !o.isRead() && o.Status != http.StatusConflict
 	}
 	return op, true
@@ -91,9 +91,9 @@ func (j *checker) dependsOnLostEntry(o *operation) bool {
 }
 
 // finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
-const finalReadTime = linear.NeverReturns / 2
+const finalReadTime = linear.PendingReturnTime / 2
 
-func modelKind(k workload.Kind) linear.Kind {
+func modelKind(k workload.Kind) linear.OpKind {
 	switch k {
 	case workload.Claim:
 		return linear.Claim
@@ -109,7 +109,7 @@ func (o *operation) linearOperation() porcupine.Operation {
 		Call: o.StartNanos, Return: o.EndNanos,
 	}
 	if o.outcomeUnknown() {
-		op.Output, op.Return = linear.Response{}, linear.NeverReturns
+		op.Output, op.Return = linear.Response{}, linear.PendingReturnTime
 	}
 	return op
 }

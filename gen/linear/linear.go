@@ -7,18 +7,18 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Kind is the type of an operation on a handle (unique name): read, claim or release.
-type Kind int
+// OpKind is the type of an operation on a handle (unique name): read, claim or release.
+type OpKind int
 
 const (
-	Read Kind = iota
+	Read OpKind = iota
 	Claim
 	Release
 )
 
 // Request is the input of an operation on a handle (unique name), for the linearizability model.
 type Request struct {
-	Kind     Kind
+	Kind     OpKind
 	Claimant string
 }
 
@@ -29,24 +29,24 @@ type Response struct {
 	Holder string // the user who holds the unique name, according to the response
 }
 
-// NeverReturns is the return time of a pending operation: one that got no response, and may take effect at any later
+// PendingReturnTime is the return time of a pending operation: one that got no response, and may take effect at any later
 // time.
-const NeverReturns = math.MaxInt64 / 2
+const PendingReturnTime = math.MaxInt64 / 2
 
 // Model is the sequential specification of one handle (unique name). Its state is the user who holds the name, or "" if
 // the name is free.
 var Model = porcupine.Model{
 	Init:              func() any { return "" },
-	Step:              func(state, in, out any) (bool, any) { return step(state.(string), in.(Request), out.(Response)) },
+	Step:              func(state, in, out any) (bool, any) { return stepModel(state.(string), in.(Request), out.(Response)) },
 	DescribeOperation: func(in, out any) string { return fmt.Sprintf("%+v -> %+v", in, out) },
 }
 
-// step applies a request to a handle (unique name) that has the given holder. It reports whether the observed response
+// stepModel applies a request to a handle (unique name) that has the given holder. It reports whether the observed response
 // is valid, and returns the new holder.
 //
 // A request without a response is always valid, and is applied. If it really had no effect, the checker can linearize
 // it after all other operations.
-func step(holder string, q Request, a Response) (bool, string) {
+func stepModel(holder string, q Request, a Response) (bool, string) {
 	after, status := holder, 409
 	switch {
 	case holder == "" && q.Kind == Claim:

@@ -15,7 +15,7 @@ import (
 // took effect. Each of the two searches gets the full timeout.
 func Check(history []porcupine.Operation, timeout time.Duration) porcupine.CheckResult {
 	result := porcupine.CheckOperationsTimeout(Model, history, timeout)
-	if result == porcupine.Unknown && findOrder(history, time.Now().Add(timeout)) {
+	if result == porcupine.Unknown && findLinearization(history, time.Now().Add(timeout)) {
 		return porcupine.Ok
 	}
 	return result
@@ -25,102 +25,102 @@ const (
 	// maxExtraPendingRequests is the width of the beam search. Each candidate linearization assumes that some requests
 	// without a response took effect. A candidate may assume this many more than the best one: enough for one release
 	// and one claim.
-	maxExtraPending = 2
+	maxExtraPendingRequests = 2
 	// maxSearchStates limits the states that the beam search explores each time an operation returns.
-	maxPositions = 10_000
+	maxSearchStates = 10_000
 )
 
 // beamSearch is an incomplete search for a linearization. It processes a history in time order, and keeps only the most
 // promising of the partial linearizations that are valid so far.
-type sweep struct {
-	running [64]*porcupine.Operation // operations that have been called and will return later
-	pending map[Request]int          // for each distinct request, how many of its calls so far never get a response
-	orders  orders
+type beamSearch struct {
+	runningOps           [64]*porcupine.Operation // operations that have been called and will return later
+	pendingRequestCounts map[Request]int          // for each distinct request, how many of its calls so far never get a response
+	candidates           candidateLinearizations
 }
 
-// orders holds the partial linearizations under consideration. It maps the end state of each to the shortest list of
+// candidateLinearizations holds the partial linearizations under consideration. It maps the end state of each to the shortest list of
 // pending requests (those without a response) that must have taken effect to reach that state.
-type orders map[position][]Request
+type candidateLinearizations map[searchState][]Request
 
 // searchState is the state at the end of a partial linearization.
-type position struct {
-	holder string
-	placed uint64 // bit i is set if beamSearch.runningOps[i] is already linearized
+type searchState struct {
+	handleHolder      string
+	linearizedOpsMask uint64 // bit i is set if beamSearch.runningOps[i] is already linearized
 }
 
-func (p position) compare(q position) int {
-	return cmp.Or(cmp.Compare(p.placed, q.placed), cmp.Compare(p.holder, q.holder))
+func (p searchState) compare(q searchState) int {
+	return cmp.Or(cmp.Compare(p.linearizedOpsMask, q.linearizedOpsMask), cmp.Compare(p.handleHolder, q.handleHolder))
 }
 
-// findOrder reports whether a beam search finds a linearization of history. False is inconclusive: the search is
+// findLinearization reports whether a beam search finds a linearization of history. False is inconclusive: the search is
 // incomplete, and gives up if more than 64 completed operations overlap.
-func findOrder(history []porcupine.Operation, deadline time.Time) bool {
-	s := sweep{pending: map[Request]int{}, orders: orders{{}: nil}}
-	for _, e := range events(history) {
-		switch free := slices.Index(s.running[:], nil); {
+func findLinearization(history []porcupine.Operation, deadline time.Time) bool {
+	s := beamSearch{pendingRequestCounts: map[Request]int{}, candidates: candidateLinearizations{{}: nil}}
+	for _, e := range sortedCallsAndReturns(history) {
+		switch free := slices.Index(s.runningOps[:], nil); {
 		case e.op.Return < e.op.Call:
 			return false
-		case e.returns:
-			s.handleReturn(slices.Index(s.running[:], e.op), deadline)
+		case e.isReturn:
+			s.handleReturn(slices.Index(s.runningOps[:], e.op), deadline)
 		case isPending(e.op):
-			s.pending[e.op.Input.(Request)]++
+			s.pendingRequestCounts[e.op.Input.(Request)]++
 		case free < 0:
 			return false
 		default:
-			s.running[free] = e.op
+			s.runningOps[free] = e.op
 		}
 	}
-	return len(s.orders) > 0
+	return len(s.candidates) > 0
 }
 
 func isPending(op *porcupine.Operation) bool {
-	return op.Output.(Response).Status == 0 && op.Return == NeverReturns
+	return op.Output.(Response).Status == 0 && op.Return == PendingReturnTime
 }
 
-type event struct {
-	at      int64
-	op      *porcupine.Operation
-	returns bool
+type callOrReturn struct {
+	timestamp int64
+	op        *porcupine.Operation
+	isReturn  bool
 }
 
-// events returns the calls of all operations and the returns of completed operations, sorted by time. On a tie, calls
+// sortedCallsAndReturns returns the calls of all operations and the returns of completed operations, sorted by time. On a tie, calls
 // come first.
-func events(history []porcupine.Operation) []event {
-	var calls, returns []event
+func sortedCallsAndReturns(history []porcupine.Operation) []callOrReturn {
+	var calls, returns []callOrReturn
 	for i := range history {
 		op := &history[i]
-		calls = append(calls, event{op.Call, op, false})
+		calls = append(calls, callOrReturn{op.Call, op, false})
 		if !isPending(op) {
-			returns = append(returns, event{op.Return, op, true})
+			returns = append(returns, callOrReturn{op.Return, op, true})
 		}
 	}
-	return slices.SortedStableFunc(slices.Values(append(calls, returns...)), func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	return slices.SortedStableFunc(slices.Values(append(calls, returns...)), func(a, b callOrReturn) int { return cmp.Compare(a.timestamp, b.timestamp) })
 }
 
 // handleReturn processes the return of running operation i, by extending each candidate linearization until it includes
 // that operation. Candidates not processed by the deadline are dropped.
-func (s *sweep) handleReturn(i int, deadline time.Time) {
-	done, seen, least := orders{}, s.orders, math.MaxInt-maxExtraPending
-	for todo := slices.SortedFunc(maps.Keys(seen), position.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
-		p, used := s.placeNoOps(todo[0]), seen[todo[0]]
-		if p.placed&(1<<i) != 0 {
-			done.add(position{p.holder, p.placed &^ (1 << i)}, used)
+func (s *beamSearch) handleReturn(i int, deadline time.Time) {
+	done, seen, least := candidateLinearizations{}, s.candidates, math.MaxInt-maxExtraPendingRequests
+	for todo := slices.SortedFunc(maps.Keys(seen), searchState.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
+		p, used := s.linearizeNoOps(todo[0]), seen[todo[0]]
+		if p.linearizedOpsMask&(1<<i) != 0 {
+			done.addIfShorter(searchState{p.handleHolder, p.linearizedOpsMask &^ (1 << i)}, used)
 			least = min(least, len(used))
 			continue
 		}
-		for j := range s.running {
-			if next, more, ok := s.place(j, p, used); ok && len(more) <= least+maxExtraPending && len(seen) < maxPositions && seen.add(next, more) {
+		for j := range s.runningOps {
+			if next, more, ok := s.linearizeOp(j, p, used); ok && len(more) <= least+maxExtraPendingRequests && len(seen) < maxSearchStates && seen.addIfShorter(next, more) {
 				todo = append(todo, next)
 			}
 		}
 	}
-	maps.DeleteFunc(done, func(_ position, used []Request) bool { return len(used) > least+maxExtraPending })
-	s.orders, s.running[i] = done, nil
+	maps.DeleteFunc(done, func(_ searchState, used []Request) bool { return len(used) > least+maxExtraPendingRequests })
+	s.candidates, s.runningOps[i] = done, nil
 }
 
-// add records a candidate linearization that reaches state p by using the given pending requests. It does nothing and
+// addIfShorter records a candidate linearization that reaches state p by using the given pending requests. It does nothing and
 // returns false if a known candidate reaches that state with no more pending requests.
-func (o orders) add(p position, used []Request) bool {
+func (o candidateLinearizations) addIfShorter(p searchState, used []Request) bool {
 	if best, known := o[p]; known && len(best) <= len(used) {
 		return false
 	}
@@ -128,47 +128,47 @@ func (o orders) add(p position, used []Request) bool {
 	return true
 }
 
-// placeNoOps linearizes every running operation that is valid in state p and leaves the handle's holder unchanged, such
+// linearizeNoOps linearizes every running operation that is valid in state p and leaves the handle's holder unchanged, such
 // as a read. Doing so eagerly excludes no valid linearization.
-func (s *sweep) placeNoOps(p position) position {
-	for i, op := range s.running {
+func (s *beamSearch) linearizeNoOps(p searchState) searchState {
+	for i, op := range s.runningOps {
 		if op == nil {
 			continue
 		}
-		if ok, after := step(p.holder, op.Input.(Request), op.Output.(Response)); ok && after == p.holder {
-			p.placed |= 1 << i
+		if ok, after := stepModel(p.handleHolder, op.Input.(Request), op.Output.(Response)); ok && after == p.handleHolder {
+			p.linearizedOpsMask |= 1 << i
 		}
 	}
 	return p
 }
 
-// place appends running operation i to the partial linearization that ends in state p. If its response requires a
+// linearizeOp appends running operation i to the partial linearization that ends in state p. If its response requires a
 // different holder of the handle, pending requests (those without a response) are linearized first. It returns the new
 // state, all pending requests used, and whether it succeeded.
-func (s *sweep) place(i int, p position, used []Request) (position, []Request, bool) {
-	if s.running[i] == nil || p.placed&(1<<i) != 0 {
+func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchState, []Request, bool) {
+	if s.runningOps[i] == nil || p.linearizedOpsMask&(1<<i) != 0 {
 		return p, nil, false
 	}
-	q, a := s.running[i].Input.(Request), s.running[i].Output.(Response)
+	q, a := s.runningOps[i].Input.(Request), s.runningOps[i].Output.(Response)
 	// Find who must have held the handle just before the operation. Only three holders can explain its response:
 	// nobody, the holder in the response, or the claimant.
 	for _, before := range []string{"", a.Holder, q.Claimant} {
-		if ok, after := step(before, q, a); ok {
-			used, ok = s.handOver(p.holder, before, used)
-			return position{after, p.placed | 1<<i}, used, ok
+		if ok, after := stepModel(before, q, a); ok {
+			used, ok = s.appendReleaseAndClaim(p.handleHolder, before, used)
+			return searchState{after, p.linearizedOpsMask | 1<<i}, used, ok
 		}
 	}
 	return p, nil, false
 }
 
-// handOver explains a change of a handle's holder by requests that got no response. It appends the old holder's release
+// appendReleaseAndClaim explains a change of a handle's holder by requests that got no response. It appends the old holder's release
 // and the new holder's claim to the list used. It returns false if the history has no such request left.
-func (s *sweep) handOver(from, to string, used []Request) ([]Request, bool) {
+func (s *beamSearch) appendReleaseAndClaim(from, to string, used []Request) ([]Request, bool) {
 	for _, q := range []Request{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {
 			continue
 		}
-		left := s.pending[q]
+		left := s.pendingRequestCounts[q]
 		for _, u := range used {
 			if u == q {
 				left--

@@ -14,12 +14,12 @@ import (
 func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 	holder := ""
 	for at := range int64(n) {
-		q := Request{Kind(chance.IntN(3)), string(rune('a' + chance.IntN(3)))}
+		q := Request{OpKind(chance.IntN(3)), string(rune('a' + chance.IntN(3)))}
 		if q.Kind == Read {
 			q.Claimant = ""
 		}
-		_, after := step(holder, q, Response{})
-		op := porcupine.Operation{Input: q, Output: Response{}, Call: at - chance.Int64N(8), Return: NeverReturns}
+		_, after := stepModel(holder, q, Response{})
+		op := porcupine.Operation{Input: q, Output: Response{}, Call: at - chance.Int64N(8), Return: PendingReturnTime}
 		if chance.IntN(lost) > 0 {
 			op.Output, op.Return = responseOf(holder, q, after), at+chance.Int64N(8)
 		} else if chance.IntN(4) > 0 {
@@ -32,7 +32,7 @@ func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 
 func responseOf(holder string, q Request, after string) Response {
 	for _, status := range []int{200, 201, 404} {
-		if ok, _ := step(holder, q, Response{status, after}); ok {
+		if ok, _ := stepModel(holder, q, Response{status, after}); ok {
 			return Response{status, after}
 		}
 	}
@@ -44,7 +44,7 @@ func TestCheck_HandlesManyPendingRequests(t *testing.T) {
 	t.Parallel()
 	var history []porcupine.Operation
 	for i := range int64(40) {
-		history = append(history, porcupine.Operation{Input: Request{Claim, fmt.Sprint("user:", i)}, Output: Response{}, Call: i, Return: NeverReturns})
+		history = append(history, porcupine.Operation{Input: Request{Claim, fmt.Sprint("user:", i)}, Output: Response{}, Call: i, Return: PendingReturnTime})
 	}
 	history = append(history, porcupine.Operation{Input: Request{}, Output: Response{200, "user:7"}, Call: 50, Return: 51})
 	if got := porcupine.CheckOperationsTimeout(Model, history, 500*time.Millisecond); got != porcupine.Unknown {
@@ -57,7 +57,7 @@ func TestCheck_HandlesManyPendingRequests(t *testing.T) {
 
 func TestFindOrder_FollowsALongHistory(t *testing.T) {
 	t.Parallel()
-	if !findOrder(draw(rand.New(rand.NewPCG(1, 1)), 3000, 10), time.Now().Add(time.Minute)) {
+	if !findLinearization(draw(rand.New(rand.NewPCG(1, 1)), 3000, 10), time.Now().Add(time.Minute)) {
 		t.Error("found no order for a linearizable history")
 	}
 }
@@ -65,10 +65,10 @@ func TestFindOrder_FollowsALongHistory(t *testing.T) {
 // alter gives an operation a response or a time that may be wrong.
 func alter(chance *rand.Rand, op *porcupine.Operation) {
 	q, other := op.Input.(Request), []string{"", "a", "b"}[chance.IntN(3)]
-	_, after := step(other, q, Response{})
+	_, after := stepModel(other, q, Response{})
 	switch chance.IntN(8) {
 	case 0: // as a batch whose effect is known only at the end
-		op.Output, op.Return = responseOf(other, q, after), NeverReturns/2
+		op.Output, op.Return = responseOf(other, q, after), PendingReturnTime/2
 	case 1:
 		op.Output = Response{409, q.Claimant}
 	case 2:
@@ -85,7 +85,7 @@ func TestFindOrder_AgreesWithPorcupine(t *testing.T) {
 	for range 5000 {
 		history := draw(chance, 14, 4)
 		alter(chance, &history[chance.IntN(len(history))])
-		want, got := porcupine.CheckOperations(Model, history), findOrder(history, time.Now().Add(time.Minute))
+		want, got := porcupine.CheckOperations(Model, history), findLinearization(history, time.Now().Add(time.Minute))
 		switch {
 		case got && !want:
 			t.Fatalf("the sweep accepts a history that is not linearizable: %+v", history)
@@ -105,14 +105,14 @@ func TestFindOrder_AgreesWithPorcupine(t *testing.T) {
 func TestFindOrder_GivesUp(t *testing.T) {
 	t.Parallel()
 	read := porcupine.Operation{Input: Request{}, Output: Response{Status: 404}, Return: 1}
-	if findOrder([]porcupine.Operation{read}, time.Now()) {
+	if findLinearization([]porcupine.Operation{read}, time.Now()) {
 		t.Error("it found an order after its deadline")
 	}
 	crowd := make([]porcupine.Operation, 65)
 	for i := range crowd {
 		crowd[i] = read
 	}
-	if later := time.Now().Add(time.Minute); !findOrder(crowd[1:], later) || findOrder(crowd, later) {
+	if later := time.Now().Add(time.Minute); !findLinearization(crowd[1:], later) || findLinearization(crowd, later) {
 		t.Error("it should order 64 operations that overlap, and give up at 65")
 	}
 }
